@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The certificate, key and authorities of one member, in a folder. */
+/** A directory with one member's certificate, key and trusted CAs. */
 record CertificateFolder(Path folder) {
   static final String COMMON_NAME = "member-1";
   static final List<String> HOSTS = List.of("localhost", "127.0.0.1");
@@ -34,7 +34,8 @@ record CertificateFolder(Path folder) {
     return folder.resolve("revoked.crl");
   }
 
-  /** Replaces everything: a certificate of {@code issuer}, and trust in {@code trusted}. */
+  /** Replaces all files. {@code issuer} signs the new certificate, and the CA file lists {@code
+   * trusted}. */
   CertificateFolder write(CertificateAuthority issuer, CertificateAuthority... trusted) {
     try {
       Files.createDirectories(folder);

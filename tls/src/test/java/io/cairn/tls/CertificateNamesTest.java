@@ -16,7 +16,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 
-/** What a certificate says of its owner; the common name may be that of a user. */
+/** Tests the names in a certificate. The common name may identify a user. */
 final class CertificateNamesTest {
   private static final CertificateAuthority AUTHORITY = CertificateAuthority.create("ca", 10);
 
@@ -47,14 +47,15 @@ final class CertificateNamesTest {
     }
   }
 
-  /** Otherwise the owner of such a certificate would be another user. */
+  /** Otherwise the owner of such a certificate would be authenticated as a different user. */
   @Test
   void attributesBesideTheCommonNameAreNotTakenForIt() throws Exception {
     assertThat(commonName(new X500Name("serialNumber=1+CN=ann"))).isEqualTo("ann");
     assertThat(commonName(new X500Name("O=root"))).isEmpty();
   }
 
-  /** As directories write them, from the root to the user; the last one counts in Go, too. */
+  /** Directory services list common names from the root down to the user. Go also uses the last
+   * one. */
   @Test
   void ofSeveralCommonNamesTheLastCounts() throws Exception {
     assertThat(commonName(new X500Name("DC=example,CN=Users,CN=ann"))).isEqualTo("ann");

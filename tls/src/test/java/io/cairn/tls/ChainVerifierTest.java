@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The reasons for refusals, and the bounds. {@link EtcdVerdictsTest} covers the verdicts. */
+/** Tests the verifier's error messages and limits. {@link EtcdVerdictsTest} covers the verdicts. */
 final class ChainVerifierTest {
   record Row(String pattern, Consumer<TestChain> change) {}
 

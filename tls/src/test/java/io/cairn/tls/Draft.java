@@ -42,7 +42,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate that a test changes until it is signed. It is encoded field by field, because
+ * A certificate that a test can modify before signing. It is encoded field by field, because
  * builders refuse to create invalid certificates.
  */
 final class Draft {
@@ -56,7 +56,7 @@ final class Draft {
   Instant notBefore = Instant.now().minus(Duration.ofDays(1));
   Instant notAfter = Instant.now().plus(Duration.ofDays(1));
 
-  // Each of these replaces what follows from the key or the issuer.
+  // If set, these fields override the values derived from the key or the issuer.
   @Nullable SubjectPublicKeyInfo publicKey;
   @Nullable X500Name issuerName;
   @Nullable TestKey signingKey;
@@ -139,7 +139,7 @@ final class Draft {
         Extension.subjectAlternativeName, false, sequence(Stream.of(names).map(Draft::name)));
   }
 
-  /** Sets name constraints, each with {@code +} if it permits or {@code -} if it excludes. */
+  /** Sets name constraints. The prefix {@code +} permits a name, and {@code -} excludes it. */
   Draft constraints(boolean isCritical, String... constraints) {
     List<ASN1Encodable> fields = new ArrayList<>();
     for (String sign : List.of("+", "-")) {
@@ -225,7 +225,7 @@ final class Draft {
           CertificateFactory.getInstance("X.509")
               .generateCertificate(new ByteArrayInputStream(encoded));
     } catch (CertificateException tooStrict) {
-      // The test must be able to present what the JDK cannot parse.
+      // The test must be able to present certificates that the JDK cannot parse.
       return (X509Certificate)
           CertificateFactory.getInstance("X.509", TestKey.BOUNCY_CASTLE)
               .generateCertificate(new ByteArrayInputStream(encoded));

@@ -22,7 +22,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/** A real etcd on the loopback interface, which is asked for its verdict on certificates. */
+/** A real etcd process on loopback, which shows whether etcd accepts a certificate. */
 final class EtcdProcess implements AutoCloseable {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
   private static final int TIMEOUT_MILLIS = 30_000;
@@ -69,7 +69,7 @@ final class EtcdProcess implements AutoCloseable {
     }
   }
 
-  /** An etcd that requires client certificates of the CAs in {@code caFile}. */
+  /** Starts an etcd that requires client certificates issued by the CAs in {@code caFile}. */
   static EtcdProcess listening(Path program, Path caFile, String allowedHost) throws IOException {
     Path directory = caFile.resolveSibling(".");
     Path certificate = directory.resolve("etcd.crt");
@@ -90,7 +90,8 @@ final class EtcdProcess implements AutoCloseable {
             : "--client-cert-allowed-hostname=" + allowedHost);
   }
 
-  /** An etcd that takes {@code peer} for another member, and so dials it again and again. */
+  /** Starts an etcd that treats {@code peer} as another member, and therefore dials it repeatedly.
+   */
   static EtcdProcess dialing(Path program, Path caFile, ServerSocket peer) throws IOException {
     return new EtcdProcess(
         program,
@@ -136,7 +137,8 @@ final class EtcdProcess implements AutoCloseable {
       } catch (SSLException refused) {
         return false;
       } catch (EOFException | SocketException abandoned) {
-        // A connection that ends without an alert is not a verdict: etcd has given up waiting.
+        // If the connection closes without an alert, etcd has timed out and has not given a
+        // verdict.
       }
     }
     throw new IOException("etcd has neither accepted nor refused the chain");

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Cairn accepts the certificates that etcd accepts, and refuses the others.
  *
  * <p>Two tables among the resources hold the verdicts of etcd 3.7.1. With {@code
- * -Dcairn.etcd=PROGRAM} they are derived again from that program and written to {@code target}.
+ * -Dcairn.etcd=PROGRAM} the tables are regenerated from that program and written to {@code target}.
  */
 @Timeout(600)
 @Tag("slow")

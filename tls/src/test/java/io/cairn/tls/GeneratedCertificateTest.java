@@ -16,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What becomes of the files of {@code --auto-tls} from one start to the next. */
+/** Tests how the files of {@code --auto-tls} are reused or replaced across restarts. */
 final class GeneratedCertificateTest {
   @TempDir Path folder;
   private Credentials.Generated files = new Credentials.Generated(Path.of(""), List.of(), 0);
@@ -28,7 +28,7 @@ final class GeneratedCertificateTest {
             folder.resolve("data/fixtures/client"), List.of("localhost"), 365);
   }
 
-  /** Opens the files as a start of the server does; returns the certificate. */
+  /** Opens the files as the server does at startup, and returns the certificate. */
   private String start() throws IOException {
     TlsOptions.Port port =
         new TlsOptions.Port(
@@ -51,7 +51,7 @@ final class GeneratedCertificateTest {
         .isEqualTo(PosixFilePermissions.fromString("rwx------"));
   }
 
-  /** A start may have ended between the two files. */
+  /** The server may have crashed after writing only one of the two files. */
   @Test
   void keyOfAnotherCertificateIsReplacedWithBoth() throws Exception {
     String first = start();

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PeerTrustManagerTest {
   private static final CertificateAuthority AUTHORITY = CertificateAuthority.create("ca", 10);
 
-  /** Name look-ups for tests, which must not use real ones. */
+  /** A fake resolver, because tests must not use real DNS. */
   private static final AddressCheck.Resolver NAMES =
       new AddressCheck.Resolver() {
         private final Map<String, String> addresses = Map.of("a.example", "10.0.0.1");
@@ -122,7 +122,7 @@ final class PeerTrustManagerTest {
             "certificate serial " + revoked.getSerialNumber().toString(16) + " revoked");
   }
 
-  /** etcd's check of the address that a member connects from. */
+  /** Like etcd, Cairn checks the certificate against the peer's source address. */
   @Test
   void certificateMustBeForTheAddressThatItsOwnerConnectsFrom() throws Exception {
     accepted("10.0.0.9");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Certificates and keys as openssl writes them; the file names describe them. */
+/** Tests certificates and keys written by openssl. Each file's name describes its content. */
 final class PemFileTest {
   private static Path resource(String name) throws URISyntaxException {
     return Path.of(Objects.requireNonNull(PemFileTest.class.getResource(name)).toURI());
@@ -49,7 +49,8 @@ final class PemFileTest {
     assertThat(come).isEqualTo("hello");
   }
 
-  /** With openssl's current ciphers (PKCS#8) and old ones (a header in PKCS#1). */
+  /** Covers openssl's current encryption (PKCS#8) and its legacy encryption (a header in PKCS#1).
+   */
   @ParameterizedTest
   @ValueSource(strings = {"encrypted", "encrypted-pkcs1"})
   void encryptedKeyNeedsItsPassword(String name, @TempDir Path folder) throws Exception {
@@ -68,7 +69,8 @@ final class PemFileTest {
         .hasMessageContaining("no password file is configured");
   }
 
-  /** Both as editors of Windows save them: with a byte-order mark and their line ends. */
+  /** The password file has a byte-order mark and a CRLF line ending, as if saved by a Windows
+   * editor. */
   @Test
   void passwordNeedNotBeAscii(@TempDir Path folder) throws Exception {
     PemFile key = PemFile.read(resource("encrypted-utf8.key"));
@@ -77,7 +79,7 @@ final class PemFileTest {
     assertThat(key.privateKey(PemFile.read(password)).getEncoded()).isNotEmpty();
   }
 
-  /** An authority that is passed over would show when its first member is refused. */
+  /** A skipped CA would go unnoticed until a member with a certificate from that CA was refused. */
   @Test
   void everyCertificateOfAJoinedFileIsFound(@TempDir Path folder) throws Exception {
     String one = Files.readString(resource("rsa-pkcs1.crt")).strip();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two members; the files of the first one change while it runs. */
+/** Tests two members. The first member's TLS files change while that member is running. */
 final class ReloadingEnginesTest {
   private static final CertificateAuthority FORMER = CertificateAuthority.create("former", 10);
   private static final CertificateAuthority NEXT = CertificateAuthority.create("next", 10);
@@ -130,7 +130,8 @@ final class ReloadingEnginesTest {
   }
 
   /**
-   * As Kubernetes mounts secrets: the files are links into a folder that is exchanged as a whole.
+   * Kubernetes mounts secrets this way: the files are links into a directory that is swapped
+   * atomically.
    */
   @Test
   void filesExchangedThroughSymbolicLinksCount() throws Exception {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Resuming a session admits no client that a full handshake would refuse. */
+/** A client can resume a session only if a full handshake would also admit that client. */
 final class SessionScopeTest {
   private final TestChain chain = new TestChain();
   private Instant now = Instant.now();
@@ -59,7 +59,8 @@ final class SessionScopeTest {
       EnginePair pair = new EnginePair(engine, factory.engine(scope, address, 1));
       assertThat(pair.exchange("hello")).isEqualTo("hello");
       if (version.equals("TLSv1.3")) {
-        // The ticket follows the handshake, so the client reads it in the next exchange.
+        // The server sends the session ticket after the handshake, so the client reads the ticket
+        // in the next exchange.
         assertThat(pair.exchange("again")).isEqualTo("again");
       }
     }

@@ -6,7 +6,7 @@ import io.cairn.spi.environment.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Runs delayed tasks when the test says so. */
+/** Runs delayed tasks on demand. */
 final class SteppedScheduler implements Scheduler {
   private List<Runnable> waiting = new ArrayList<>();
 
@@ -31,7 +31,7 @@ final class SteppedScheduler implements Scheduler {
     return () -> waiting.remove(task);
   }
 
-  /** Runs every task that waits, but none of those that they schedule. */
+  /** Runs all pending tasks. Tasks scheduled during this step wait for the next step. */
   void step() {
     List<Runnable> due = waiting;
     waiting = new ArrayList<>();

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Checks that the kit detects a faulty provider, and reports the rule that it breaks. K5 has no
- * flaw here, because only an engine of our own could break it.
+ * Checks that the kit detects a faulty provider and reports the broken rule. K5 is not covered,
+ * because only a custom TLS engine could break it.
  */
 @Tag("slow")
 final class TlsKitTest {

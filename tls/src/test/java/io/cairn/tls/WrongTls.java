@@ -14,7 +14,7 @@ import javax.net.ssl.SSLSession;
 
 /** Providers with one fault. */
 record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
-  /** The faults; the first word names the rule that each breaks. */
+  /** The faults. The prefix of each name is the rule that the fault breaks. */
   enum Flaw {
     K1_OPENS_WHAT_IT_CANNOT_READ,
     K2_SHARES_ONE_ENGINE,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests of TLS from PEM files; engines talk to each other in memory. */
+/** Tests of TLS configured from PEM files. The TLS engines communicate in memory. */
 @NullMarked
 package io.cairn.tls;
 

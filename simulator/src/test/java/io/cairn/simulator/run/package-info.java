@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Whole runs: seeds, schedules of former failures, and repeatability. */
+/** Tests of complete simulator runs: seeded runs, regression schedules, and determinism. */
 @NullMarked
 package io.cairn.simulator.run;
 

@@ -33,7 +33,7 @@ final class ClientMemoryTest {
         }
       };
 
-  // Bytes times ticks overflow at this time.
+  // The clock starts so high that the product of bytes and ticks overflows.
   private long nanos = Long.MAX_VALUE / 2;
   private final ClientMemory memory = new ClientMemory(CAPACITY, () -> nanos, log);
 
@@ -64,7 +64,7 @@ final class ClientMemoryTest {
     assertThat(warnings).singleElement().asString().contains("closed a connection", "stalled");
   }
 
-  /** After a long pause of the collector, one small request outweighs a new buffer of 60 KiB. */
+  /** After a long GC pause, one small request outweighs a new buffer of 60 KiB. */
   @Test
   void smallConnectionWhoseRequestIsSlowOutlivesNewLargeOnes() {
     openIdle(CAPACITY * 3L / 4);
@@ -103,7 +103,8 @@ final class ClientMemoryTest {
     assertThat(evicted).containsOnly("stalled");
   }
 
-  /** Other threads go on charging while one thread evicts. The callback stands in for them. */
+  /** Other threads keep charging memory while one thread evicts. The callback simulates those
+   * threads. */
   @Test
   void growthDuringAnEvictionIsNotPaidForByLighterConnections() {
     open("busy").newCharge().add(100 * KIB);

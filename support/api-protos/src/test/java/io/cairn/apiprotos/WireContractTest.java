@@ -36,7 +36,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The definitions say exactly what the transcripts in {@code src/test/resources} say. */
+/** The Protobuf definitions exactly match the transcripts in {@code src/test/resources}. */
 final class WireContractTest {
 
   private static final List<FileDescriptor> FILES =
@@ -102,7 +102,7 @@ final class WireContractTest {
     assertThat(found).containsExactlyInAnyOrderElementsOf(wanted);
   }
 
-  /** Numbers that invite a mistake when definitions are written anew. */
+  /** These numbers are easy to get wrong when the definitions are rewritten. */
   @Test
   void theOddNumbersAreWhereEtcdHasThem() {
     Descriptor compare = KvProto.getDescriptor().findMessageTypeByName("Compare");
@@ -180,7 +180,7 @@ final class WireContractTest {
     return line.toString();
   }
 
-  /** Options are parsed again, so that the extension is known whatever was initialized before. */
+  /** Parses the options again, so that the extension is recognized in any initialization order. */
   private static HttpRule rule(MethodDescriptor method) throws InvalidProtocolBufferException {
     ExtensionRegistry registry = ExtensionRegistry.newInstance();
     AnnotationsProto.registerAllExtensions(registry);

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Holds the definitions against a transcript of etcd's API, since names, numbers and types are wire
- * format that compiled code would not notice to be wrong.
+ * Compares the definitions with a transcript of etcd's API. Names, numbers and types are part of
+ * the wire format, and the compiler cannot detect errors in them.
  *
- * <p>It must never know how a server uses the messages. Start reading at {@code WireContractTest}.
+ * <p>These tests must not depend on how a server uses the messages. Start reading at {@code
+ * WireContractTest}.
  */
 @NullMarked
 package io.cairn.apiprotos;

@@ -107,7 +107,7 @@ final class CertTest {
     assertThat(cert(0, "--due", "m1=10.0.0.1", "--client=app")).isEmpty();
     assertThat(certificate("m1.crt")).isEqualTo(fresh);
 
-    // Another host, a missing key, and one that ends soon.
+    // A certificate is due if its host has changed, its key is missing, or it expires soon.
     assertThat(cert(0, "--due", "m1=10.0.0.2", "--client=app")).contains("m1.crt");
     Files.delete(folder.resolve("m1.key"));
     assertThat(cert(0, "--due", "m1=10.0.0.2", "--client=app")).contains("m1.crt");

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands of etcdutl 3.7 besides those for snapshots, as scripts call them. */
+/** Tests the non-snapshot commands of etcdutl 3.7, invoked as scripts invoke them. */
 final class EtcdutlCommandsTest {
   @TempDir Path scratch;
 
@@ -137,7 +137,7 @@ final class EtcdutlCommandsTest {
         .contains("invalid argument \"5\" for \"--timeout\" flag: time: invalid duration \"5\"");
   }
 
-  /** Runbooks call it after an update, when there is nothing left to migrate. */
+  /** Runbooks run the command after an upgrade, when there is nothing left to migrate. */
   @Test
   void presentStorageVersionNeedsNoMigration() throws IOException {
     ToolRun run =
@@ -154,7 +154,7 @@ final class EtcdutlCommandsTest {
     }
   }
 
-  /** A member's directory, whose engine has written and deleted 8 MiB. */
+  /** Creates a data directory whose engine has written and deleted 8 MiB. */
   private Path member(String backend) throws IOException {
     Path data = scratch.resolve(backend);
     FileDisk disk = new FileDisk(data);

@@ -17,7 +17,8 @@ final class ExamplesTest {
     assertThat(ToolRun.of("version", "--help").out()).doesNotContain("Examples:");
   }
 
-  /** With {@code --help}, picocli would not report an unknown flag, so the help is searched. */
+  /** The test searches the help text, because picocli ignores unknown flags when given {@code
+   * --help}. */
   @Test
   void examplesUseOnlyDocumentedFlags() {
     for (Examples.Example example : Examples.ALL) {

@@ -87,7 +87,7 @@ final class MigrateTest {
   @Test
   void interruptedExchangeIsCompleted() throws IOException {
     Path data = member("lmdb", 10);
-    // The state after a kill between naming the new engine and naming its backend.
+    // This simulates a kill after the new engine is recorded but before its backend is recorded.
     Files.createDirectory(data.resolve("member/engine-2"));
     open("rocksdb", data, "engine-2").close();
     Files.writeString(data.resolve("member/engine-2.migrating"), "");
@@ -145,7 +145,7 @@ final class MigrateTest {
     assertThat(backend(data)).isEqualTo("lmdb");
   }
 
-  /** Wrong calls: arguments behind the name of the tool, and the error. */
+  /** An invalid invocation: the tool's arguments and the expected error. */
   record Wrong(String arguments, String error) {}
 
   static final List<Wrong> WRONG =
@@ -221,7 +221,7 @@ final class MigrateTest {
         "migrate", "--timeout=1ms", "--data-dir", data.toString(), "--from", from, "--to", to);
   }
 
-  /** A member's directory with so many records of history, and rows in the other tables. */
+  /** Creates a data directory with this many history records, and with rows in the other tables. */
   private Path member(String backend, int records) throws IOException {
     Path data = scratch.resolve("data");
     var _ = new MemberDirectory(new FileDisk(data), "data").create(backend, 1, 2, 3);

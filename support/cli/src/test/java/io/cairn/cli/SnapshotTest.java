@@ -87,7 +87,7 @@ final class SnapshotTest {
             """);
   }
 
-  /** The first is the order in Kubernetes' guide. */
+  /** The first case has the argument order of the Kubernetes guide. */
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -229,7 +229,7 @@ final class SnapshotTest {
       content[content.length - 100] ^= 1;
       Files.write(file, content);
     } else if (cutTo < 20_000) {
-      // An end that looks like a whole one.
+      // The file is damaged, but its end looks intact.
       content[cutTo] ^= 1;
       Files.write(file, content);
     } else {
@@ -270,7 +270,8 @@ final class SnapshotTest {
     assertThat(data.toFile().list()).hasSize(1);
   }
 
-  /** Checking a large backup takes minutes, in which a server may be started on the directory. */
+  /** Checking a large backup takes minutes. A server may start on the directory during that time.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void memberThatAppearsDuringTheCheckIsLeftAlone(boolean running) throws IOException {

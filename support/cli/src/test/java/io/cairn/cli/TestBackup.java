@@ -29,7 +29,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Backups as a member writes them, with the buckets that a test wants. */
+/** Builds backups in a member's format, with the buckets that a test chooses. */
 final class TestBackup {
   private final NavigableMap<String, NavigableMap<Bytes, Bytes>> buckets = new TreeMap<>();
 
@@ -45,7 +45,7 @@ final class TestBackup {
     return this;
   }
 
-  /** A key for each revision from 2 on. */
+  /** Adds one key per revision, starting at revision 2. */
   TestBackup keys(int count) {
     for (int i = 0; i < count; i++) {
       long revision = i + 2L;

@@ -17,7 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Founds clusters of members with one URL each; their logs say where they begin. */
+/** Founds clusters whose members have one URL each. Each member's log records its starting point.
+ */
 final class TestFounding implements ClusterFounding {
   static final String LOG = MemberDirectory.WAL + "/log";
 
@@ -27,7 +28,7 @@ final class TestFounding implements ClusterFounding {
     this(false);
   }
 
-  /** Fails, if wanted, when the log is to be made, which comes last. */
+  /** If {@code failing} is true, the last step, creating the log, fails. */
   TestFounding(boolean failing) {
     this.failing = failing;
   }

@@ -9,7 +9,7 @@ import java.time.ZoneId;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Times as people type them, on a machine in Berlin. */
+/** Tests the parsing of times that users type, in Berlin's time zone. */
 final class TimeArgumentTest {
   private static Instant parse(String text) {
     return TimeArgument.parse(

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The output of a call of the tool with all backends. */
+/** The result of one invocation of the tool, with all backends available. */
 record ToolRun(int exitCode, String out, String err) {
   static final Map<String, StorageBackend> BACKENDS =
       new TreeMap<>(

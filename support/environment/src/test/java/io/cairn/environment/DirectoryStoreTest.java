@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The directory store keeps the contract, behind the time limit that a member puts around it. */
+/** The directory store meets the contract when wrapped in the timeout that a member applies. */
 final class DirectoryStoreTest extends ArchiveConformance {
   @TempDir Path directory;
 

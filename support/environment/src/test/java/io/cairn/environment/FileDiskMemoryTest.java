@@ -31,7 +31,7 @@ final class FileDiskMemoryTest {
     assertThat(read.flip()).isEqualTo(ByteBuffer.wrap(content));
   }
 
-  /** Returns by how many bytes the native buffers have grown. */
+  /** Returns the growth of the native buffers in bytes. */
   private long copy(ByteBuffer source, ByteBuffer target) throws IOException {
     long before = nativeBytes();
     try (DiskFile file = FileDisk.withoutSync(folder).create("file")) {

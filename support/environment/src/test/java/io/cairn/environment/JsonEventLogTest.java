@@ -54,7 +54,7 @@ final class JsonEventLogTest {
       log.info("again");
     }
 
-    // The loop may cross a few seconds on a busy machine, each with its own hundred.
+    // On a busy machine the loop may span a few seconds, and each second allows a hundred lines.
     assertThat(out.toString(UTF_8).lines().count()).isBetween(100L, 999L);
   }
 

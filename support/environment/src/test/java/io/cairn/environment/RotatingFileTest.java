@@ -110,7 +110,7 @@ final class RotatingFileTest {
       now = now.plus(Duration.ofDays(2));
       write(file, "last\n");
 
-      // The one that has just been put aside is new, whatever is in it.
+      // The file that was just rotated counts as new, however old its content is.
       assertThat(files()).hasSize(3).doesNotContain("cairn-2026-01-31T16-00-00.000.log.gz");
     }
   }
@@ -152,7 +152,7 @@ final class RotatingFileTest {
         .isEqualTo(PosixFilePermissions.fromString("rw-------"));
   }
 
-  /** A container's root would otherwise rename {@code /dev/stdout}. */
+  /** Otherwise a server that runs as root in a container would rename {@code /dev/stdout}. */
   @Test
   void deviceIsNeverPutAside() throws Exception {
     Files.createSymbolicLink(folder.resolve("cairn.log"), Path.of("/dev/null"));
@@ -165,7 +165,7 @@ final class RotatingFileTest {
     assertThat(files()).containsExactly("cairn.log");
   }
 
-  /** The link may lead to a larger disk, where the backups belong, too. */
+  /** The link may point to a larger disk, and the rotated files belong on that disk too. */
   @Test
   void fileBehindALinkIsPutAsideWhereItLies() throws Exception {
     Path behind = Files.createDirectory(folder.resolve("disk")).resolve("cairn.log");
@@ -181,7 +181,7 @@ final class RotatingFileTest {
     assertThat(folder.resolve("disk/" + SECOND)).hasContent("one\n");
   }
 
-  /** As on a full disk, which only the removal of others can help. */
+  /** Compression fails on a full disk, where only removing old backups can free space. */
   @Test
   void oldBackupsAreRemovedThoughNewOnesCannotBeCompressed() throws Exception {
     for (int hour = 13; hour <= 15; hour++) {

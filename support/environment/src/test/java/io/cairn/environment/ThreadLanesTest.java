@@ -65,7 +65,7 @@ final class ThreadLanesTest {
       CompletableFuture<String> thread = new CompletableFuture<>();
       List<String> cancelledRan = new ArrayList<>();
 
-      // On the lane, so that the task cannot begin before it is cancelled.
+      // This runs on the lane, so that the task cannot start before it is cancelled.
       lane.execute(() -> {
         lanes.after(0, lane, () -> cancelledRan.add("ran")).cancel();
         lanes.after(
@@ -79,7 +79,7 @@ final class ThreadLanesTest {
     }
   }
 
-  /** A task may refer to a whole stream of a client that is gone. */
+  /** A cancelled task could otherwise retain the entire stream of a disconnected client. */
   @Test
   void cancelledTaskIsForgottenAtOnce() {
     try (ThreadLanes lanes = new ThreadLanes(ThreadLanesTest::rethrow)) {
@@ -123,7 +123,7 @@ final class ThreadLanesTest {
     }
   }
 
-  /** What the lanes use is freed as soon as this returns. */
+  /** The caller frees the lanes' resources as soon as {@code close} returns. */
   @Test
   void closeWaitsForLanesAlsoOnAnInterruptedThread() {
     ThreadLanes lanes = new ThreadLanes(ThreadLanesTest::rethrow);

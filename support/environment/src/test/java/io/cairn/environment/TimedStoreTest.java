@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A store that hangs or throws costs the caller an {@link IOException} and nothing else. */
+/** If a store hangs or throws, the only effect on the caller is an {@link IOException}. */
 final class TimedStoreTest {
   private final VirtualObjectStore slow = new VirtualObjectStore();
   private final CompletableFuture<Void> entered = new CompletableFuture<>();

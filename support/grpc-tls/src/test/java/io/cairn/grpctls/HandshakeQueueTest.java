@@ -44,7 +44,8 @@ final class HandshakeQueueTest {
     }
   }
 
-  /** By both methods that a thread pool uses. */
+  /** Runs tasks, alternating between {@code take} and {@code poll}, because thread pools use both.
+   */
   private void runNext(int count) throws InterruptedException {
     for (int i = 0; i < count; i++) {
       Runnable next = i % 2 == 0 ? queue.take() : queue.poll(0, TimeUnit.NANOSECONDS);

@@ -44,7 +44,7 @@ final class TlsGateTest {
     }
   }
 
-  /** For connections that end before an engine is needed. */
+  /** A stub for connections that close before a TLS engine is needed. */
   private static final class NoEngines implements TlsEngines {
     @Override
     public SSLEngine engine(String remoteHost, int remotePort) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests of the handlers that precede gRPC, on channels in memory. */
+/** Tests of the handlers that precede gRPC, using in-memory channels. */
 @NullMarked
 package io.cairn.grpctls;
 

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A connection is charged for everything that it holds, and for nothing after it has closed. */
+/** A connection is charged for all memory that it holds. Closing the connection releases the
+ * charge. */
 final class ConnectionMemoryTest {
   private static final int CAPACITY = 1 << 20;
 

@@ -23,13 +23,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The client's end of a connection without a socket, frame by frame and in virtual time. Closing it
- * fails if the server has not freed all its buffers.
+ * A client that exchanges single frames in virtual time, without a socket. Closing the client fails
+ * if the server has leaked a buffer.
  */
 final class FrameClient implements AutoCloseable {
   static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(US_ASCII);
 
-  /** A frame of either side. */
+  /** A frame sent by the client or the server. */
   record Frame(int type, int flags, int stream, Bytes payload) {
     static Frame of(int type, int flags, int stream, int... words) {
       ByteBuffer payload = ByteBuffer.allocate(words.length * Integer.BYTES);
@@ -37,7 +37,7 @@ final class FrameClient implements AutoCloseable {
       return new Frame(type, flags, stream, Bytes.of(payload.array()));
     }
 
-    /** Opens a stream with names and values in turn. */
+    /** Returns a frame that opens a stream. {@code texts} alternates header names and values. */
     static Frame headers(int stream, String... texts) {
       List<HeaderField> fields = new ArrayList<>();
       for (int i = 0; i < texts.length; i += 2) {
@@ -47,7 +47,7 @@ final class FrameClient implements AutoCloseable {
           Frames.HEADERS, Frames.END_HEADERS, stream, Bytes.of(HeaderBlock.of(fields).bytes));
     }
 
-    /** Data of a request. */
+    /** Returns a DATA frame of a request. */
     static Frame data(int stream, byte[] data, boolean isLast) {
       return new Frame(Frames.DATA, isLast ? Frames.END_STREAM : 0, stream, Bytes.of(data));
     }
@@ -99,20 +99,20 @@ final class FrameClient implements AutoCloseable {
     assertThat(read()).containsExactly("SETTINGS", "WINDOW_UPDATE 0 4128769", "SETTINGS ack");
   }
 
-  /** Sends each frame in a read of its own. */
+  /** Sends the frames so that the server receives each in a separate read. */
   void send(Frame... frames) {
     for (Frame frame : frames) {
       sendBytes(frame.encoded());
     }
   }
 
-  /** Lets time pass. */
+  /** Advances virtual time. */
   void passMillis(long millis) {
     channel.advanceTimeBy(millis, TimeUnit.MILLISECONDS);
     channel.runPendingTasks();
   }
 
-  /** What the server has sent since the last call, a line per frame. */
+  /** Returns the frames that the server has sent since the last call, one line per frame. */
   List<String> read() {
     return frames().stream().map(this::describe).toList();
   }
@@ -140,7 +140,7 @@ final class FrameClient implements AutoCloseable {
     return frames;
   }
 
-  /** While the socket is full, the operating system takes nothing from the server. */
+  /** Simulates a full socket buffer, which accepts no writes from the server. */
   void socketFull(boolean isFull) {
     isSocketFull = isFull;
     channel.flush();

@@ -16,8 +16,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input is the header blocks of one connection, each after one byte of length. The decoder must
- * agree with Netty's on every block, until either refuses one.
+ * The input is the header blocks of one connection, each with a one-byte length prefix. Cairn's
+ * decoder must agree with Netty's on every block, until either decoder refuses a block.
  */
 final class HpackFuzzTarget {
   private HpackFuzzTarget() {}

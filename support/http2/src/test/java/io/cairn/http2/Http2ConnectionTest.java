@@ -16,12 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** The rules of RFC 9113, and the bounds of a connection. */
+/** Tests the rules of RFC 9113 and the limits of a connection. */
 final class Http2ConnectionTest {
   private static final Frame PING = Frame.of(Frames.PING, 0, 0, 0, 7);
   private static final Frame BEGUN_HEADERS = Frame.of(Frames.HEADERS, 0, 3);
 
-  /** What follows the opening of stream 1, and how the server's last frame begins. */
+  /** The frames to send after opening stream 1, and the expected prefix of the server's last frame.
+   */
   record Row(String what, String answer, List<Frame> frames) {
     Row(String what, String answer, Frame... frames) {
       this(what, answer, List.of(frames));

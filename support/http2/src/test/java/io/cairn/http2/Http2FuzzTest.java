@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random conversations: valid ones cut anywhere, damaged ones, and any flow control. */
+/** Tests random conversations: valid input split anywhere, corrupt input, and random flow control.
+ */
 final class Http2FuzzTest {
   private static final int STREAMS = 5;
 
@@ -156,7 +157,7 @@ final class Http2FuzzTest {
     return new Frame(type, flags | Frames.PADDED, stream, Bytes.of(payload.array()));
   }
 
-  /** Pieces of all orders of magnitude below 2^{@code bits}. */
+  /** Splits the bytes into pieces whose sizes span all orders of magnitude below 2^{@code bits}. */
   private static List<byte[]> cut(byte[] bytes, int bits, Random random) {
     List<byte[]> pieces = new ArrayList<>();
     for (int at = 0; at < bytes.length; at += pieces.getLast().length) {

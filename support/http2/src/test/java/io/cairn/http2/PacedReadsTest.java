@@ -48,7 +48,8 @@ final class PacedReadsTest {
     after.release();
   }
 
-  /** The loop is that of the epoll transport after the client has closed its side. */
+  /** The loop imitates how the epoll transport reads after the client has half-closed the
+   * connection. */
   @Test
   @SuppressWarnings("deprecation") // Netty deprecates the handle that its transports use.
   void inputOfAClientThatHasClosedIsNotDrainedWhileMemoryIsReclaimed() {

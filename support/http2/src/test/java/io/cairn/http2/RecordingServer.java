@@ -7,7 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Records what a connection passes on; tests write the responses. */
+/** Records what a connection delivers to the server. Tests write the responses. */
 final class RecordingServer implements Endpoint.Server {
   static final Http2Options OPTIONS = new Http2Options(2000, 70_000, 5_000, 60_000, 20_000);
   static final HeaderBlock OK = HeaderBlock.of(List.of(new HeaderField(":status", "200")));
@@ -28,7 +28,7 @@ final class RecordingServer implements Endpoint.Server {
       this.headers = headers;
     }
 
-    /** Writes as calls do: at once if possible. */
+    /** Writes immediately if possible, as a real call does. */
     void write(byte[] data) {
       ByteBuf shared = stream.tryWrite(data.length);
       if (shared != null) {

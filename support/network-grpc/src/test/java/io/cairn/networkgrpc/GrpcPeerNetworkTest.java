@@ -153,7 +153,8 @@ final class GrpcPeerNetworkTest {
     }
   }
 
-  /** Its former run has vanished without a word, as when its machine was reset. */
+  /** The member's previous run vanished without closing its connection, as after a machine reset.
+   */
   @Test
   void memberThatIsNotKnownIsAnsweredAfterItsRestart() throws Exception {
     AtomicLong newest = new AtomicLong();

@@ -80,7 +80,7 @@ final class HandshakeTest {
     }
   }
 
-  /** So a member that lost its directory learns of it from members that joined later. */
+  /** This is how members that joined later tell a member that it has lost its data directory. */
   @Test
   void callerRejectedByGateGetsReasonWhenConnectingBack() throws Exception {
     InetSocketAddress address =

@@ -53,7 +53,7 @@ final class HostilePeerTest {
     InputStream in = socket.getInputStream();
     try {
       while (in.read() >= 0) {
-        // Settings that the member sends first.
+        // The member sends its settings first.
       }
     } catch (IOException e) {
       return true; // Reset, because the member has not read everything.

@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Released members speak through grpc-java, and so may proxies: both directions work with it. */
+/** Released versions use grpc-java, and proxies may too. Connections to and from grpc-java must
+ * work. */
 final class LibraryPeerTest {
   private static final int MESSAGES = 30;
 
-  /** Together several times the window of a stream. */
+  /** Together, the large messages fill a stream's flow-control window several times. */
   private static final Bytes LARGE = Bytes.of(new byte[500_000]);
 
   private final Events events = new Events();
@@ -108,8 +109,8 @@ final class LibraryPeerTest {
   private String serve(ServerCallHandler<byte[], byte[]> handler) throws IOException {
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            // On another thread, grpc-java skips the callbacks that are still queued when the
-            // connection ends, although their frames have arrived.
+            // If callbacks ran on another thread, grpc-java would skip those still queued when the
+            // connection closes, even though their frames had arrived.
             .directExecutor()
             .addService(
                 ServerServiceDefinition.builder("cairn.Peer")
@@ -153,7 +154,7 @@ final class LibraryPeerTest {
     };
   }
 
-  /** A member that neither pings nor gives up, however slowly the library starts. */
+  /** Starts a member that neither pings nor times out, however slowly grpc-java starts. */
   private static TestMember patient() throws IOException {
     return new TestMember(
             new PeerIdentity(TestMember.CLUSTER, 1, 101, 1),

@@ -14,14 +14,14 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Look-ups while a name server answers late or not at all. */
+/** Tests lookups while the name server responds late or not at all. */
 final class NameLookupTest {
   private static final long HALF_A_SECOND = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final VirtualTime time = new VirtualTime();
   private final Map<String, String> names = new TreeMap<>();
 
-  /** The threads that have begun; each ends when the test runs it. */
+  /** The lookup threads that were started. Each completes only when the test runs it. */
   private final List<Runnable> threads = new ArrayList<>();
 
   private final NameLookup lookup =

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-/** Requests of one member to another, and their outcomes. */
+/** Tests requests from one member to another, and their outcomes. */
 final class PeerRequestTest {
   private static final long LONG = TimeUnit.SECONDS.toNanos(60);
   private static final long BRIEF = TimeUnit.MILLISECONDS.toNanos(20);

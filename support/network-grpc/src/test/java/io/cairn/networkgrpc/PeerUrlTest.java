@@ -14,7 +14,7 @@ final class PeerUrlTest {
     assertThat(PeerUrl.parse("http://[::1]:2380")).isEqualTo(new PeerUrl(false, "::1", 2380));
   }
 
-  /** As containers have them, which Java's own URLs do not allow. */
+  /** Host names of containers may contain underscores, which Java's URL parser rejects. */
   @Test
   void hostMayHaveAnUnderscore() {
     assertThat(PeerUrl.parse("http://shop_etcd_1:2380"))

@@ -20,9 +20,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/** A member that is heard, while what it is sent takes long to arrive. */
+/** Tests a peer whose own messages arrive, while messages to that peer are delayed. */
 final class SlowStreamTest {
-  /** More than the ticks after which a member that is not heard is given up. */
+  /** Exceeds the number of ticks after which a silent peer is disconnected. */
   private static final int TICKS = 8;
 
   @Test
@@ -51,7 +51,7 @@ final class SlowStreamTest {
     }
   }
 
-  /** Delayed tasks run when the test says so, in the order in which they were scheduled. */
+  /** Runs delayed tasks on demand, in the order in which they were scheduled. */
   private static final class HandRunTasks implements Scheduler {
     private final LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
 
@@ -73,13 +73,13 @@ final class SlowStreamTest {
     }
   }
 
-  /** Passes bytes on between members, unless it is held. */
+  /** Forwards bytes between members, except while the test pauses the relay. */
   private static final class Relay implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
     private final ConcurrentLinkedQueue<Socket> sockets = new ConcurrentLinkedQueue<>();
     private final InetSocketAddress target;
 
-    // Replaced by the test, read by the threads that pass bytes on.
+    // Replaced by the test, read by the forwarding threads.
     private volatile CountDownLatch gate = new CountDownLatch(0);
 
     Relay(InetSocketAddress target) throws IOException {

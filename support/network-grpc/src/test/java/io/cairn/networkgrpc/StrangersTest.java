@@ -17,7 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The peer port needs no login. Whatever strangers hold there, members connect and stay. */
+/** The peer port needs no login. Members must be able to connect and stay connected, whatever
+ * resources unknown clients hold on that port. */
 final class StrangersTest {
   private static final int DATA = 0;
   private static final int HEADERS = 1;
@@ -100,7 +101,7 @@ final class StrangersTest {
     }
   }
 
-  /** A member that never gives up a connection for silence, however loaded the machine is. */
+  /** Returns a member that never times out a silent connection, however loaded the machine is. */
   private static TestMember member(long id, int connectionsMax) throws IOException {
     return new TestMember(
             new PeerIdentity(TestMember.CLUSTER, id, 100 + id, 1),

@@ -18,8 +18,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network with everything registered that records what happens: {@code <CHANNEL> <from> <text>}
- * for messages, {@code connected}, {@code lost} and {@code refused} with the member, and log lines.
+ * A peer network with all handlers registered, which records its events. A message is recorded as
+ * {@code <CHANNEL> <from> <text>}. A connection event is recorded as {@code connected}, {@code
+ * lost} or {@code refused}, followed by the member. Log lines are recorded too.
  */
 final class TestMember implements AutoCloseable {
   static final long CLUSTER = 0xc1;
@@ -38,7 +39,7 @@ final class TestMember implements AutoCloseable {
     this(self, options, null);
   }
 
-  /** As above; delayed tasks are run by {@code scheduler}, if there is one. */
+  /** Creates a member whose delayed tasks run on {@code scheduler}, if one is given. */
   TestMember(PeerIdentity self, PeerNetworkOptions options, @Nullable Scheduler scheduler) {
     this(self, options, scheduler, TlsProvider.NONE);
   }
@@ -69,7 +70,7 @@ final class TestMember implements AutoCloseable {
     network.describe(() -> Bytes.utf8("member " + self.memberId()));
   }
 
-  /** Small queues, and a second of silence. */
+  /** Returns options with small queues and a silence timeout of one second. */
   static PeerNetworkOptions options() {
     return new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, 1000);
   }
@@ -79,14 +80,14 @@ final class TestMember implements AutoCloseable {
     return channel + " " + from + " " + text;
   }
 
-  /** A port of this machine without a listener. */
+  /** Returns a local port that has no listener. */
   static int freePort() throws IOException {
     try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       return socket.getLocalPort();
     }
   }
 
-  /** Listens and starts. */
+  /** Binds a port and starts the network. */
   TestMember start() throws IOException {
     bind(address);
     network.start(self);

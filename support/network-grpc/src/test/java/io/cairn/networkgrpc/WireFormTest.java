@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The bytes that members exchange: other versions read them, so they must not change. */
+/** Pins the wire format between members. It must not change, because other versions read it. */
 final class WireFormTest {
   private static final List<Frame> FRAMES =
       List.of(
@@ -55,7 +55,8 @@ final class WireFormTest {
     return FrameBatch.parse(Bytes.of(bytes));
   }
 
-  /** After UNWELCOME a member gives up its data directory; a later release may mean less by it. */
+  /** An unknown refusal must not count as UNWELCOME, which makes a member abandon its data
+   * directory. The later release may mean something less severe. */
   @Test
   void unknownRefusalOfLaterReleaseIsOnlyShown() {
     Rejection rejection =

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Tests of the peer network, over real connections of this machine. */
+/** Tests of the peer network over real loopback connections. */
 @NullMarked
 package io.cairn.networkgrpc;
 

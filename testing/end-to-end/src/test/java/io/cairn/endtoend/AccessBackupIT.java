@@ -30,7 +30,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users and roles travel with backups: from Cairn to etcd, and from etcd to Cairn. */
+/** Backups preserve users and roles, both from Cairn to etcd and from etcd to Cairn. */
 @Concurrent
 final class AccessBackupIT {
   private static final String CHEAP_HASHES = "--bcrypt-cost=4";
@@ -58,7 +58,7 @@ final class AccessBackupIT {
     assertUsersAreThere(ServerProcess.Kind.CAIRN, data);
   }
 
-  /** Since 3.6 backups are restored by a tool of their own. */
+  /** Since version 3.6, etcd restores backups with a separate tool. */
   private static String etcdsTool() {
     boolean hasOwn =
         Arrays.stream(System.getenv("PATH").split(File.pathSeparator, -1))
@@ -73,7 +73,7 @@ final class AccessBackupIT {
     assertThat(ended.exitCode()).as("%s", ended.lines()).isZero();
   }
 
-  /** Takes a backup of a server with users, as one of them. */
+  /** Takes a backup of a server that has users, while logged in as one of those users. */
   private Path backup(ServerProcess.Kind kind) throws Exception {
     Path file = folder.resolve("backup.db");
     try (ServerProcess server = ServerProcess.start(kind, folder.resolve("source"), CHEAP_HASHES);

@@ -35,7 +35,7 @@ import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
 import java.io.IOException;
 import java.time.Duration;
 
-/** The method for each request of {@link RandomAccess}. */
+/** Calls the matching gRPC method for each request of {@link RandomAccess}. */
 final class AccessCalls {
   private AccessCalls() {}
 

@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Cairn responds to random requests of different users as etcd 3.7 does.
  *
- * <p>Older releases of etcd omit some of the checks, and Debian has only those. The responses of
+ * <p>Older releases of etcd omit some of the checks, and Debian packages only older releases. The
+ * responses of
  * etcd 3.7.1 are therefore recorded, as one checksum per hundred requests. With {@code
  * -Dcairn.record=true} and etcd 3.7 in {@code PATH}, the test sends each request to both servers,
  * shows the first difference, and records the checksums again.
@@ -99,7 +100,7 @@ final class AccessDifferentialIT {
     return lines;
   }
 
-  /** Tokens that are outdated as soon as users or roles change. */
+  /** Configures signed tokens, which become outdated as soon as users or roles change. */
   private String signedTokens() throws IOException {
     Path secret = Files.writeString(directory.resolve("secret"), "s".repeat(64));
     return "jwt,priv-key=" + secret + ",sign-method=HS256,ttl=1h";
@@ -153,7 +154,8 @@ final class AccessDifferentialIT {
         }
         String answer =
             TextFormat.printer().printToString(comparable(AccessCalls.call(session, request)));
-        // Cairn refuses the signed tokens that these requests revoke. etcd does so only for keys.
+        // These requests revoke signed tokens. Cairn refuses a revoked token in every request, but
+        // etcd refuses it only in requests for keys.
         switch (request) {
           case AuthUserDeleteRequest deleted -> sessions.remove(deleted.getName());
           case AuthUserChangePasswordRequest changed -> sessions.remove(changed.getName());
@@ -187,7 +189,7 @@ final class AccessDifferentialIT {
     }
   }
 
-  /** The answer without what differs between two servers: ids, sizes and the time that is left. */
+  /** Strips the fields that differ between two servers: IDs, sizes and remaining TTLs. */
   private static Message comparable(Message answer) {
     if (answer instanceof StatusResponse) {
       return StatusResponse.getDefaultInstance();

@@ -15,9 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The JVM links all classes of the start-up cache before it calls the server, and loads every class
- * that their verification needs. If that is a class of a signed jar, each start spends a quarter of
+ * that their verification needs. If such a class is in a signed jar, each start spends a quarter of
  * a second on the signature. A cached class must therefore not catch an exception of BouncyCastle,
- * or pass one of its types as a supertype. {@code -Xlog:aot+verification=trace} names the culprit.
+ * or pass a BouncyCastle type as a supertype. {@code -Xlog:aot+verification=trace} names the
+ * culprit.
  */
 final class AotCacheTest {
   private static final long SECONDS_MAX = 60;
@@ -39,7 +40,7 @@ final class AotCacheTest {
     assertThat(loaded(log, "file:")).noneMatch(name -> name.startsWith("org.bouncycastle."));
   }
 
-  /** Machine code would be for the processor of the build, and crash on an older one. */
+  /** Cached machine code would target the build machine's CPU, and would crash on an older CPU. */
   @Test
   void cacheHoldsNoMachineCode(@TempDir Path folder) throws Exception {
     Path log = folder.resolve("code.log");

@@ -24,8 +24,8 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
 /**
- * A random history of one client that is a function of its seed alone, played on a server, and what
- * can be seen of it: every answer, and the hash of the history at many revisions.
+ * Runs one client's random workload against a server. The seed alone determines the workload. Every
+ * response is recorded, as is the history's hash at many revisions.
  */
 final class BackendHistory {
   private static final int KEYS = 800;
@@ -43,7 +43,7 @@ final class BackendHistory {
   private long revision = 1;
   private long compacted;
 
-  /** A server that is not durable is not restarted; everything else is the same. */
+  /** If {@code durable} is false, the workload skips the restarts and is otherwise the same. */
   BackendHistory(long seed, ServerProcess server, boolean durable) {
     random = new SplittableRandom(seed);
     this.server = server;
@@ -51,7 +51,7 @@ final class BackendHistory {
     client = new GrpcClient(server.port());
   }
 
-  /** Executes about so many operations; returns the observations, a line for each. */
+  /** Executes about this many operations, and returns one line per observation. */
   List<String> play(int operations) throws Exception {
     try {
       int nextLook = OPERATIONS_BETWEEN_LOOKS;
@@ -75,7 +75,7 @@ final class BackendHistory {
     }
   }
 
-  /** Returns how many operations that was. */
+  /** Executes one random step, and returns the number of operations in it. */
   private int step() {
     int die = random.nextInt(100);
     if (die < 50) {
@@ -155,7 +155,7 @@ final class BackendHistory {
                 now.getCompactRevision(),
                 now.getHash(),
                 answers.getValue()));
-    // Not at the compact revision, where members that were started since have another hash.
+    // This avoids the compact revision, whose hash changes when a member restarts.
     long at = revision - random.nextLong(Math.max(1, revision - compacted));
     if (at > compacted) {
       HashKVResponse then =

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class BackendsIT {
   private static final List<String> BACKENDS = List.of("lmdb", "memory", "rocksdb", "sqlite");
 
-  /** {@code -Dcairn.operations=1000000} makes the histories as long as one has patience. */
+  /** The length of each history. Set {@code -Dcairn.operations=1000000} for a long run. */
   private static final int OPERATIONS = Integer.getInteger("cairn.operations", 3_000);
 
   private static final long SEED = Long.getLong("cairn.seed", System.nanoTime());
@@ -40,7 +40,7 @@ final class BackendsIT {
   @Test
   void equalHistoriesGiveEqualAnswersAndHashesOnEveryBackend() throws Exception {
     Map<String, List<String>> seen = new LinkedHashMap<>();
-    // One client each, which waits most of the time, so all of them at once.
+    // All backends run concurrently, because each has a single client that mostly waits.
     try (ExecutorService players = Executors.newFixedThreadPool(BACKENDS.size())) {
       Map<String, Future<List<String>>> playing = new LinkedHashMap<>();
       BACKENDS.forEach(backend -> playing.put(backend, players.submit(() -> play(backend))));
@@ -88,7 +88,7 @@ final class BackendsIT {
         assertThat(engines).hasSize(1);
         assertThat(libraries.split(" ")).anyMatch(engines.getFirst()::startsWith);
       }
-      // The package brings the libraries along, so that nothing has to be unpacked.
+      // The package includes the native libraries, so nothing has to be unpacked.
       assertThat(scratch.resolve("natives")).isEmptyDirectory();
     }
   }
@@ -127,7 +127,7 @@ final class BackendsIT {
     assertThat(scratch.resolve("data/member/engine-1/content")).isNotEmptyFile();
   }
 
-  /** The example's sources, compiled as its author would. */
+  /** Compiles and packages the example backend as a plugin author would. */
   private void packToyBackend(Path jar) throws Exception {
     Path example = Path.of("../../examples/toy-backend/src/main");
     Path classes = scratch.resolve("classes");

@@ -9,7 +9,8 @@ import io.cairn.conformancetests.StorageDifferential;
 import io.cairn.spi.storage.StorageBackend;
 import java.util.List;
 
-/** The same for longer: {@code -Dcairn.differential.seconds} is set by the profile ci. */
+/** Runs the differential test on all backends. The profile {@code ci} sets {@code
+ * -Dcairn.differential.seconds} for a longer run. */
 @Concurrent
 final class BackendsSideBySideIT extends StorageDifferential {
   @Override

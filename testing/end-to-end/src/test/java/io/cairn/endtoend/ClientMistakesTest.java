@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever a client sends, it gets etcd's answer, and the server serves and logs as before. */
+/** An invalid request gets the same response as from etcd, and affects neither service nor the log.
+ */
 @Tag("slow")
 final class ClientMistakesTest {
   private static final int MEBIBYTE = 1 << 20;
@@ -106,7 +107,7 @@ final class ClientMistakesTest {
         List.of(
             "EHLO localhost\r\n\r\n".getBytes(US_ASCII),
             HexFormat.of().parseHex("16030100050100000000"), // The beginning of TLS.
-            // HTTP/2 in order, then a frame that is longer than frames may be.
+            // A valid HTTP/2 preface is followed by an oversized frame.
             "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0\u007f\u007f\u007f\0\0\0\0\0\1"
                 .getBytes(US_ASCII),
             new byte[10_000]);
@@ -131,7 +132,7 @@ final class ClientMistakesTest {
     try {
       socket.getInputStream().transferTo(answer);
     } catch (SocketException e) {
-      // A server that closes before it has read everything resets the connection, as it should.
+      // A reset is expected when the server closes the connection with input still unread.
       assertThat(e).hasMessageContaining("reset");
     }
     return answer.toByteArray();

@@ -10,8 +10,9 @@ import org.junit.jupiter.api.Tag;
 /**
  * Lets an integration test run concurrently with two other classes that have this annotation.
  *
- * <p>The test must pass on a loaded machine, so it asserts no duration and starts no cluster: the
- * connections between members time out under load. All other integration tests run one at a time.
+ * <p>The test must pass on a loaded machine, so it must not assert durations. It must not start a
+ * cluster either, because the connections between members time out under load. All other
+ * integration tests run one at a time.
  */
 @Tag("concurrent")
 @Retention(RetentionPolicy.RUNTIME)

@@ -38,7 +38,7 @@ final class ConformanceResultsIT {
   private static final List<String> GROUPS =
       List.of("PUT", "DELETE", "TXN", "LEASE", "PERM", "LOCK");
 
-  /** The beginning of the names of the classes that run the kit for each kind. */
+  /** For each kind of plugin, the name prefix of the classes that run its kit. */
   private static final Map<Kind, String> KITS =
       Map.of(
           Kind.STORAGE, "Storage",

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The archive has exactly the expected content: a library that was added by another one is noticed
- * here. The Java runtime and the libraries of one platform are left out.
+ * The archive has exactly the expected content, so a new transitive dependency fails this test. The
+ * Java runtime and platform-specific libraries are not compared.
  */
 final class DistributionContentsTest {
   private static final String LIST = "distribution-contents.txt";
@@ -27,7 +27,8 @@ final class DistributionContentsTest {
     assertThat(files()).containsExactlyElementsOf(listed());
   }
 
-  /** What is found by its name while the server runs, no step of the build misses. */
+  /** These modules are looked up by name at run time, so no build step would notice their absence.
+   */
   @Test
   void runtimeHasTheModulesThatNoClassNames() throws IOException {
     assertThat(Files.readString(home().resolve("runtime/release")))

@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 /**
  * A command in a {@code console} block of the manual.
  *
- * @param line the input
- * @param output the output according to the page, with {@code ...} for anything
+ * @param line the command line
+ * @param output the documented output, in which {@code ...} matches any text
  */
 public record DocumentedCommand(String line, String output) {
   private static final Pattern SESSION =
@@ -35,7 +35,7 @@ public record DocumentedCommand(String line, String output) {
     return commands;
   }
 
-  /** Whether the page shows this output. */
+  /** Returns whether {@code actual} matches the documented output. */
   public boolean prints(String actual) {
     String pattern =
         Stream.of(output.split(Pattern.quote("..."), -1))

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The same requests, sent to etcd and to Cairn, get the same answers and leave the same history.
+ * Given the same requests, etcd and Cairn return the same responses and store the same history.
  */
 @Concurrent
 final class EtcdDifferentialIT {
@@ -117,7 +117,7 @@ final class EtcdDifferentialIT {
     }
   }
 
-  /** The answer without the ids of the member and its cluster, which differ between two servers. */
+  /** Strips the member ID and the cluster ID, which differ between two servers. */
   private static Message withoutIdentity(Message answer) {
     var field = answer.getDescriptorForType().findFieldByName("header");
     ResponseHeader header = (ResponseHeader) answer.getField(field);

@@ -15,7 +15,7 @@ public final class Etcdctl {
 
   private final String endpoint;
 
-  /** For one endpoint, or several divided by commas. */
+  /** Takes one endpoint or a comma-separated list. */
   public Etcdctl(String endpoint) {
     this.endpoint = endpoint;
   }
@@ -56,7 +56,7 @@ public final class Etcdctl {
     }
   }
 
-  /** Starts a command that goes on until it is ended; the caller ends it. */
+  /** Starts a command that runs indefinitely. The caller must terminate the process. */
   Process start(String... arguments) throws IOException {
     return builder(arguments).redirectErrorStream(true).start();
   }

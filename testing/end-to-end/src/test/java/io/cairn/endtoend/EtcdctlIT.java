@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** etcdctl 3.4, unmodified, finds nothing to complain about. */
+/** An unmodified etcdctl 3.4 works with Cairn. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Concurrent
 final class EtcdctlIT {

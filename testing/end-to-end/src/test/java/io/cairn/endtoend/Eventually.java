@@ -9,14 +9,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Waits for something that can be seen, with a deadline. */
+/** Polls for an observable condition until a deadline. */
 public final class Eventually {
   private static final Semaphore NEVER = new Semaphore(0);
   private static final long LOOK_AGAIN_MILLIS = 20;
 
   private Eventually() {}
 
-  /** Looks until {@code look} finds something; an exception counts as nothing found. */
+  /** Polls until {@code look} returns a value. An exception counts as an empty result. */
   public static <T> T find(String what, Duration max, Callable<Optional<T>> look) throws Exception {
     long deadline = System.nanoTime() + max.toNanos();
     @Nullable Exception last = null;
@@ -38,12 +38,12 @@ public final class Eventually {
     }
   }
 
-  /** Looks until {@code look} says so. */
+  /** Polls until {@code look} returns true. */
   public static void holds(String what, Duration max, Callable<Boolean> look) throws Exception {
     find(what, max, () -> look.call() ? Optional.of(true) : Optional.empty());
   }
 
-  /** Waits for the end of threads that were asked to end. */
+  /** Joins threads that were already asked to stop. */
   public static void end(List<Thread> threads, Duration max) {
     long deadline = System.nanoTime() + max.toNanos();
     for (Thread thread : threads) {

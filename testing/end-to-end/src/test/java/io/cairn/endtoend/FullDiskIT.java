@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * The errors and the remaining data of engines when a file system is full (S4, S7, S8). Needs a
- * file system of 16 to 256 MiB for this test alone, which root can create:
+ * Tests which errors engines report, and which data survives, when a file system is full (S4, S7,
+ * S8). The test needs a dedicated file system of 16 to 256 MiB. Root can create one:
  *
  * <pre>
  * mount -t tmpfs -o size=24m tmpfs /mnt/small

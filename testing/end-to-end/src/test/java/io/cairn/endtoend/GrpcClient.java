@@ -31,7 +31,7 @@ public final class GrpcClient implements AutoCloseable {
     this("127.0.0.1", port);
   }
 
-  /** Connects when it is first used. */
+  /** Creates a client that connects on first use. */
   public GrpcClient(String host, int port) {
     this.connection =
         NettyChannelBuilder.forAddress(host, port)
@@ -46,7 +46,7 @@ public final class GrpcClient implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** The same connection, with a token in all calls. */
+  /** Returns a client that shares this connection and sends {@code token} with every call. */
   GrpcClient as(String token) {
     Metadata metadata = new Metadata();
     metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
@@ -56,7 +56,7 @@ public final class GrpcClient implements AutoCloseable {
             connection, MetadataUtils.newAttachHeadersInterceptor(metadata)));
   }
 
-  /** Tries again at the next request even if the server could not be reached a moment ago. */
+  /** Resets the connection backoff, so that the next request tries to connect immediately. */
   public void reconnect() {
     connection.resetConnectBackoff();
   }
@@ -65,12 +65,12 @@ public final class GrpcClient implements AutoCloseable {
     return kv(TimeUnit.SECONDS.toMillis(SECONDS_MAX));
   }
 
-  /** The same with less patience. */
+  /** Returns a stub with a deadline of {@code millisMax}. */
   public KVGrpc.KVBlockingStub kv(long millisMax) {
     return KVGrpc.newBlockingStub(channel).withDeadlineAfter(millisMax, TimeUnit.MILLISECONDS);
   }
 
-  /** For many requests at a time, without a deadline. */
+  /** Returns a stub for concurrent requests, without a deadline. */
   public KVGrpc.KVFutureStub kvFuture() {
     return KVGrpc.newFutureStub(channel);
   }
@@ -107,13 +107,13 @@ public final class GrpcClient implements AutoCloseable {
     return maintenance(TimeUnit.SECONDS.toMillis(SECONDS_MAX));
   }
 
-  /** The same with less patience. */
+  /** Returns a stub with a deadline of {@code millisMax}. */
   public MaintenanceGrpc.MaintenanceBlockingStub maintenance(long millisMax) {
     return MaintenanceGrpc.newBlockingStub(channel)
         .withDeadlineAfter(millisMax, TimeUnit.MILLISECONDS);
   }
 
-  /** Calls {@code method}, such as {@code etcdserverpb.KV/Put}, with whatever bytes. */
+  /** Calls {@code method}, such as {@code etcdserverpb.KV/Put}, with arbitrary bytes. */
   byte[] call(String method, byte[] request) {
     return ClientCalls.blockingUnaryCall(
         channel,

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Locks and elections of the Java API exclude those of etcdctl, and the other way round. */
+/** Locks and elections provide mutual exclusion between the Java API and etcdctl. */
 final class JavaLocksIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** jetcd sets up users, logs in, and gets a new token by itself when its own is not valid. */
+/** jetcd creates users, logs in, and automatically replaces an invalid token. */
 final class JetcdLoginTest {
   private static final long SECONDS_MAX = 30;
 
@@ -35,7 +35,7 @@ final class JetcdLoginTest {
       assertThatThrownBy(() -> await(kv.put(bytes("/other"), bytes("1"))))
           .hasMessageContaining("permission denied");
 
-      // All tokens end with access control; the client holds one of them.
+      // Disabling authentication invalidates all tokens, including the client's.
       await(administrator.getAuthClient().authDisable());
       try (Client anonymous = Client.builder().endpoints(server.endpoint()).build()) {
         await(anonymous.getAuthClient().authEnable());

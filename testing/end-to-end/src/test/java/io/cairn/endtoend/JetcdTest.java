@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** jetcd, as it comes from Maven Central, drives a server from end to end. */
+/** Tests a server end to end with the unmodified jetcd from Maven Central. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class JetcdTest {
   private static final long SECONDS_MAX = 30;

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Kills a server under load again and again: every acknowledged write is there afterwards, at its
- * revision, and no revision is given out twice. {@code -Dcairn.kills=200} for the long run.
+ * Repeatedly kills a server under load. Every acknowledged write must survive at its revision, and
+ * no revision may be assigned twice. Set {@code -Dcairn.kills=200} for a long run.
  */
 @Concurrent
 final class KillIT {
@@ -83,7 +83,7 @@ final class KillIT {
           public void onSuccess(PutResponse response) {
             String other = ledger.put(response.getHeader().getRevision(), token);
             if (other != null) {
-              // Kept under a revision that no answer has, so that the check reports it.
+              // The duplicate is stored under an impossible revision, so that the check reports it.
               ledger.put(-tokens.incrementAndGet(), other + " shares a revision with " + token);
             }
             acknowledged.countDown();
@@ -94,8 +94,8 @@ final class KillIT {
 
           @Override
           public void onFailure(Throwable failure) {
-            // The server has been killed: the outcome of this write is unknown, so nothing is
-            // claimed.
+            // The server was killed. The outcome of this write is unknown, so the test asserts
+            // nothing about it.
             over.set(true);
           }
         },

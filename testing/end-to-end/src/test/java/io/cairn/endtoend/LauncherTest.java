@@ -21,7 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The packaged server can be called from anywhere, in whatever way, with nothing set. */
+/** The packaged server starts from any directory with an empty environment, however it is invoked.
+ */
 @Tag("slow")
 final class LauncherTest {
   private static final Path LAUNCHER = ServerProcess.launcher();
@@ -39,7 +40,7 @@ final class LauncherTest {
     assertThat(version.lines()).anyMatch(line -> line.matches("Cairn Version: [0-9].*"));
   }
 
-  /** As in distributions of others, which need not have the launcher. */
+  /** Third-party distributions may omit the launcher. */
   @Test
   void versionIsPrintedWithoutLauncher() throws Exception {
     List<String> command =
@@ -61,7 +62,7 @@ final class LauncherTest {
     assertHelps(ServerProcess.run(null, Map.of(), help(LAUNCHER.toString())));
   }
 
-  /** Java ignores a command for a method that a later version has renamed. */
+  /** The JVM silently ignores a compile command whose method has been renamed. */
   @Test
   void methodThatIsCompiledEarlyExists() throws Exception {
     Matcher command =
@@ -80,7 +81,7 @@ final class LauncherTest {
     assertHelps(ServerProcess.run(BIN, Map.of(), help("./cairn")));
   }
 
-  /** POSIX: {@code cd} searches relative folders in CDPATH first, and prints the result. */
+  /** In POSIX, {@code cd} looks up a relative path in CDPATH first, and prints the result. */
   @Test
   void searchPathOfTheShellDoesNotLeadAstray() throws Exception {
     Files.createDirectories(scratch.resolve("bin"));
@@ -121,12 +122,12 @@ final class LauncherTest {
     assertHelps(ServerProcess.run(null, environment, help(LAUNCHER.toString())));
   }
 
-  /** In the arithmetic of a shell 0512 is octal, and 0900 no number. */
+  /** In shell arithmetic, 0512 is octal and 0900 is invalid. */
   @Test
   void memoryBudgetIsDecimal() throws Exception {
     Map<String, String> environment = Map.of("CAIRN_JAVA_OPTIONS", "-XX:+PrintCommandLineFlags");
     for (int megabytes : List.of(512, 900)) {
-      // Java prints its flags, and the server refuses its own.
+      // The JVM prints its flags, and the server then exits because of the unknown flag.
       List<String> command =
           List.of(LAUNCHER.toString(), "--memory-budget", "0" + megabytes + "M", "--no-such");
 
@@ -136,7 +137,7 @@ final class LauncherTest {
     }
   }
 
-  /** POSIX: a shell starts what stands before {@code &} in a script with SIGINT ignored. */
+  /** A POSIX shell starts a script's background commands with SIGINT ignored. */
   @Test
   void serverInTheBackgroundOfAScriptStopsByInterruptOnly() throws Exception {
     String script =
@@ -169,7 +170,7 @@ final class LauncherTest {
     Map<String, String> environment = Map.of("PATH", "/usr/bin:/bin");
 
     var help = ServerProcess.run(scratch, environment, List.of(link.toString(), "--help"));
-    // At this level no member logs that it serves.
+    // This log level suppresses the members' readiness message.
     List<String> start = List.of(link.toString(), "data", "--backend=clay", "--log-level=error");
     var ended = ServerProcess.run(scratch, environment, start);
 
@@ -242,7 +243,7 @@ final class LauncherTest {
         .endsWith(" --x\n");
   }
 
-  /** Members without a backend end before they listen anywhere. */
+  /** With an invalid backend, the members exit before they open a port. */
   @Test
   void localClusterRenewsCertificatesThatEndSoon() throws Exception {
     List<String> start =
@@ -264,7 +265,7 @@ final class LauncherTest {
     return path.toAbsolutePath().normalize().toString();
   }
 
-  /** Java rounds the heap up to whole pages, and those of arm64 may have 512 MB. */
+  /** The JVM rounds the heap up to whole pages, and a huge page on arm64 can be 512 MB. */
   @ParameterizedTest
   @CsvSource({
     "[always] madvise never, 2097152, true",

@@ -24,8 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Contenders for one lock. Each holder records its presence in a transaction that depends on the
- * lock's key, and sees in the same transaction whether another one is present.
+ * Clients that contend for one lock. Each holder writes a presence key in a transaction that is
+ * conditional on the lock's key. The same transaction reads the presence keys of any other holders.
  */
 public final class LockContest {
   private static final ByteString NAME = ByteString.copyFromUtf8("contest");
@@ -36,7 +36,7 @@ public final class LockContest {
 
   private final List<GrpcClient> clients;
 
-  /** Contenders that speak to any of {@code clients}. */
+  /** Creates a contest whose contenders may use any of {@code clients}. */
   public LockContest(List<GrpcClient> clients) {
     this.clients = clients;
   }
@@ -44,7 +44,7 @@ public final class LockContest {
   /**
    * Lets {@code count} contenders take the lock, each several times.
    *
-   * @return how many were present each time that one was
+   * @return the number of holders observed at each acquisition
    */
   public List<Integer> run(int count, int rounds, long secondsMax)
       throws InterruptedException, ExecutionException, TimeoutException {
@@ -72,13 +72,14 @@ public final class LockContest {
           present.add(seen);
         }
       } catch (StatusRuntimeException e) {
-        // The member went, or the leader: another one is asked, with another lease.
+        // The member or the leader has failed. The contender retries on another member with a new
+        // lease.
       }
     }
     return present;
   }
 
-  /** Takes the lock once, and gives it back or lets its lease end. */
+  /** Acquires the lock once, and releases it by unlocking or by revoking the lease. */
   private static int hold(GrpcClient client, int number, boolean byLease) {
     long lease =
         client
@@ -108,7 +109,7 @@ public final class LockContest {
                                 RangeRequest.newBuilder().setKey(PRESENT).setRangeEnd(PRESENT_END)))
                     .build());
     if (byLease) {
-      // The lock and the presence end in one revision.
+      // The lock key and the presence key are deleted in the same revision.
       var _ = client.lease().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
     } else {
       var _ =

@@ -21,7 +21,7 @@ final class MigrateToolIT {
   private static final int SIGTERM_EXIT = 128 + 15;
   private static final int REQUESTS = 300;
 
-  /** From each to each other. */
+  /** The backends to migrate to, in order. */
   private static final List<String> WAY = List.of("lmdb", "sqlite", "rocksdb");
 
   @TempDir Path data;
@@ -52,7 +52,7 @@ final class MigrateToolIT {
 
       try (ServerProcess server = start(to)) {
         assertThat(seen(server)).as("from %s to %s", from, to).isEqualTo(before);
-        // It continues, and its new data is migrated in the next step.
+        // The server accepts more writes, and the next step migrates that data too.
         try (GrpcClient client = new GrpcClient(server.port())) {
           var _ = client.kv().put(SeenState.put("after " + to));
         }
@@ -111,7 +111,7 @@ final class MigrateToolIT {
     return ServerProcess.run(null, Map.of(), command);
   }
 
-  /** So many rows that a migration takes long enough to be killed. */
+  /** Writes enough rows that the test has time to kill a migration in progress. */
   private static void fillMore(GrpcClient client) {
     for (int i = 0; i < 300; i++) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();

@@ -8,13 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** Mounts and process numbers of a test's own, which many containers do not permit even to root. */
+/** Private mount and PID namespaces for a test. Many containers deny them even to root. */
 public final class Namespaces {
   private static final String UNSHARE = "/usr/bin/unshare";
 
   private Namespaces() {}
 
-  /** Skips the test where there are none. */
+  /** Skips the test if namespaces cannot be created. */
   public static void assumePermitted() throws Exception {
     assumeThat(Files.isExecutable(Path.of(UNSHARE))).as("unshare is installed").isTrue();
     ServerProcess.Ended tried =

@@ -16,9 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Power cuts while a native engine commits: {@code -Dcairn.images=1000} opens so many images of
- * each engine, {@code -Dcairn.engine=lmdb} those of one engine only. Images that are wrong are left
- * in {@code target/power-cuts}.
+ * Simulates power cuts while a native engine commits. {@code -Dcairn.images=1000} sets the number
+ * of disk images per engine, and {@code -Dcairn.engine=lmdb} selects one engine. Failing images are
+ * kept in {@code target/power-cuts}.
  */
 @Concurrent
 final class PowerCutIT {
@@ -26,10 +26,10 @@ final class PowerCutIT {
   private static final String ENGINE = System.getProperty("cairn.engine", "all");
   private static final long SEED = Long.getLong("cairn.seed", System.nanoTime());
 
-  /** Enough for SQLite to carry its log into its file, and for RocksDB to merge files. */
+  /** Enough commits for SQLite to checkpoint its log and for RocksDB to merge files. */
   private static final int COMMITS = IMAGES > 100 ? 400 : 150;
 
-  /** An engine, and the file that its processes share memory by, or nothing. */
+  /** A backend and its shared-memory file, if it has one. */
   record Row(StorageBackend backend, List<String> sharedMemory) {
     @Override
     public String toString() {
@@ -56,8 +56,8 @@ final class PowerCutIT {
 
     System.out.printf("power cuts of %s, seed %d: %s%n", name, SEED, report);
     if (name.equals("rocksdb")) {
-      // A known limitation, described in docs/backends.md: a MANIFEST that ends in zeros is
-      // refused, by name.
+      // RocksDB refuses a MANIFEST that ends in zeros, with an error that names the file. This
+      // known limitation is described in docs/backends.md.
       assertThat(report.failures())
           .allMatch(failure -> failure.contains("MANIFEST") && failure.contains("checksum"))
           .hasSizeLessThanOrEqualTo(1 + IMAGES / 100);

@@ -15,14 +15,14 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The behaviour of a server that may open only few files. */
+/** Tests a server with a low limit on open files. */
 final class ProcessLimitsTest {
-  /** As many as a member needs, and some clients. */
+  /** Enough file descriptors for a member and a few clients. */
   private static final int OPEN_FILES = 400;
 
   private static final int VALUE_BYTES = 1 << 20;
 
-  /** Enough for new segments of the log and new files of the engine. */
+  /** Enough puts to create new WAL segments and new engine files. */
   private static final int LARGE_PUTS = 100;
 
   @TempDir Path scratch;

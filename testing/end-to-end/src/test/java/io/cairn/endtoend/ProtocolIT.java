@@ -17,16 +17,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The protocol kit on Cairn, and on etcd, which wrote the protocol. */
+/** Runs the protocol kit against Cairn and against etcd, the reference implementation. */
 public final class ProtocolIT {
   private static final Path REPORTS = Path.of("target", "protocol");
 
-  /** Rules that old versions of etcd break in a race, so that most runs keep some of them. */
+  /** Rules that old versions of etcd break intermittently, because of a race. */
   private static final Set<String> BROKEN_IN_RARE_MOMENTS = Set.of("WATCH-11", "WATCH-16");
 
   @TempDir Path folder;
 
-  /** The default, and the others by turns: their own kit tries each of them every time. */
+  /** Returns the default backend and one other, chosen by the seed. The storage kit covers all
+   * backends in every build. */
   static List<String> backends() {
     List<String> others = List.of("lmdb", "memory", "sqlite");
     return List.of("rocksdb", others.get(Math.floorMod(Seeds.baseOfThisRun(), others.size())));
@@ -67,14 +68,15 @@ public final class ProtocolIT {
     }
   }
 
-  /** Keeps a report where a person finds it. */
+  /** Saves a report for later inspection. */
   public static void keep(Report report, String name) throws Exception {
     Files.createDirectories(REPORTS);
     Files.writeString(REPORTS.resolve(name + ".html"), report.toHtml());
     Files.writeString(REPORTS.resolve(name + ".json"), report.toJson());
   }
 
-  /** Fails with the verdict and the failures; the whole report would bury them in a build's log. */
+  /** Asserts conformance. The message has only the verdict and the failures, to keep the build log
+   * readable. */
   public static void assertConformant(Report report) {
     assertThat(report.conformant())
         .as("%s%n%s%n%s", report.verdict(), report.resultsWith(Outcome.FAILED), report.strays())

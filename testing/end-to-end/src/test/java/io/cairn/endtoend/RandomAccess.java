@@ -40,10 +40,10 @@ import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
 import java.util.List;
 import java.util.Random;
 
-/** Requests about users, roles, keys and leases, drawn at random over few names. */
+/** Generates random requests for users, roles, keys and leases from a small set of names. */
 @SuppressWarnings("AvoidValueSetter") // Numbers are drawn, not names.
 final class RandomAccess {
-  /** The users; the first administers. */
+  /** The users. The first is the administrator. */
   static final List<String> USERS = List.of("root", "ann", "bob", "cy", "nopw");
 
   private static final List<String> ROLES = List.of("r1", "r2", "r3", "root");
@@ -60,7 +60,7 @@ final class RandomAccess {
     return random.nextInt(100) < percent;
   }
 
-  /** A user that exists or not. */
+  /** Returns the name of a user, who may or may not exist. */
   String user() {
     return chance(5) ? "nobody" : pick(USERS.subList(chance(80) ? 1 : 0, USERS.size()));
   }
@@ -73,7 +73,7 @@ final class RandomAccess {
     return list.get(random.nextInt(list.size()));
   }
 
-  /** A request that changes users or roles, or asks for them. */
+  /** Returns a request that changes or reads users or roles. */
   Message management() {
     return switch (random.nextInt(22)) {
       case 0 ->
@@ -137,8 +137,8 @@ final class RandomAccess {
   }
 
   /**
-   * The same end whenever the same key is granted: where several permissions begin with one key,
-   * etcd does not find the one that is to be replaced.
+   * Returns a range end that depends only on the key. If several permissions start at the same key,
+   * etcd fails to find the permission to replace.
    */
   private static ByteString grantedEnd(ByteString key) {
     if (key.isEmpty()) {
@@ -160,7 +160,8 @@ final class RandomAccess {
     return chance(15) ? key.concat(ByteString.copyFromUtf8("x")) : key;
   }
 
-  /** None that ends before it begins: there the two differ. */
+  /** Returns a range end for the key. Inverted ranges are avoided, because etcd and Cairn differ on
+   * them. */
   private ByteString endFor(ByteString key) {
     ByteString end = key();
     boolean isVoid = ByteString.unsignedLexicographicalComparator().compare(end, key) <= 0;

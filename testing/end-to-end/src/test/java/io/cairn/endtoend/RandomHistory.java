@@ -12,10 +12,10 @@ import io.cairn.apiprotos.etcdserverpb.TxnRequest;
 import java.util.Random;
 
 /**
- * Requests drawn at random, over few keys so that they meet, and with every option that both
- * versions of the API know. Three things are left out. etcd 3.4 and 3.7 differ in the lease of a
- * key in a keys-only answer, and in which mistake of a transaction they report if it has several.
- * Sorting by a field in which keys are equal has no defined order.
+ * Generates random requests with every option that etcd 3.4 and 3.7 both support. The key set is
+ * small, so that requests overlap. Three cases are excluded. The two versions differ in the lease
+ * field of a keys-only response. They report different errors for a transaction that has several.
+ * Ties in a sort have no defined order.
  */
 @SuppressWarnings("AvoidValueSetter") // Numbers are drawn, not names.
 final class RandomHistory {
@@ -27,7 +27,7 @@ final class RandomHistory {
   private boolean deletesInTxn;
   private Mistake mistakeInTxn = Mistake.REVISION;
 
-  /** What the operations of one transaction may get wrong. */
+  /** The kinds of error that a transaction's operations may contain. */
   private enum Mistake {
     REVISION,
     LEASE,
@@ -39,8 +39,7 @@ final class RandomHistory {
   }
 
   /**
-   * Sets the latest revision, so that the generator requests revisions that exist, or only just
-   * not.
+   * Sets the latest revision. Generated requests use revisions that exist or are just out of range.
    */
   void revision(long latest) {
     revision = Math.max(revision, latest);
@@ -91,7 +90,7 @@ final class RandomHistory {
       case 1 -> range.setSortOrderValue(2).setSortTargetValue(0);
       case 2 -> range.setSortOrderValue(1 + random.nextInt(2)).setSortTargetValue(3);
       default -> {
-        // In key order, as most requests are.
+        // Most requests use key order.
       }
     }
     if (chance(15)) {
@@ -118,8 +117,8 @@ final class RandomHistory {
   }
 
   /**
-   * A transaction either deletes or keeps values and leases, since etcd 3.4 ends its process when
-   * one deletes a key and then keeps its value.
+   * Returns a transaction that may delete keys or keep existing values and leases, but never both.
+   * etcd 3.4 crashes if a transaction deletes a key and then keeps that key's value.
    */
   TxnRequest txn() {
     deletesInTxn = chance(50);

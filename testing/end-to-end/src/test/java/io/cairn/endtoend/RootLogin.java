@@ -17,7 +17,8 @@ public final class RootLogin {
 
   private RootLogin() {}
 
-  /** Enables it on the server that listens on this port of the loopback, without TLS. */
+  /** Enables authentication on the server at this loopback port. The connection does not use TLS.
+   */
   public static void enable(int port) {
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Skips the test classes that would begin after {@code -Dcairn.deadline}, in seconds since 1970,
- * and names them. A slow machine then reports what it has left out, instead of being stopped.
+ * Skips and lists the test classes that would start after {@code -Dcairn.deadline}, given in Unix
+ * seconds. On a slow machine, the build then reports the skipped tests instead of being killed.
  */
 public final class RunDeadline implements ExecutionCondition {
   @Override

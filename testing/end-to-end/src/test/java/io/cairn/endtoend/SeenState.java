@@ -17,7 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A history of all that a store knows, and what clients see of it: equal if the stores are. */
+/** Writes a varied history and reads back the client-visible state, so that stores can be compared.
+ */
 public final class SeenState {
   private static final int KEYS = 300;
   private static final long LEASE = 4711;
@@ -27,10 +28,11 @@ public final class SeenState {
   private SeenState() {}
 
   /**
-   * Puts, deletions, a lease with keys, transactions, compacted and readable old revisions.
+   * Writes a history of puts, deletions, transactions and leased keys.
    *
    * @param requests the number of changes
-   * @param compacts whether some are compacted; the content of etcd 3.4 does not show which
+   * @param compacts whether to compact part of the history. The data of etcd 3.4 does not show
+   * which revisions are compacted.
    */
   public static void fill(GrpcClient client, int requests, boolean compacts) {
     SplittableRandom random = new SplittableRandom(1);
@@ -81,9 +83,9 @@ public final class SeenState {
   }
 
   /**
-   * What clients can see: keys at some of the readable revisions, hashes one revision later, the
-   * lease. At the compact revision itself, a member that has compacted has another hash than one
-   * that was started since.
+   * Returns the client-visible state: the lease, the keys at some readable revisions, and the
+   * hashes one revision later. The compact revision itself is not hashed, because its hash changes
+   * when a member restarts.
    */
   public static List<String> of(GrpcClient client) {
     List<String> seen = new ArrayList<>();

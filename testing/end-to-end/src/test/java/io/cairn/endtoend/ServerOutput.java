@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the output of a process, and detects when it is ready. */
+/** Reads a server's output, and detects when the server is ready. */
 final class ServerOutput {
   private static final int LINES_KEPT = 400;
   private static final int LINES_TOLD = 20;
@@ -26,16 +26,16 @@ final class ServerOutput {
   private final @Nullable Path file;
 
   /**
-   * Begins to read.
+   * Starts reading the output.
    *
-   * @param file where every line is appended, too; nowhere if null
+   * @param file the file to which every line is also appended, or null
    */
   ServerOutput(Process process, @Nullable Path file) {
     this.file = file;
     Thread.ofPlatform().daemon().start(() -> read(process));
   }
 
-  /** Completes when the server serves clients; fails when its process ends before. */
+  /** Completes when the server is ready for clients, or fails if the process exits first. */
   CompletableFuture<Void> ready() {
     return ready;
   }
@@ -50,7 +50,7 @@ final class ServerOutput {
     return List.copyOf(lines);
   }
 
-  /** The same as one text; if everything is in a file only the very last of them. */
+  /** Returns the last lines as one string. The excerpt is shorter if a file has the full output. */
   String tail() {
     List<String> last = lines();
     return file == null

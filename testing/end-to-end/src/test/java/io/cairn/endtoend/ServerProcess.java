@@ -20,11 +20,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server of either kind on loopback, ended with the test, and at the latest with the JVM that
- * runs the tests.
+ * A Cairn or etcd process on loopback. It is terminated after the test, or at the latest when the
+ * test JVM exits.
  */
 public final class ServerProcess implements AutoCloseable {
-  /** Which server. */
+  /** The server implementation. */
   public enum Kind {
     CAIRN("../../distribution/target/cairn/bin/cairn"),
     ETCD("etcd");
@@ -35,7 +35,7 @@ public final class ServerProcess implements AutoCloseable {
       this.program = program;
     }
 
-    /** What to run. */
+    /** Returns the executable. */
     public String program() {
       return program;
     }
@@ -44,13 +44,13 @@ public final class ServerProcess implements AutoCloseable {
   private static final long START_SECONDS_MAX = 60;
   private static final long STOP_SECONDS_MAX = 30;
 
-  // Linux takes the ports of outgoing connections from 32768 on.
+  // Test ports stay below 32768, where Linux's ephemeral port range starts.
   private static final int PORT_MIN = 16_000;
   private static final int PORT_MAX = 32_000;
   private static final AtomicInteger PORTS =
       new AtomicInteger(ThreadLocalRandom.current().nextInt(PORT_MAX));
 
-  /** All that run, so that none is left when the tests are broken off. */
+  /** All running processes, tracked so that they can be killed if the tests are aborted. */
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
   static {
@@ -59,7 +59,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * The end of a process.
+   * The result of a process that has exited.
    *
    * @param lines its output
    */
@@ -79,10 +79,10 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * A server that is not started yet.
+   * Creates a server without starting it.
    *
-   * @param port where it will listen for clients
-   * @param log where everything that it prints is appended
+   * @param port the client port
+   * @param log the file to which the server's output is appended
    */
   public static ServerProcess prepare(List<String> command, int port, Path log) {
     return new ServerProcess(command, port, log);
@@ -93,14 +93,15 @@ public final class ServerProcess implements AutoCloseable {
     return start(kind, "m1", dataDir, more);
   }
 
-  /** The same with a name other than {@code m1}. */
+  /** Starts a server named {@code name} instead of {@code m1}, and waits until it serves clients.
+   */
   static ServerProcess start(Kind kind, String name, Path dataDir, String... more)
       throws Exception {
     int port = freePort();
     return start(new ServerProcess(command(kind, name, dataDir, port, more), port, null));
   }
 
-  /** Starts a Cairn in a shell that has run {@code limits}, such as {@code ulimit -n 400}. */
+  /** Starts Cairn in a shell that has run {@code limits}, such as {@code ulimit -n 400}. */
   public static ServerProcess startWithin(String limits, Path dataDir, String... more)
       throws Exception {
     int port = freePort();
@@ -121,16 +122,16 @@ public final class ServerProcess implements AutoCloseable {
     return server;
   }
 
-  /** Starts a server that is expected to refuse, and waits until it has ended. */
+  /** Launches a server that is expected to fail at startup, and waits until it exits. */
   static Ended startInVain(Path dataDir, String... more) throws Exception {
     return run(null, Map.of(), command(Kind.CAIRN, "m1", dataDir, freePort(), more));
   }
 
   /**
-   * Runs a command that ends by itself.
+   * Runs a command and waits until it exits.
    *
-   * @param folder where it runs; this process's own if null
-   * @param environment all that it finds in its environment
+   * @param folder the working directory, or null to inherit it
+   * @param environment the command's complete environment
    */
   public static Ended run(
       @Nullable Path folder, Map<String, String> environment, List<String> command)
@@ -185,8 +186,9 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * The same at one of the many addresses that loopback has. An outgoing connection never takes the
-   * port while the server is stopped, not even one that a client tries to make to this port.
+   * Returns a port that was free a moment ago at the given loopback address. The port is outside
+   * the ephemeral range. No outgoing connection can take it while the server is stopped, not even a
+   * TCP self-connection.
    */
   public static int freePort(InetAddress address) throws IOException {
     while (true) {
@@ -194,12 +196,12 @@ public final class ServerProcess implements AutoCloseable {
       try (ServerSocket _ = new ServerSocket(port, 1, address)) {
         return port;
       } catch (BindException e) {
-        // Another process has it: the next one may be free.
+        // The port is in use, so the loop tries the next one.
       }
     }
   }
 
-  /** Where it listens for clients. */
+  /** Returns the client port. */
   public int port() {
     return port;
   }
@@ -208,7 +210,7 @@ public final class ServerProcess implements AutoCloseable {
     return "http://127.0.0.1:" + port;
   }
 
-  /** Starts the process, and does not wait for anything. */
+  /** Starts the process without waiting for it. */
   public void launch() throws IOException {
     if (isRunning()) {
       throw new IllegalStateException("the server still runs");
@@ -233,14 +235,14 @@ public final class ServerProcess implements AutoCloseable {
     return last != null && last.isAlive();
   }
 
-  /** The number of the process. */
+  /** Returns the process ID. */
   public long pid() {
     return process().pid();
   }
 
   /**
-   * The peak resident memory of the process, without mapped program files, which the system drops
-   * when it needs memory.
+   * Returns the peak resident memory of the process. Mapped program files are excluded, because the
+   * system can evict them.
    */
   public long peakMegabytes() throws IOException {
     List<String> status = Files.readAllLines(Path.of("/proc", Long.toString(pid()), "status"));
@@ -252,7 +254,7 @@ public final class ServerProcess implements AutoCloseable {
     return Long.parseLong(line.replaceAll("\\D", ""));
   }
 
-  /** Ends the process as a power cut would, as far as a process can. */
+  /** Kills the process abruptly, to approximate a power cut. */
   public void kill() {
     var _ = process().destroyForcibly().onExit().join();
   }
@@ -265,13 +267,13 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Stops the process with SIGTERM and returns how it ended. */
+  /** Stops the process with SIGTERM and returns its exit code. */
   public int stop() throws Exception {
     signal("TERM"); // Process.destroy would also close the pipe that the server logs to.
     return awaitEnd(STOP_SECONDS_MAX).exitCode();
   }
 
-  /** Waits until the process has ended by itself. */
+  /** Waits until the process exits by itself. */
   public Ended awaitEnd(long secondsMax) throws Exception {
     if (!process().waitFor(secondsMax, TimeUnit.SECONDS)) {
       throw new AssertionError("the server did not stop; its log ends with\n" + output().tail());
@@ -280,7 +282,8 @@ public final class ServerProcess implements AutoCloseable {
     return new Ended(process().exitValue(), output().lines());
   }
 
-  /** Starts the same command again after it has ended, and waits until it serves clients. */
+  /** Restarts a server that has exited, with the same command, and waits until it serves clients.
+   */
   public void restart() throws Exception {
     launch();
     awaitReady();
@@ -291,7 +294,7 @@ public final class ServerProcess implements AutoCloseable {
     return output().tail();
   }
 
-  /** The same, line by line; all of them are there once the server has stopped. */
+  /** Returns the last log lines as a list. The list is up to date once the server has stopped. */
   public List<String> logLines() {
     return output().lines();
   }
@@ -319,7 +322,7 @@ public final class ServerProcess implements AutoCloseable {
     return last;
   }
 
-  /** Nothing that the developer has set, such as {@code ETCD_NAME}, reaches the process. */
+  /** Starts a process without the developer's environment variables, such as {@code ETCD_NAME}. */
   private static Process spawn(
       @Nullable Path folder, Map<String, String> environment, List<String> command)
       throws IOException {

@@ -28,7 +28,7 @@ final class StartMistakesTest {
   private static final Pattern DAMAGE = Pattern.compile("in '([^']+)' at offset ([0-9]+)");
   private static final int SIGTERM_EXIT = 128 + 15;
 
-  /** The largest batch with one small put, including headers. */
+  /** The maximum size of a batch with one small put, including headers. */
   private static final int SMALL_BATCH_BYTES_MAX = 512;
 
   @TempDir Path scratch;
@@ -58,7 +58,7 @@ final class StartMistakesTest {
   void dataDirectoryWithoutPermissionIsRefused() throws Exception {
     Path dataDir = Files.createDirectory(scratch.resolve("data"));
     Files.setPosixFilePermissions(dataDir, PosixFilePermissions.fromString("---------"));
-    // No permission keeps root out.
+    // File permissions do not apply to root.
     assumeThat(Files.isReadable(dataDir)).isFalse();
 
     var ended = ServerProcess.startInVain(dataDir);
@@ -185,7 +185,7 @@ final class StartMistakesTest {
     }
   }
 
-  /** Damages the first byte of {@code text} and returns where that is. */
+  /** Corrupts the first byte of {@code text} in the file, and returns that byte's offset. */
   private static int flipByteAt(Path file, String text) throws Exception {
     byte[] content = Files.readAllBytes(file);
     int at = new String(content, StandardCharsets.ISO_8859_1).indexOf(text);

@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The storage kit as it is handed out, one jar, on backends as they are handed out: one with native
- * libraries and one without. The modules of all four run the same suites.
+ * Runs the packaged storage kit, a single jar, against two packaged backends: one with native
+ * libraries and one without. All four backends run the same suites in their own modules.
  */
 @Concurrent
 final class StorageKitIT {
@@ -36,7 +36,7 @@ final class StorageKitIT {
     Path json = folder.resolve("report.json");
     List<String> command = kit();
     command.addAll(List.of("storage", "--backend", backend, "--json", json.toString()));
-    // The backends' modules try more seeds, and PowerCutIT more power cuts.
+    // The backends' modules try more seeds, and PowerCutIT tries more power cuts.
     command.addAll(List.of("--seed", Long.toString(Seeds.baseOfThisRun()), "--power-cuts=10"));
     for (Path jar : jarsOf(backend)) {
       command.addAll(List.of("--jar", jar.toString()));
@@ -60,7 +60,7 @@ final class StorageKitIT {
     assertThat(lines()).singleElement().asString().startsWith("cannot read '");
   }
 
-  /** Not a limit of the kit, which says nothing of time, but of this test's patience. */
+  /** Runs the kit. The timeout belongs to this test; the kit has no timing requirements. */
   private int run(List<String> command) throws Exception {
     Process process =
         new ProcessBuilder(command)
@@ -98,7 +98,7 @@ final class StorageKitIT {
     return new ArrayList<>(List.of(java.toString(), "-jar", found.getFirst().toString()));
   }
 
-  /** The backend's own, and the libraries of all. */
+  /** Returns the jar of this backend and the library jars of all backends. */
   private static List<Path> jarsOf(String backend) {
     return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
         .map(Path::of)

@@ -14,9 +14,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A stream of watchers, read step by step. */
+/** A watch stream that the test reads one response at a time. */
 public final class WatchCall implements AutoCloseable {
-  /** How many responses may wait here; the server keeps the others. */
+  /** The maximum number of buffered responses. Flow control holds back the rest on the server. */
   private static final int WAITING_MAX = 64;
 
   private sealed interface Step {
@@ -45,7 +45,7 @@ public final class WatchCall implements AutoCloseable {
     observer.call().onNext(request);
   }
 
-  /** The next response, if there is one in time; fails if the stream is over. */
+  /** Returns the next response, or empty after a timeout. Fails if the stream has closed. */
   public Optional<WatchResponse> next(Duration max) throws IOException, InterruptedException {
     Step step = steps.poll(max.toMillis(), TimeUnit.MILLISECONDS);
     return switch (step) {

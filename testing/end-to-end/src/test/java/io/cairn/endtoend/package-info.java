@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Real servers, real clients. Every test here starts processes on loopback with free ports and
- * temporary folders, and ends them. Classes named {@code *IT} need etcd or etcdctl or much time and
- * run in the profile {@code ci} only; they fail, and do not skip, where the programs are absent.
+ * Tests with real servers and real clients. Every test here starts processes on loopback with free
+ * ports and
+ * temporary directories, and stops the processes afterwards. Classes named {@code *IT} are slow or
+ * need etcd or etcdctl, so they run only in the profile {@code ci}. If those programs are missing,
+ * the tests fail instead of being skipped.
  * Start reading at {@link io.cairn.endtoend.ServerProcess}.
  */
 @NullMarked

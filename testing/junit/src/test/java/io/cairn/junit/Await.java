@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Waits for a state that has no future. The test's time limit interrupts the wait. */
+/** Polls for a condition that no {@code Future} signals. The test's timeout interrupts the wait. */
 final class Await {
   private Await() {}
 

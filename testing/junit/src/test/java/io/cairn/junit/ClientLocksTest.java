@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Leases, locks and elections of the Java API. */
 @CairnStore
 final class ClientLocksTest {
-  /** No test runs this long, so only {@link TestStore#advance} ends such a lease. */
+  /** No test runs this long, so only {@link TestStore#advance} makes such a lease expire. */
   private static final Duration TTL = Duration.ofHours(1);
 
   @Test
@@ -171,7 +171,8 @@ final class ClientLocksTest {
   }
 
   /**
-   * Tries again if the lease is lost, which is correct on a machine that stalls for a whole TTL.
+   * Retries if the lease is lost. Losing the lease is correct if the machine stalls for a whole
+   * TTL.
    */
   private static Lease outlivingItsTtl(TestStore store, CairnClient cairn) {
     while (true) {

@@ -37,7 +37,7 @@ final class FootprintTest {
     assertThat(program.waitFor()).as(said).isZero();
     Matcher report = REPORT.matcher(said);
     assertThat(report.matches()).as(said).isTrue();
-    // Machines that run tests have other work, too, so only the store's own share counts.
+    // The test checks CPU time instead of elapsed time, because the machine may be busy.
     assertThat(Long.parseLong(report.group("processor"))).as(said).isLessThan(START_MICROS_MAX);
     assertThat(Long.parseLong(report.group("memory"))).as(said).isLessThan(MEMORY_KILOBYTES_MAX);
   }

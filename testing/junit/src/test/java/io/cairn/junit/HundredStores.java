@@ -8,15 +8,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A program with a hundred stores at once, each with a client's port; says what that takes. */
+/** A program that runs a hundred stores, each with a client port, and reports their resource usage.
+ */
 final class HundredStores {
   private static final int STORES = 100;
 
   private HundredStores() {}
 
   /**
-   * Prints how long a store after the first takes to start, and how much of the processors that
-   * takes, both in microseconds; then the most memory that the process has had, in kilobytes.
+   * Prints the elapsed time and the CPU time to start an additional store, both in microseconds.
+   * Then prints the peak memory of the process in kilobytes.
    */
   public static void main(String[] arguments) throws Exception {
     List<TestStore> stores = new ArrayList<>();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The extension does the same under JUnit 5 and JUnit 6. */
+/** The extension behaves the same under JUnit 5 and JUnit 6. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class JUnitVersionsTest {
   /** Where the build puts the jars of JUnit 5. */

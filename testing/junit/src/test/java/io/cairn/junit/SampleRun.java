@@ -13,7 +13,7 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** Runs a class of tests by the JUnit that is on its class path, which may be any version. */
+/** Runs a test class with whichever JUnit version is on the class path. */
 public final class SampleRun {
   private SampleRun() {}
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Tests as users write them, which {@link JUnitVersionsTest} runs under each JUnit. */
+/** Sample user tests, which {@link JUnitVersionsTest} runs under each JUnit version. */
 final class Samples {
   private Samples() {}
 
@@ -52,7 +52,7 @@ final class Samples {
     }
   }
 
-  /** All tests have one store. */
+  /** All tests share one store. */
   @CairnStore(shared = true)
   static class OneStore {
     private static final Set<URI> SEEN = ConcurrentHashMap.newKeySet();
@@ -144,7 +144,7 @@ final class Samples {
     }
   }
 
-  /** Each test connects a client to the store of all. */
+  /** Each test connects a client to the shared store. */
   @CairnStore(shared = true)
   static class ClientsOfOneStore {
     @BeforeAll
@@ -159,7 +159,7 @@ final class Samples {
     }
   }
 
-  /** Fails, and is to say what the store saw. */
+  /** A failing test, whose report must include the store's activity. */
   @CairnStore
   static class Failing {
     @Test
@@ -169,7 +169,7 @@ final class Samples {
     }
   }
 
-  /** Fails before its test. */
+  /** Fails during setup, before the test runs. */
   @CairnStore(shared = true)
   static class FailingBefore {
     @BeforeAll
@@ -182,7 +182,7 @@ final class Samples {
     void test() {}
   }
 
-  /** Asks for a store of one test before there is a test. */
+  /** Requests a per-test store before any test has started. */
   @CairnStore
   static class TooEarly {
     @BeforeAll

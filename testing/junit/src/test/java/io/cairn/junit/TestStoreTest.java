@@ -33,7 +33,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What a store does with its time and its faults. */
+/** Tests the clock and the fault injection of a test store. */
 @CairnStore
 final class TestStoreTest {
   private static final long SECONDS_MAX = 60;
@@ -121,7 +121,8 @@ final class TestStoreTest {
     }
   }
 
-  /** The next event; a watch that is made anew says so first, without one. */
+  /** Returns the next event's value. Skips responses without events, which a re-created watch sends
+   * first. */
   private static String next(BlockingQueue<WatchResponse> responses) throws InterruptedException {
     WatchResponse response;
     do {
@@ -160,7 +161,7 @@ final class TestStoreTest {
     assertThat(Thread.interrupted()).isTrue();
   }
 
-  /** What the store does at the end of the test, too. */
+  /** The store is closed in the same way at the end of every test. */
   @Test
   void storeEndsAlsoWithAHangingDisk(@CairnStore TestStore hanging) {
     hanging.slowDisk(Duration.ofHours(1));
@@ -184,7 +185,8 @@ final class TestStoreTest {
     bind(port);
   }
 
-  /** Takes a port that no socket has, not even one that does not listen. */
+  /** Binds the port. Fails if any other socket is bound to it, even a socket that is not listening.
+   */
   private static void bind(int port) throws IOException {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(false);

@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * ARCHITECTURE.md lists every module, docs/lanes-and-locks.md every lane and lock of a server, and
- * the types that both name exist. So do the tests that any page names.
+ * ARCHITECTURE.md lists every module, and docs/lanes-and-locks.md lists every lane and lock of a
+ * server. Every type named in these two files exists. Every test named on any page exists.
  */
 final class ArchitectureMapTest {
   private static final String MAP = "ARCHITECTURE.md";
@@ -36,7 +36,7 @@ final class ArchitectureMapTest {
   private static final Pattern LANE =
       Pattern.compile("(?:\\.lane|lazily|LazyLane)\\((?:scheduler, )?\"(?<name>[^\"]+)\"");
 
-  /** A type, with a package's folder before it or a member behind it. */
+  /** Matches a type name, optionally preceded by a package directory or followed by a member. */
   private static final Pattern NAMED_TYPE =
       Pattern.compile("`(?:[a-z./-]+[./])?(?<type>[A-Z]\\w*[a-z]\\w*)");
 
@@ -110,7 +110,8 @@ final class ArchitectureMapTest {
     return complaints;
   }
 
-  /** One line for each of {@code required} that {@code page} lacks, and each type it invents. */
+  /** Reports each item of {@code required} that {@code page} lacks, and each nonexistent type on
+   * the page. */
   private static List<String> complaints(
       SourceTree tree, String page, Set<String> required, Set<String> types) {
     String text = SourceTree.read(tree.root().resolve(page));
@@ -125,7 +126,7 @@ final class ArchitectureMapTest {
     return complaints;
   }
 
-  /** One line for each type that {@code text} names by {@code naming} and that does not exist. */
+  /** Reports each nonexistent type that the pattern {@code naming} finds in {@code text}. */
   private static List<String> invented(
       String page, String text, Pattern naming, Set<String> types) {
     return naming

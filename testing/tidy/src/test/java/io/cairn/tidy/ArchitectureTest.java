@@ -80,7 +80,8 @@ final class ArchitectureTest {
           case TESTS -> testClasses;
         };
 
-    // Fails, too, when there is nothing to check: a package was renamed and the rule forgotten.
+    // The check also fails if no class matches, as when a package is renamed without updating the
+    // rule.
     row.rule().check(classes);
   }
 

@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** What code may do, depending on where it stands. */
+/** The rules for what code may do in each module and package. */
 final class CodeRules {
-  /** The modules and packages whose purpose is to reach the outside, for all the others. */
+  /** The modules and packages that access the outside world on behalf of all other code. */
   private static final String[] ADAPTERS = {
     "..io.cairn.apigrpc..",
     "..io.cairn.apihttp..",
@@ -46,11 +46,11 @@ final class CodeRules {
     "..io.cairn.spi.transport.sockets..",
     "..io.cairn.tls..",
     "..io.cairn.training..",
-    // A suite of tests, though published: it makes folders for engines and threads to disturb them.
+    // This published test suite creates directories for engines, and threads to stress the engines.
     "..io.cairn.conformancetests..",
   };
 
-  /** Programs for a terminal, and the one that gives the log its stream. */
+  /** The command-line programs, and the code that supplies the log's output stream. */
   private static final String[] PROGRAMS = {
     "..io.cairn.benchmarks..",
     "..io.cairn.cli..",
@@ -60,7 +60,7 @@ final class CodeRules {
     "..io.cairn.training..",
   };
 
-  /** Their order of iteration differs from run to run, or would invite to rely on it. */
+  /** Collections whose iteration order varies between runs, or is stable only by accident. */
   private static final Map<String, Set<String>> UNORDERED =
       Map.of(
           "java.util.HashMap", Set.of(),

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Java looks as google-java-format writes it. With {@code -Dtidy.fix=true} it is rewritten instead.
+ * Checks that Java sources follow google-java-format. {@code -Dtidy.fix=true} reformats them
+ * instead.
  */
 final class FormattingIT {
   @TempDir Path folder;
@@ -75,7 +76,8 @@ final class FormattingIT {
         });
   }
 
-  /** What {@code onChange} says of each file that would change, and what cannot be parsed. */
+  /** Returns the result of {@code onChange} for each file that would change, and any parse errors.
+   */
   private static List<String> formatAll(
       SourceTree tree, BiFunction<Path, String, Stream<String>> onChange) {
     return tree.filesEndingIn(".java").parallelStream()

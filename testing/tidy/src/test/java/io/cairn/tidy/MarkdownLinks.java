@@ -14,8 +14,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The links between our Markdown files and to other files of the tree. Links to the world outside
- * are left alone: whether they work does not depend on us.
+ * Checks the links from Markdown files to other files in the source tree. External links are not
+ * checked, because the project does not control their targets.
  */
 final class MarkdownLinks {
   private static final Pattern FENCE = Pattern.compile("^\\s*(```|~~~)");
@@ -33,7 +33,7 @@ final class MarkdownLinks {
     this.tree = tree;
   }
 
-  /** One line for each link that leads nowhere. */
+  /** Returns one line for each broken link. */
   List<String> complaints() {
     List<String> complaints = new ArrayList<>();
     for (Path file : tree.filesEndingIn(".md")) {
@@ -71,7 +71,8 @@ final class MarkdownLinks {
     return links;
   }
 
-  /** What links can point at: explicit anchors, and headings as the usual viewers name them. */
+  /** Returns a file's link targets: explicit anchors, and the anchors that viewers derive from
+   * headings. */
   private static Set<String> anchorsOf(Path file) {
     Set<String> anchors = new HashSet<>();
     Map<String, Integer> seen = new HashMap<>();

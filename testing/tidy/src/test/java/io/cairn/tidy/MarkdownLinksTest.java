@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Links in Markdown lead somewhere. */
+/** Every link in a Markdown file has an existing target. */
 final class MarkdownLinksTest {
   @TempDir Path folder;
 

@@ -23,14 +23,16 @@ import java.util.function.BiPredicate;
 /**
  * The permitted dependencies between modules.
  *
- * <p>Packages are matched by their end, {@code ..io.cairn.spi..}, so that the planted classes below
+ * <p>Packages are matched by suffix, as in {@code ..io.cairn.spi..}, so that the planted classes
+ * below
  * {@code planted.io.cairn} are judged by the very same rules.
  */
 final class ModuleRules {
-  /** Where names stand that released programs use for what has moved. */
+  /** The package that keeps the old names of moved classes, for compatibility with released
+   * programs. */
   private static final String FORMER = "io.cairn.consensusraft.network";
 
-  /** May name plugins, since choosing among them is what they do. */
+  /** The modules that may refer to plugins, because their purpose is to select plugins. */
   private static final Set<String> ASSEMBLERS =
       Set.of(
           "benchmarks",
@@ -144,14 +146,14 @@ final class ModuleRules {
       case "spi" -> true;
       case "apiprotos" -> from.equals("apigrpc") || from.equals("apihttp");
       case "apigrpc" -> from.equals("apihttp");
-      // What both need of TLS and HTTP/2 on Netty's connections is written once.
+      // The two modules share their Netty code for TLS and HTTP/2.
       case "grpctls" -> from.equals("apigrpc") || from.equals("networkgrpc");
       case "http2" -> Set.of("apigrpc", "apihttp", "networkgrpc").contains(from);
       default -> false;
     };
   }
 
-  /** Modules are always free to see themselves and what is not ours. */
+  /** A module may always depend on itself and on third-party code. */
   private static ArchCondition<JavaClass> dependOnlyOnModulesWhere(
       String description, BiPredicate<String, String> allowed) {
     return new ArchCondition<>("depend only on modules that " + description) {

@@ -15,14 +15,14 @@ import java.util.concurrent.Executor;
 import java.util.stream.BaseStream;
 
 /**
- * The parts of the JDK whose answers or effects differ from run to run: clocks, randomness,
+ * The parts of the JDK whose results or effects differ from run to run: clocks, randomness,
  * threads, files, the network, and defaults that the machine decides.
  *
  * <p>Calls, method references and field accesses are recognized, not mere mentions of a type: an
  * address, a path or a duration is a value like any other.
  */
 final class OutsideWorld {
-  /** Everything in these types counts. */
+  /** Every member of these types counts as outside access. */
   private static final Set<String> TYPES =
       Set.of(
           "java.io.File",
@@ -48,13 +48,14 @@ final class OutsideWorld {
           "java.util.concurrent.ThreadLocalRandom",
           "java.util.concurrent.ThreadPoolExecutor");
 
-  /** Everything in these packages counts, but for the values listed next. */
+  /** Everything in these packages counts as outside access, except for the value types listed next.
+   */
   private static final List<String> PACKAGES = List.of("java.net", "java.nio.channels");
 
   private static final Set<String> VALUES =
       Set.of("java.net.InetSocketAddress", "java.net.URI", "java.net.URISyntaxException");
 
-  /** Only these members of a type count, however they are called. */
+  /** These members count as outside access, with any arguments. */
   private static final Map<String, Set<String>> MEMBERS =
       Map.of(
           "java.lang.Math", Set.of("random"),
@@ -69,7 +70,7 @@ final class OutsideWorld {
           "java.util.random.RandomGenerator", Set.of("getDefault", "of"));
 
   /**
-   * Only these members of a type count, and only without arguments: with one, the caller chooses.
+   * These members count as outside access only without arguments. An argument replaces the default.
    */
   private static final Map<String, Set<String>> MEMBERS_WITHOUT_ARGUMENTS =
       Map.of(
@@ -79,8 +80,9 @@ final class OutsideWorld {
           "java.util.SplittableRandom", Set.of("<init>"));
 
   /**
-   * Classes that use a type without results that depend on it, by the type. The one that shares
-   * encoded events encodes an event again if the collector has freed it, to the same bytes.
+   * Maps a nondeterministic type to a class that may use it, because the class's results are
+   * unaffected. If an encoded event is garbage-collected, {@code SharedEvents} encodes it again to
+   * the same bytes.
    */
   private static final Map<String, String> WITHOUT_EFFECT =
       Map.of("java.lang.ref.WeakReference", "io.cairn.kernel.watch.SharedEvents");
@@ -120,7 +122,7 @@ final class OutsideWorld {
         && (member.equals("now") || member.startsWith("system") || member.startsWith("tick"));
   }
 
-  /** By default, futures run {@code *Async} callbacks, and time out, on threads of their own. */
+  /** By default, futures run {@code *Async} callbacks and timeouts on the JDK's own threads. */
   private static boolean usesTheCommonPool(AccessTarget target) {
     if (!target.getOwner().isAssignableTo(CompletionStage.class)
         || !(target instanceof CodeUnitAccessTarget code)) {

@@ -23,7 +23,7 @@ final class PackageDescriptionTest {
   private static final Pattern SOURCE_FILE =
       Pattern.compile("(?<module>.*/)src/(main|test)/java/(?<package>.+)/[^/]+");
 
-  /** A Javadoc comment of some words, before the package and its annotations. */
+  /** Matches a Javadoc comment of several words that precedes the package and its annotations. */
   private static final Pattern DESCRIPTION =
       Pattern.compile(
           "/\\*\\*(\\s|\\*)*\\w[^/]{20,}.*\\*/.*^package ", Pattern.DOTALL | Pattern.MULTILINE);
@@ -96,7 +96,7 @@ final class PackageDescriptionTest {
     return complaints;
   }
 
-  /** The sources of each package, under its module and its name. */
+  /** Returns the sources of each package, keyed by module and package name. */
   private static Map<String, List<Path>> sourcesByPackage(SourceTree tree) {
     Map<String, List<Path>> found = new TreeMap<>();
     for (Path source : tree.filesEndingIn(".java")) {

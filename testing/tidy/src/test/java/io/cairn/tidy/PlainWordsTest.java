@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Documents, messages and comments name the component that they are about, such as the client or
- * the leader, and use none of the indefinite pronouns for people.
+ * Documents, messages and comments must name the actor, such as the client or the leader, instead
+ * of using an indefinite pronoun.
  */
 final class PlainWordsTest {
   private static final Pattern PERSON =
@@ -24,7 +24,8 @@ final class PlainWordsTest {
 
   private static final Pattern PRODUCT = Pattern.compile("[^/]*/src/main/java/.*");
 
-  /** Comments, strings, and character literals, so that quotes in them begin no string. */
+  /** Matches comments and strings. Also matches character literals, so that a quote character is
+   * not mistaken for the start of a string. */
   private static final Pattern TEXT =
       Pattern.compile(
           "(?s)/\\*.*?\\*/|//[^\n]*+|'(?:\\\\.|[^'\\\\])++'|\"\"\".*?\"\"\""

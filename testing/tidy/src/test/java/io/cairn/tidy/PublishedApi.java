@@ -49,8 +49,8 @@ final class PublishedApi {
           "io.cairn.simulator.parts.Parts");
 
   /**
-   * Programs name these classes but call none of their methods: Dagger modules, whose methods use
-   * internal types, and the configuration, which a program only passes on.
+   * Programs name these classes but call none of their methods. The Dagger modules have methods
+   * that use internal types. The configuration is only passed through.
    */
   private static final List<String> NAMES =
       List.of(

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Programs that were compiled against the last release compile and run with this build. With {@code
- * -Dtidy.release=true} the additions of this build are kept compatible from then on.
+ * Programs that were compiled against the last release compile and run with this build. {@code
+ * -Dtidy.release=true} adds this build's new signatures to the baseline.
  */
 final class PublishedApiTest {
   private static final String RELEASED = "testing/tidy/src/test/resources/released-api.txt";

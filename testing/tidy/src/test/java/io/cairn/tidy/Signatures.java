@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 /**
  * Describes a class as lines of text. Each line is a promise that a program may rely on, so a later
  * version is compatible if it has every line of the earlier one. The exception is a line that ends
- * in {@code is abstract}: it is a demand on implementations, which may go away but must not be
- * added.
+ * in {@code is abstract}, which is a requirement on implementations. A later version may remove
+ * such a line but must not add one.
  */
 final class Signatures {
   private static final String EXTENSIBLE = " can be extended";
@@ -34,7 +34,7 @@ final class Signatures {
 
   private Signatures() {}
 
-  /** Says what would break a program that was compiled against {@code released}. */
+  /** Returns the changes that would break a program that was compiled against {@code released}. */
   static List<String> incompatibilities(Set<String> released, Set<String> offered) {
     Stream<String> removed =
         released.stream()
@@ -54,7 +54,7 @@ final class Signatures {
     return type.getName() + " " + typeParameters(type) + kind;
   }
 
-  /** All lines of a class and its nested classes. Inherited members count as its own. */
+  /** Returns all lines for a class and its nested classes, including inherited members. */
   static SortedSet<String> of(Class<?> type) {
     List<String> facts = new ArrayList<>();
     addSupertypes(type, facts);

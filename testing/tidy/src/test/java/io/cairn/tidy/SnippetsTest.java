@@ -63,7 +63,8 @@ final class SnippetsTest {
     return Files.writeString(place.resolve(type.group(1) + ".java"), code);
   }
 
-  /** The compiler's errors; classes that a page only mentions are those of the examples. */
+  /** Returns the compiler's errors. Classes that a page uses without defining them come from the
+   * examples. */
   private String complaints(SourceTree tree, List<Path> sources) throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter said = new StringWriter();

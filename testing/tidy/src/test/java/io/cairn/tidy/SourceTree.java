@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The source files, without the output of the build and Git's files. */
+/** The source files, excluding build output and Git's files. */
 final class SourceTree {
   private static final Set<String> NOT_OURS = Set.of("target", ".git", ".idea", "node_modules");
   private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
@@ -25,7 +25,7 @@ final class SourceTree {
     this.root = root;
   }
 
-  /** The tree that this test belongs to, whatever folder it is run from. */
+  /** Returns the tree that contains this test, regardless of the working directory. */
   static SourceTree ofThisBuild() {
     Path start = Path.of("").toAbsolutePath();
     for (Path at = start; at != null; at = at.getParent()) {
@@ -40,14 +40,14 @@ final class SourceTree {
     return root;
   }
 
-  /** The directories of the modules with code that the POMs list, except for the examples. */
+  /** Returns the directories of the POMs' modules that contain code, excluding the examples. */
   List<Path> modules() {
     return modulesAndExamples().stream()
         .filter(module -> !module.startsWith(root.resolve("examples")))
         .toList();
   }
 
-  /** The directories of all modules with code that the POMs list. */
+  /** Returns the directories of the POMs' modules that contain code, including the examples. */
   List<Path> modulesAndExamples() {
     return modulesOf(root).sorted().toList();
   }
@@ -59,7 +59,7 @@ final class SourceTree {
         : Stream.of(directory);
   }
 
-  /** All files with one of the endings, sorted. */
+  /** All files with one of the given suffixes, sorted. */
   List<Path> filesEndingIn(String... endings) {
     List<Path> found = new ArrayList<>();
     try {
@@ -87,7 +87,7 @@ final class SourceTree {
     return found.stream().sorted().toList();
   }
 
-  /** The path as it is named in complaints. */
+  /** Returns the path as shown in failure messages. */
   String name(Path file) {
     return root.relativize(file).toString();
   }

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Error Prone and NullAway report neither an error nor a warning in any module.
  *
- * <p>They do not run with the compiler, because Maven starts a new compiler twice per module, and
- * loading and warming up the checks each time would take most of the build. {@code
+ * <p>The checks run separately from compilation, because Maven starts a new compiler twice per
+ * module. Loading and warming up the checks each time would take most of the build. {@code
  * -Dtidy.module=NAME} selects one module.
  */
 final class StaticAnalysisIT {

@@ -42,7 +42,7 @@ final class DirectoryLockTest {
     }
   }
 
-  /** A process that closes any channel of a file loses all its locks on it. */
+  /** When a process closes any channel of a file, the process loses all its locks on that file. */
   @Test
   @EnabledOnOs(OS.LINUX)
   void refusedSecondOwnerLeavesTheLockOfTheFirst() throws IOException {
@@ -55,7 +55,7 @@ final class DirectoryLockTest {
     }
   }
 
-  /** Two applications in one process, for example, each with a copy of this class. */
+  /** For example, two applications in one process may each load their own copy of the class. */
   @Test
   @EnabledOnOs(OS.LINUX)
   void refusedOwnerOfAnotherClassLoaderLeavesTheLockOfTheFirst() throws Exception {
@@ -74,7 +74,7 @@ final class DirectoryLockTest {
     }
   }
 
-  /** Whether the operating system knows a lock on the file. */
+  /** Returns whether the operating system reports a lock on the file. */
   private boolean isLocked() throws IOException {
     Object inode = Files.getAttribute(directory.resolve("LOCK"), "unix:ino");
     return Files.readAllLines(Path.of("/proc/locks")).stream()

@@ -43,7 +43,7 @@ final class NativeLibraryTest {
     assertThat(other).hasContent("its newer release");
   }
 
-  /** Versions that did not sync it could leave this. */
+  /** Versions that did not sync the unpacked library could leave an incomplete file. */
   @Test
   void incompleteLibraryIsUnpackedAgain() throws IOException {
     URL packed = packed("one.jar", "the library");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The store keeps the contract on a real S3 server, and reports that server's refusals. */
+/** The store meets the contract on a real S3 server, and reports that server's refusals. */
 final class S3StoreIT extends ArchiveConformance {
   private static final String ROOT = SeaweedFs.BUCKET;
   private static final Bytes CONTENT = Bytes.utf8("content");

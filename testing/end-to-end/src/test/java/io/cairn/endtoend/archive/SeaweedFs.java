@@ -130,7 +130,7 @@ public final class SeaweedFs implements AutoCloseable {
         .open(URI.create(url), PluginContext.of(Configuration.read(flags, Map.of())));
   }
 
-  /** Writes a credentials file as an editor on Windows saves it. */
+  /** Writes a credentials file in the format of a Windows editor. */
   Path credentials(String user, String secret) throws IOException {
     return Files.writeString(
         Files.createTempFile(directory, "credentials", ""),

@@ -97,7 +97,7 @@ final class ArchiveIT {
           .as("milliseconds of acknowledged writes that are lost")
           .isLessThanOrEqualTo(LOSS_MILLIS_MAX);
 
-      // The original members show their hash at that revision, and continue the archive.
+      // The original members report their hash at that revision, and resume archiving.
       cluster.start();
       cluster.awaitAgreement();
       assertThat(hash(first, revision)).isEqualTo(number(verified, "Hash"));

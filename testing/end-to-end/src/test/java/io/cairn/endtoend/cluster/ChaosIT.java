@@ -15,11 +15,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Clients work with a cluster whose members are killed, paused and cut off from each other at
- * random. Afterwards every acknowledged write is there once, no read was stale, watchers have seen
+ * random. Afterwards every acknowledged write exists exactly once, no read was stale, watchers have
+ * seen
  * every revision once, and all members have the same history.
  *
- * <p>{@code -Dcairn.chaos.seconds=600} for the long run, {@code -Dcairn.seed=n} for the same
- * misfortunes in the same order again, {@code -Dcairn.chaos.flags="..."} for other flags.
+ * <p>Set {@code -Dcairn.chaos.seconds=600} for a long run, {@code -Dcairn.seed=n} to repeat a
+ * sequence of faults, and {@code -Dcairn.chaos.flags="..."} for other flags.
  */
 final class ChaosIT {
   private static final int SECONDS = Integer.getInteger("cairn.chaos.seconds", 20);

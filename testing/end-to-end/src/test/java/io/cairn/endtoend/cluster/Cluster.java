@@ -37,14 +37,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
- * Members that are connected only by links that a test can cut. Each has an address of its own
- * (127.x.y.n), so that no other process takes its ports while it is down.
+ * A cluster whose members communicate only through links that a test can cut. Each member has its
+ * own address (127.x.y.n), so that no other process takes its ports while the member is down.
  */
 final class Cluster implements AutoCloseable {
-  /** How long a cluster may take for something that it does in a second or two when left alone. */
+  /** The timeout for operations that take a second or two on an idle machine. */
   static final Duration PATIENCE = Duration.ofSeconds(60);
 
-  /** The default of both servers. */
+  /** The default in both Cairn and etcd. */
   static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
   private static final int IN_FLIGHT = 64;
@@ -75,7 +75,7 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Which server the tests of this run are for. */
+  /** Returns the server implementation under test. */
   static ServerProcess.Kind kind() {
     return "etcd".equals(System.getProperty("cairn.server"))
         ? ServerProcess.Kind.ETCD
@@ -83,9 +83,9 @@ final class Cluster implements AutoCloseable {
   }
 
   /**
-   * A cluster of members that have not started.
+   * Creates a cluster without starting its members.
    *
-   * @param label names the folder where logs are kept
+   * @param label the name of the log directory
    */
   static Cluster prepare(String label, int members, Path folder, String... flags)
       throws IOException {
@@ -101,7 +101,7 @@ final class Cluster implements AutoCloseable {
     return cluster;
   }
 
-  /** The same, started and serving. */
+  /** Creates and starts a cluster, and waits until it serves clients. */
   static Cluster start(String label, int members, Path folder, String... flags) throws Exception {
     Cluster cluster = prepare(label, members, folder, flags);
     try {
@@ -113,7 +113,7 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Starts all members that do not run, and waits until they serve. */
+  /** Starts all members that are not running, and waits until they serve clients. */
   void start() throws Exception {
     List<ClusterMember> down =
         members.stream().filter(member -> !member.process().isRunning()).toList();
@@ -134,7 +134,7 @@ final class Cluster implements AutoCloseable {
     return links;
   }
 
-  /** Clients of all voters, of those that are down, too. */
+  /** Returns a client for each voter, including voters that are down. */
   List<GrpcClient> clients() {
     return members.stream()
         .filter(member -> !member.isLearner())
@@ -142,7 +142,7 @@ final class Cluster implements AutoCloseable {
         .toList();
   }
 
-  /** All members but one. */
+  /** Returns all members except the given one. */
   List<ClusterMember> without(ClusterMember one) {
     return members.stream().filter(member -> member != one).toList();
   }
@@ -151,12 +151,12 @@ final class Cluster implements AutoCloseable {
     return members.stream().map(ClusterMember::endpoint).toList();
   }
 
-  /** The member that a majority of all members holds for their leader, as soon as there is one. */
+  /** Waits until a majority of all members agrees on a leader, and returns that leader. */
   ClusterMember leader() throws Exception {
     return Eventually.find("a leader", PATIENCE, this::findLeader);
   }
 
-  /** The same if there is one now. */
+  /** Returns the leader on which a majority currently agrees, if any. */
   Optional<ClusterMember> findLeader() {
     Map<Long, ClusterMember> byId = new LinkedHashMap<>();
     List<StatusResponse> seen = new ArrayList<>();
@@ -185,15 +185,15 @@ final class Cluster implements AutoCloseable {
     return Optional.empty();
   }
 
-  /** Some member that is up and does not lead. */
+  /** Returns any running member other than the leader. */
   ClusterMember follower() throws Exception {
     ClusterMember leader = leader();
     return without(leader).stream().filter(ClusterMember::isUp).findFirst().orElseThrow();
   }
 
   /**
-   * Writes through one member after the other until one has answered; returns the revision.
-   * Whatever is not answered soon is tried elsewhere.
+   * Tries a write on each member in turn until it succeeds, and returns the revision. Each attempt
+   * has a short timeout.
    */
   long write(Duration max, List<ClusterMember> through) throws Exception {
     AtomicInteger turn = new AtomicInteger();
@@ -243,7 +243,7 @@ final class Cluster implements AutoCloseable {
     }
   }
 
-  /** The hash of the history of each member up to the same revision, the latest. */
+  /** Returns each member's history hash. All hashes are taken at the same, latest revision. */
   Map<String, Integer> hashes() throws Exception {
     awaitAgreement();
     long revision = write(PATIENCE, members);
@@ -257,7 +257,7 @@ final class Cluster implements AutoCloseable {
     return hashes;
   }
 
-  /** Adds a member, which has not started yet. */
+  /** Adds a member to the cluster without starting the member. */
   ClusterMember add(boolean learner) throws Exception {
     ClusterMember added = prepareMember();
     MemberAddRequest request =
@@ -267,7 +267,7 @@ final class Cluster implements AutoCloseable {
             "a member that can be added",
             PATIENCE,
             () -> Optional.of(leader().client().cluster().memberAdd(request)));
-    // Those that have never started have no name; only the new one can be that.
+    // A member has no name until its first start, so an unnamed member must be the new one.
     added.cluster(
         answer.getMembersList().stream()
             .flatMap(member ->
@@ -281,7 +281,7 @@ final class Cluster implements AutoCloseable {
     return added;
   }
 
-  /** Makes a learner a voter as soon as it has caught up. */
+  /** Promotes a learner as soon as it has caught up. */
   void promote(ClusterMember learner) throws Exception {
     long id = learner.id();
     MemberPromoteRequest request = MemberPromoteRequest.newBuilder().setID(id).build();
@@ -289,7 +289,8 @@ final class Cluster implements AutoCloseable {
         learner + " can be promoted",
         PATIENCE,
         () -> Optional.of(leader().client().cluster().memberPromote(request)));
-    // The leader knows first; until the member itself does, it refuses what learners refuse.
+    // The leader applies the promotion first. The member refuses requests as a learner until it has
+    // applied the promotion too.
     Eventually.find(
         learner + " knows that it votes",
         PATIENCE,
@@ -297,7 +298,7 @@ final class Cluster implements AutoCloseable {
     learner.learner(false);
   }
 
-  /** Takes a member out of the cluster; its process is the caller's business. */
+  /** Removes a member from the cluster. The caller is responsible for the member's process. */
   void remove(ClusterMember member) throws Exception {
     long id =
         memberList().stream()
@@ -313,12 +314,12 @@ final class Cluster implements AutoCloseable {
     members.remove(member);
   }
 
-  /** Takes members out of account that have ended for good. */
+  /** Stops tracking members that are permanently lost. */
   void forget(List<ClusterMember> lost) {
     members.removeAll(lost);
   }
 
-  /** All members, as some member knows them. */
+  /** Returns the member list as reported by one of the members. */
   List<Member> memberList() throws Exception {
     return leader()
         .client()
@@ -333,7 +334,8 @@ final class Cluster implements AutoCloseable {
     links.close();
   }
 
-  /** A member with an address, of which the cluster knows nothing yet; ended with it. */
+  /** Creates a member with an address, but does not add it to the membership. Closing the cluster
+   * closes this member too. */
   ClusterMember prepareMember() throws IOException {
     prepared++;
     InetAddress address = InetAddress.ofLiteral(network + prepared);

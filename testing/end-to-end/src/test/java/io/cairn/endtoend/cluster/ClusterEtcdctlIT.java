@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** etcdctl 3.4, unmodified, looks after a cluster. */
+/** An unmodified etcdctl 3.4 can administer a cluster. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ClusterEtcdctlIT {
   /** The id is padded to 16 characters with spaces. */
@@ -71,7 +71,7 @@ final class ClusterEtcdctlIT {
 
   @Test
   void memberIsAddedAsLearnerPromotedAndRemoved() throws Exception {
-    // Its address and data; the cluster learns of it from etcdctl.
+    // This only assigns an address and a data directory. etcdctl adds the member to the cluster.
     ClusterMember learner = cluster.prepareMember();
     String added =
         Eventually.find(

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leases outlive the leader that granted them, and end neither too early nor never. */
+/** Leases outlive the leader that granted them. They expire eventually, but never early. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ClusterLeaseIT {
   private static final int TTL = 5;
@@ -82,7 +82,7 @@ final class ClusterLeaseIT {
     }
   }
 
-  /** A keep-alive answer is a promise that every later leader keeps. */
+  /** Every later leader must honour the TTL in a keep-alive response. */
   @Test
   void leaseThatIsKeptAliveOutlivesLeadersAndThenEnds() throws Exception {
     String key = "kept";
@@ -124,7 +124,7 @@ final class ClusterLeaseIT {
       System.out.printf(
           "a lease of %d s whose leader was killed ended after %d ms%n", TTL, lived.toMillis());
       assertThat(lived).isGreaterThanOrEqualTo(Duration.ofSeconds(TTL));
-      // A new leader gives every lease its whole time again.
+      // A new leader resets every lease to its full TTL.
       assertThat(lived).isLessThan(Duration.ofSeconds(3 * TTL));
     }
     leader.start();
@@ -134,7 +134,8 @@ final class ClusterLeaseIT {
     }
   }
 
-  /** Renews through one member after the other until one has answered; returns when it asked. */
+  /** Tries a renewal on each member in turn. Returns the time at which the successful request was
+   * sent. */
   private long keepAliveThroughAnyone(long lease) throws Exception {
     return Eventually.find(
         "a lease that can be renewed",
@@ -149,7 +150,7 @@ final class ClusterLeaseIT {
                 assertThat(answer.getTTL()).as("renewed through %s", member).isEqualTo(TTL);
                 return Optional.of(asked);
               } catch (ExecutionException | TimeoutException e) {
-                // No leader at the moment.
+                // There is no leader at the moment.
               }
             }
           }

@@ -16,8 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A member of a cluster: a process at an address of its own, with its data, and a client that talks
- * to it alone.
+ * A cluster member: a process with its own address, its data directory, and a dedicated client.
  */
 final class ClusterMember implements AutoCloseable {
   private static final long STATUS_MILLIS_MAX = 1_000;
@@ -64,7 +63,7 @@ final class ClusterMember implements AutoCloseable {
     this.process = ServerProcess.prepare(command(), clientPort, log);
   }
 
-  /** One that has not started. */
+  /** Creates a member without starting it. */
   static ClusterMember prepare(
       ServerProcess.Kind kind,
       String name,
@@ -84,12 +83,12 @@ final class ClusterMember implements AutoCloseable {
     existing = exists;
   }
 
-  /** Says again whether the cluster exists, from the next start on. */
+  /** Sets whether the member joins an existing cluster. The setting applies from the next start. */
   void cluster(boolean exists) {
     existing = exists;
   }
 
-  /** Notes whether it is a learner, which refuses what clients usually want. */
+  /** Records whether the member is a learner. Learners refuse most client requests. */
   void learner(boolean isOne) {
     learner = isOne;
   }
@@ -98,7 +97,7 @@ final class ClusterMember implements AutoCloseable {
     return learner;
   }
 
-  /** Adds flags to those of the cluster, from the next start on. */
+  /** Adds flags for this member to the cluster-wide flags. They apply from the next start. */
   void flags(String... more) {
     List<String> all = new ArrayList<>(flags);
     all.addAll(List.of(more));
@@ -118,12 +117,12 @@ final class ClusterMember implements AutoCloseable {
     return dataDir;
   }
 
-  /** Its address for other members, over the links. */
+  /** Returns the peer URL, which routes through the test's links. */
   String peerUrl() {
     return peerUrl;
   }
 
-  /** Where clients reach it. */
+  /** Returns the client endpoint. */
   String endpoint() {
     return "http://" + host + ":" + clientPort;
   }
@@ -159,7 +158,7 @@ final class ClusterMember implements AutoCloseable {
   /** Stops the process as an operator would. */
   void stop() throws Exception {
     int status = process.stop();
-    // 143 = 128 + SIGTERM: etcd ends by the signal that it was asked with.
+    // etcd exits by re-raising the signal, which gives status 143 (128 + SIGTERM).
     if (status != 0 && status != 143) {
       throw new AssertionError(name + " ended with " + status + ":\n" + process.log());
     }
@@ -186,12 +185,12 @@ final class ClusterMember implements AutoCloseable {
     return client.maintenance(STATUS_MILLIS_MAX).status(StatusRequest.getDefaultInstance());
   }
 
-  /** Its number in the cluster. */
+  /** Returns the member ID. */
   long id() {
     return status().getHeader().getMemberId();
   }
 
-  /** Loses everything that it has stored. */
+  /** Deletes all of the member's data. */
   void wipe() throws IOException {
     deleteTree(dataDir);
   }
@@ -210,7 +209,7 @@ final class ClusterMember implements AutoCloseable {
     }
   }
 
-  /** Copies everything that it has stored; it must not run. */
+  /** Copies the member's data. The member must be stopped. */
   void copyData(Path to) throws IOException {
     List<Path> all;
     try (Stream<Path> paths = Files.walk(dataDir)) {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The protocol kit on three members, which take turns. */
+/** Runs the protocol kit against a cluster, using its three members in turn. */
 final class ClusterProtocolIT {
   @TempDir Path folder;
 

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that have lost their data, got old data back, lag far behind, or lost all others. */
+/** Tests members that lose their data, are rolled back, lag far behind, or lose all their peers. */
 final class DisasterIT {
   private static final long END_SECONDS_MAX = 60;
 
@@ -27,7 +27,7 @@ final class DisasterIT {
 
   @Test
   void wipedMemberIsRefusedUntilItIsRemovedAndAdded() throws Exception {
-    // etcd 3.4 lets a member without its log vote again.
+    // etcd 3.4 lets a member vote after the member has lost its log.
     assumeThat(Cluster.kind()).isEqualTo(ServerProcess.Kind.CAIRN);
     try (Cluster cluster = Cluster.start("wiped", 3, folder)) {
       ClusterMember victim = cluster.follower();
@@ -37,7 +37,7 @@ final class DisasterIT {
       victim.kill();
       victim.wipe();
 
-      // As if the cluster were to be made, which it has been; and as if it were known there.
+      // The wiped member starts first as a founder, and then as a member of an existing cluster.
       victim.launch();
       assertThat(refusal(victim)).contains("has already been bootstrapped");
       victim.wipe();
@@ -53,10 +53,10 @@ final class DisasterIT {
     }
   }
 
-  /** The copy lacks the promises that the member has made since then. */
+  /** The copy lacks the promises that the member made after the copy was taken. */
   @Test
   void memberWithAnOldCopyOfItsDataIsRefused() throws Exception {
-    // etcd does not detect it.
+    // etcd does not detect the rollback.
     assumeThat(Cluster.kind()).isEqualTo(ServerProcess.Kind.CAIRN);
     try (Cluster cluster = Cluster.start("rolled-back", 3, folder)) {
       cluster.awaitAgreement();
@@ -105,8 +105,8 @@ final class DisasterIT {
   }
 
   /**
-   * While a member is cut off, more is written than the log keeps, so that the state itself has to
-   * be sent. What clients have with that member meanwhile, watches and leases, goes on.
+   * While a member is partitioned, the cluster writes more than the log retains, so the member
+   * needs a snapshot. The watches and leases of that member's clients must survive.
    */
   @Test
   void memberThatIsFarBehindGetsTheStateOfTheOthers() throws Exception {
@@ -144,7 +144,7 @@ final class DisasterIT {
             .containsExactly(ByteString.copyFromUtf8("leased"));
       }
 
-      // The installed state must be there after a restart.
+      // The installed snapshot must survive a restart.
       late.kill();
       late.start();
       var hashes = cluster.hashes();
@@ -152,7 +152,7 @@ final class DisasterIT {
     }
   }
 
-  /** The message of a member that ends itself. */
+  /** Waits until the member exits by itself, and returns its error message. */
   private static String refusal(ClusterMember member) throws Exception {
     var ended = member.process().awaitEnd(END_SECONDS_MAX);
     assertThat(ended.exitCode()).isNotZero();

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The storage of one member fails, and the others go on writing without an alarm.
  *
- * <p>A limit on the size of a process's files stands in for a full disk, because it needs no
- * privileges. Writes beyond the limit fail, also within an existing file.
+ * <p>A file size limit simulates a full disk, because setting the limit needs no
+ * privileges. Writes beyond the limit fail, even within an existing file.
  */
 @Timeout(600)
 final class FailedStorageIT {
@@ -43,7 +43,8 @@ final class FailedStorageIT {
   @Test
   void othersGoOnWritingWithoutAnAlarm() throws Exception {
     try (Cluster cluster = Cluster.start("failed-storage", 3, scratch, "--backend=lmdb")) {
-      // More than lies between two barriers, and more entries than the log keeps for followers.
+      // This writes more data than fits between two barriers, and more entries than the log retains
+      // for followers.
       for (int i = 0; i < 40; i++) {
         putLarge(cluster.leader());
       }
@@ -80,7 +81,7 @@ final class FailedStorageIT {
       throws Exception {
     limit(victim, limit);
 
-    // The victim receives writes to the end, so it would be the one to raise an alarm.
+    // The victim receives writes until it exits, so any alarm would come from the victim.
     Eventually.holds(
         victim + " stops",
         Cluster.PATIENCE,
@@ -101,7 +102,8 @@ final class FailedStorageIT {
     cluster.awaitAgreement();
     ClusterMember victim = cluster.leader();
     long revision = victim.status().getHeader().getRevision();
-    // A hash waits until the engine has everything, so the next commit is the compaction's.
+    // A hash request waits until the engine has committed all writes, so the next commit belongs to
+    // the compaction.
     var _ = victim.client().maintenance().hashKV(HashKVRequest.getDefaultInstance());
     limit(victim, ENGINE_FAILS_BYTES);
 

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How soon a cluster serves again when its leader is killed, stopped, paused or asked to yield. */
+/** Measures failover time when the leader is killed, stopped, paused or asked to transfer
+ * leadership. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class FailoverIT {
   private static final int ROUNDS = 3;
@@ -31,11 +32,11 @@ final class FailoverIT {
   private static final int WRITES_WHILE_ASLEEP = 15; // Every third request waits for the sleeper.
   private static final int WRITES_WHILE_AWAKE = 150;
 
-  /** What is promised: two election timeouts and a second. */
+  /** The promised failover time: two election timeouts plus one second. */
   private static final Duration PROMISED =
       Cluster.ELECTION_TIMEOUT.multipliedBy(2).plus(Duration.ofSeconds(1));
 
-  /** What a single round may take when the machine does something else at the same time. */
+  /** The limit for a single round, which allows for a busy machine. */
   private static final Duration TOLERATED = PROMISED.multipliedBy(4);
 
   private Cluster cluster;
@@ -85,7 +86,8 @@ final class FailoverIT {
       leader.start();
     }
 
-    // No member has to notice that the leader is gone: that alone would take an election timeout.
+    // The followers need not detect the leader's exit. Detection alone would take an election
+    // timeout.
     report("after SIGTERM of the leader", outages);
     System.out.printf("it ended within %s ms%n", ends.stream().map(Duration::toMillis).toList());
     assertThat(median(outages)).isLessThan(Cluster.ELECTION_TIMEOUT);
@@ -117,7 +119,7 @@ final class FailoverIT {
     assertThat(median(outages)).isLessThan(Cluster.ELECTION_TIMEOUT);
   }
 
-  /** A leader that wakes up must not answer from before its sleep. */
+  /** A leader that resumes after a pause must not serve stale reads. */
   @Test
   void noReadIsStaleWhenALeaderWakesUp() throws Exception {
     Ledger ledger = new Ledger();
@@ -127,7 +129,8 @@ final class FailoverIT {
       for (int i = 0; i < ROUNDS_OF_PAUSES; i++) {
         ClusterMember leader = cluster.leader();
         leader.pause();
-        // The others have a leader again and write what the sleeper cannot know.
+        // The other members elect a new leader and commit a write that the paused leader has not
+        // seen.
         var _ = cluster.write(Cluster.PATIENCE, cluster.without(leader));
         awaitMore(ledger, WRITES_WHILE_ASLEEP);
         leader.resume();
@@ -144,7 +147,7 @@ final class FailoverIT {
     Eventually.holds("clients that go on", Cluster.PATIENCE, () -> ledger.acknowledged() >= wanted);
   }
 
-  /** How long it takes from now until one of {@code members} has done a write that begins now. */
+  /** Returns the time until a new write succeeds on one of {@code members}. */
   private static Duration outage(List<ClusterMember> members) {
     long begun = System.nanoTime();
     PutRequest request = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("outage")).build();

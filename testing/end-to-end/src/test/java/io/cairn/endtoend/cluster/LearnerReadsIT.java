@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A learner with {@code --learner-serves-reads} is added, read from and promoted alike on both
- * engines.
+ * Adds, reads from and promotes a learner with {@code --learner-serves-reads}. Both engines must
+ * behave the same.
  */
 final class LearnerReadsIT {
   private static final ByteString KEY = ByteString.copyFromUtf8("key");

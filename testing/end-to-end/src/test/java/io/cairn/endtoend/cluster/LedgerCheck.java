@@ -7,13 +7,12 @@ import io.cairn.endtoend.ledger.History;
 import io.cairn.endtoend.ledger.Ledger;
 import java.util.HashSet;
 
-/** Holds all members of a cluster to what its clients were promised. */
+/** Checks all members of a cluster against the responses that clients received. */
 final class LedgerCheck {
   private LedgerCheck() {}
 
   /**
-   * Checks the stored history of every member against {@code ledger}; returns that history, which
-   * is the same on all.
+   * Checks every member's stored history against {@code ledger}, and returns their common history.
    */
   static History keeps(Cluster cluster, Ledger ledger) throws Exception {
     assertThat(ledger.violations()).as("answers").isEmpty();

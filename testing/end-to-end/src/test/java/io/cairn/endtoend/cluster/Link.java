@@ -4,20 +4,20 @@ package io.cairn.endtoend.cluster;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
-/** The way from one member to another: all bytes that the first sends to the second. */
+/** A one-way link, which carries all bytes that one member sends to another. */
 final class Link {
-  /** What happens on the way. */
+  /** How the link treats traffic. */
   sealed interface Rule {
-    /** Nothing. */
+    /** Traffic passes normally. */
     record Open() implements Rule {}
 
     /** Connections break and new ones are closed at once, in both directions. */
     record Broken() implements Rule {}
 
-    /** Connections stay, but nothing arrives until the rule changes; then all of it does. */
+    /** Connections stay open, but all data is held back until the rule changes. */
     record Silent() implements Rule {}
 
-    /** Everything arrives that much later, and little at a time. */
+    /** Data is delayed by {@code millis} and arrives in small pieces. */
     record Slow(int millis) implements Rule {}
   }
 

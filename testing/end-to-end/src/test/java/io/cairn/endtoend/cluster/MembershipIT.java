@@ -26,7 +26,8 @@ final class MembershipIT {
 
   @TempDir Path folder;
 
-  /** One life: a learner joins, becomes a voter, an old voter leaves, a dead one is replaced. */
+  /** In one cluster, a learner joins and is promoted, a voter leaves, and a dead voter is replaced.
+   */
   @Test
   void membersComeAndGoWhileClientsWork() throws Exception {
     Ledger ledger = new Ledger();
@@ -76,7 +77,7 @@ final class MembershipIT {
       ClusterMember next = cluster.prepareMember();
       MemberAddRequest request = MemberAddRequest.newBuilder().addPeerURLs(next.peerUrl()).build();
 
-      // A majority of four is three, and only two could be counted on.
+      // Four voters need a quorum of three, but only two would be available.
       assertThatThrownBy(() -> cluster.leader().client().cluster().memberAdd(request))
           .isInstanceOf(StatusRuntimeException.class)
           .hasMessageContaining("etcdserver: unhealthy cluster");

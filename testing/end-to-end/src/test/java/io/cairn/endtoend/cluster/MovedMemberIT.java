@@ -18,12 +18,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member whose name stands for another address after a restart, as that of a pod does. */
+/** Tests a member whose host name resolves to a new address after a restart, as a pod's name does.
+ */
 final class MovedMemberIT {
-  /** The JVM itself would look for the member at its old address for 30 seconds. */
+  /** By default, the JVM would cache the member's old address for 30 seconds. */
   private static final Duration START_MAX = Duration.ofSeconds(15);
 
-  /** Three times what an idle machine needs at most. */
+  /** Three times the worst case on an idle machine. */
   private static final Duration CALLED_MAX = Duration.ofSeconds(3);
 
   private static final int PEER_PORT = 12380;
@@ -52,10 +53,12 @@ final class MovedMemberIT {
     }
   }
 
-  /** Packets to the address that a pod had vanish, and its name follows when it runs already. */
+  /** Packets to a pod's old address are dropped, and DNS is updated only after the new pod has
+   * started. */
   @Test
   void memberIsCalledWithinASecondAfterItsNameHasMoved() throws Exception {
-    // After twice the election timeout an attempt to connect would be given up anyway.
+    // The election timeout is long, because a connection attempt expires after two election
+    // timeouts anyway.
     String[] patient = {"--election-timeout=10000", "--heartbeat-interval=1000"};
     name("127.0.0.31", "127.0.0.32");
     try (BlackHole _ = new BlackHole("127.0.0.32", PEER_PORT);
@@ -80,7 +83,7 @@ final class MovedMemberIT {
     return member.logLines().stream().anyMatch(line -> line.contains("peer became active"));
   }
 
-  /** An address that takes no connection and refuses none: its queue is full. */
+  /** A listener whose backlog is full, so that it neither accepts nor refuses connections. */
   private static final class BlackHole implements AutoCloseable {
     private static final int CONNECT_MILLIS_MAX = 100;
 
@@ -109,7 +112,7 @@ final class MovedMemberIT {
     }
   }
 
-  /** Says which address each name stands for; the JDK reads the file at every look-up. */
+  /** Writes the address of each name to the hosts file, which the JDK reads at every lookup. */
   private void name(String a, String b) throws Exception {
     Files.writeString(scratch.resolve("hosts"), a + " a.test\n" + b + " b.test\n");
   }

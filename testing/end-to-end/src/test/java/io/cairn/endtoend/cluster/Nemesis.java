@@ -13,8 +13,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Kills, pauses and separates members, one misfortune after the other, and demands after each that
- * the cluster serves again. All kinds come before one comes again.
+ * Kills, pauses and partitions members, one fault at a time. The cluster must recover after each
+ * fault. Every kind of fault occurs once before any kind repeats.
  */
 final class Nemesis {
   private enum Misfortune {
@@ -41,7 +41,7 @@ final class Nemesis {
 
   private final Cluster cluster;
   private final Random random;
-  // After each misfortune, how many milliseconds it took to serve again.
+  // The recovery time after each fault, in milliseconds.
   private final Map<Misfortune, List<Long>> done = new EnumMap<>(Misfortune.class);
   private final Deque<Misfortune> next = new ArrayDeque<>();
   private int kills;
@@ -54,9 +54,9 @@ final class Nemesis {
   }
 
   /**
-   * Goes on for so long, and on a slow machine longer, until there were {@code killsMin} kills,
-   * {@code separationsMin} separations and a pause; afterwards every member runs and every link is
-   * open.
+   * Injects faults for at least {@code duration}. Continues until there have been {@code killsMin}
+   * kills, {@code separationsMin} partitions and one pause. On return, every member is running and
+   * every link is open.
    */
   void torment(Duration duration, int killsMin, int separationsMin) throws Exception {
     long end = System.nanoTime() + duration.toNanos();
@@ -78,7 +78,7 @@ final class Nemesis {
     }
   }
 
-  /** A summary of its actions in one line. */
+  /** Returns a one-line summary of the injected faults. */
   String summary() {
     return kills
         + " kills, "

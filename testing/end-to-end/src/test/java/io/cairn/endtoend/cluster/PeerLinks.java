@@ -19,9 +19,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
- * A TCP proxy before the peer port of every member, so that each direction between two members can
- * be cut, silenced or slowed separately. All members connect to the same address of a member; the
- * caller is identified by the process that owns the other end of the connection.
+ * A TCP proxy in front of the peer port of every member, so that each direction between two members
+ * can
+ * be cut, silenced or slowed separately. All peers of a member connect to the same proxy address.
+ * The proxy identifies the caller by the process that owns the other end of the connection.
  */
 final class PeerLinks implements AutoCloseable {
   private static final int CHUNK_BYTES = 64 << 10;
@@ -47,15 +48,16 @@ final class PeerLinks implements AutoCloseable {
   }
 
   /**
-   * Begins without any link.
+   * Creates an empty set of links.
    *
-   * @param membersByPid which process is which member, now
+   * @param membersByPid supplies the current map from process IDs to member names
    */
   PeerLinks(Supplier<Map<Long, String>> membersByPid) {
     this.membersByPid = membersByPid;
   }
 
-  /** Listens before {@code target}, the peer port of {@code member}; returns the port. */
+  /** Starts a proxy for {@code target}, the peer port of {@code member}. Returns the proxy's port.
+   */
   int open(String member, InetAddress address, InetSocketAddress target) throws IOException {
     ServerSocket listener = new ServerSocket(0, BACKLOG, address);
     listeners.add(listener);
@@ -63,7 +65,7 @@ final class PeerLinks implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** Makes a rule for what {@code from} sends to {@code to}. */
+  /** Sets the rule for the traffic that {@code from} sends to {@code to}. */
   void rule(String from, String to, Link.Rule rule) {
     link(from, to).rule(rule);
     if (rule instanceof Link.Rule.Broken) {
@@ -111,7 +113,7 @@ final class PeerLinks implements AutoCloseable {
         Socket accepted = listener.accept();
         Thread.ofVirtual().start(() -> connect(accepted, member, target));
       } catch (IOException e) {
-        // Closed, or the dialer has gone away already.
+        // The listener was closed, or the dialer has already disconnected.
       }
     }
   }
@@ -161,7 +163,7 @@ final class PeerLinks implements AutoCloseable {
         length = in.read(chunk);
       }
     } catch (IOException e) {
-      // One end has gone, or the link is broken: either way the connection is over.
+      // One side has disconnected, or the link is broken.
     } catch (InterruptedException e) {
       throw new IllegalStateException("links are never interrupted", e);
     } finally {
@@ -174,7 +176,7 @@ final class PeerLinks implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      // There is nothing left that could be done with it.
+      // A failure to close needs no handling.
     }
   }
 }

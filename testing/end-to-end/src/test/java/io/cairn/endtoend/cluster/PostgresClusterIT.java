@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members with {@code --consensus postgres} on real database servers. */
 final class PostgresClusterIT {
-  /** The acknowledged writes between two faults. */
+  /** The number of acknowledged writes between two faults. */
   private static final int PROGRESS = 30;
 
   @TempDir Path folder;

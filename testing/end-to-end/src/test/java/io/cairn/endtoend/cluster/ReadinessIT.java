@@ -25,7 +25,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member that answers {@code /readyz} is one that a load balancer may send requests to. */
+/** If {@code /readyz} succeeds on a member, a load balancer can safely send requests to that
+ * member. */
 final class ReadinessIT {
   private static final Duration PROBE_MAX = Duration.ofSeconds(1);
   private static final long REQUEST_MILLIS_MAX = 7_000;
@@ -41,15 +42,15 @@ final class ReadinessIT {
           .build();
 
   /**
-   * Odd while a fault begins or ends, and another number after it: what was known of a member
-   * before does not count.
+   * A sequence counter that is odd while a fault is being injected or healed. Any change of the
+   * counter invalidates earlier readiness checks.
    */
   private final AtomicInteger faults = new AtomicInteger();
 
   private final AtomicInteger uses = new AtomicInteger();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
-  /** Members that get no processor time hold elections that no fault has caused. */
+  /** Members that are starved of CPU time hold elections even without an injected fault. */
   private final Queue<String> elections = new ConcurrentLinkedQueue<>();
 
   private volatile boolean ended;
@@ -79,7 +80,7 @@ final class ReadinessIT {
 
       during(() -> {
         alarm(cluster, AlarmRequest.AlarmAction.ACTIVATE);
-        // Members learn of it one after the other.
+        // The members learn of the alarm at different times.
         for (ClusterMember member : cluster.members()) {
           Eventually.holds(
               member + " with a corrupt cluster is not ready",
@@ -141,7 +142,7 @@ final class ReadinessIT {
     }
   }
 
-  /** Sends a write and a read to the member whenever it says that it is ready. */
+  /** Sends a write and a read whenever the member reports that it is ready. */
   private void balance(ClusterMember member) {
     ByteString key = ByteString.copyFromUtf8("ready/" + member.name());
     try {

@@ -25,16 +25,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members rebuild a damaged or diverged storage engine, and keep their id and their process. */
+/** Members rebuild a damaged or diverged storage engine without a restart or a new member ID. */
 @Timeout(600)
 final class RebuildIT {
   private static final List<String> BACKENDS = List.of("rocksdb", "lmdb", "sqlite");
   private static final ByteString KEY = ByteString.copyFromUtf8("victim");
 
-  /** A value that no engine compresses, so that it can be found in the files. */
+  /** An incompressible value, so that the test can find it in the engine's files. */
   private static final ByteString VALUE = noise(64);
 
-  /** The distance from the checksum of the value's record to the value. */
+  /** The distance in bytes from a record's checksum to its value. */
   private static final int HEAD_BYTES = 20;
 
   @TempDir Path scratch;
@@ -68,7 +68,7 @@ final class RebuildIT {
                     .contains("\"call\":\"Repair\",\"action\":\"rebuild\""));
       }
 
-      // The start finds this damage.
+      // The member detects this damage at startup.
       ClusterMember first = members.getFirst();
       first.kill();
       overwriteEngine(first);
@@ -138,7 +138,8 @@ final class RebuildIT {
       members.get(1).launch();
       members.get(2).launch();
 
-      // A rebuild that the first comparison had ordered would have begun before the third.
+      // If the first comparison had triggered a rebuild, the rebuild would start before the third
+      // comparison.
       Eventually.holds(
           "three comparisons ask for a decision",
           Cluster.PATIENCE,
@@ -195,7 +196,7 @@ final class RebuildIT {
             .put(PutRequest.newBuilder().setKey(KEY).setValue(VALUE).build());
   }
 
-  /** Waits until the member has finished that many repairs and serves the right value. */
+  /** Waits until the member has finished {@code count} repairs and serves the right value. */
   private static void awaitRepairs(Cluster cluster, ClusterMember member, int count)
       throws Exception {
     Path history = member.dataDir().resolve("repairs/HISTORY");

@@ -58,7 +58,7 @@ final class RepairIT {
     DAMAGED_LOG,
     OLDER_COPY,
     EMPTY_DIRECTORY,
-    /** A copy from before the member's last change of id, if there is one. */
+    /** A copy taken before the member's ID last changed, if such a copy exists. */
     COPY_OF_FORMER_ID;
 
     boolean keepsId() {
@@ -108,7 +108,7 @@ final class RepairIT {
     }
   }
 
-  /** This continues with the repaired cluster, because starting another one takes seconds. */
+  /** This check reuses the repaired cluster, because starting another one takes seconds. */
   private void nothingIsRemovedWithoutACertificateOrAMajority(Cluster cluster) throws Exception {
     ClusterMember sound = cluster.leader();
     ClusterMember emptied = cluster.without(sound).getFirst();
@@ -182,7 +182,8 @@ final class RepairIT {
     member.flags("--peer-cert-file=" + stem + ".crt", "--peer-key-file=" + stem + ".key");
   }
 
-  /** Writes random values. No engine can compress them, so they can be found in its files. */
+  /** Writes random values. They are incompressible, so the test can find them in the engine's
+   * files. */
   private void fill(Cluster cluster, Random random) throws Exception {
     ClusterMember leader = cluster.leader();
     for (long i = 0; i < ((long) MEGABYTES << 20) / VALUE_BYTES; i++) {
@@ -201,7 +202,8 @@ final class RepairIT {
     cluster.awaitAgreement();
   }
 
-  /** Returns the milliseconds from the start of the damaged member until the cluster is whole. */
+  /** Returns the milliseconds from the start of the damaged member until the cluster has fully
+   * recovered. */
   private long damageAndAwaitRepair(Cluster cluster, ClusterMember member, Damage damage)
       throws Exception {
     long id =
@@ -215,7 +217,7 @@ final class RepairIT {
         "the repair of %s after %s".formatted(member, damage),
         Cluster.PATIENCE,
         () -> {
-          // A read finds a flipped bit if the start has not found it.
+          // A read detects the flipped bit if startup has not already done so.
           member.client().reconnect();
           RangeRequest read = RangeRequest.newBuilder().setKey(MARKED_KEY).build();
           List<KeyValue> found = member.client().kv(2_000).range(read).getKvsList();

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups of Cairn and of etcd, made into clusters with {@code cairnutl}. */
+/** Restores clusters from Cairn and etcd backups with {@code cairnutl}. */
 final class RestoreIT {
   private static final int REQUESTS = 200;
   private static final List<String> BACKENDS = List.of("lmdb", "sqlite", "rocksdb");
@@ -55,7 +55,7 @@ final class RestoreIT {
     Path backup = folder.resolve("backup.db");
     List<String> before = backup(ServerProcess.Kind.ETCD, backup);
     String status = new Etcdctl("").ok("snapshot", "status", backup.toString(), "-w", "fields");
-    // etcd 3.4 counts entries where later ones count keys, and knows no version.
+    // etcd 3.4 counts entries, whereas later releases count keys. It also reports no version.
     assertThat(tool("snapshot", "status", backup.toString(), "-w", "fields"))
         .containsAll(status.lines().filter(line -> !line.startsWith("\"Keys\"")).toList());
 
@@ -67,7 +67,8 @@ final class RestoreIT {
     }
   }
 
-  /** Takes a backup of a server with some history; returns what clients saw of it. */
+  /** Takes a backup of a server with some history, and returns the server's client-visible state.
+   */
   private List<String> backup(ServerProcess.Kind kind, Path file) throws Exception {
     try (ServerProcess server = ServerProcess.start(kind, folder.resolve("source"));
         GrpcClient client = new GrpcClient("127.0.0.1", server.port())) {

@@ -97,7 +97,7 @@ final class RollingRestartIT {
     return kv.getValue().toStringUtf8();
   }
 
-  /** A client that tries every write again, with another member, until it has succeeded. */
+  /** A client that retries each write on another member until the write succeeds. */
   private static final class Writer {
     private final String name;
     private final List<GrpcClient> members;

@@ -19,7 +19,8 @@ final class SocketOwner {
 
   private SocketOwner() {}
 
-  /** The one of {@code pids} that owns the socket between those two ports, if it does still. */
+  /** Returns the process in {@code pids} that still owns the socket between the two ports, if any.
+   */
   static OptionalLong pidOf(int itsPort, int ourPort, Collection<Long> pids) throws IOException {
     String inode = inode(itsPort, ourPort);
     return pids.stream().mapToLong(pid -> pid).filter(pid -> owns(pid, inode)).findFirst();

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The life of users and roles from the first user to turning them off, with etcdctl. */
+/** Manages users and roles with etcdctl, from adding the first user to disabling authentication. */
 final class UsersIT {
   @TempDir Path folder;
 
-  /** Each command goes to the next member, so most of them to followers. */
+  /** Sends commands to the members in round-robin order, so most commands reach followers. */
   private static final class Session {
     private final List<Etcdctl> members;
     private int next;

@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * One way to make a member hold memory. At scale 1, each would take more than the heap of the
- * smallest budget if nothing limited it.
+ * One way to make a member hold memory. Without limits, each flood at scale 1 would exhaust the
+ * heap of the smallest memory budget.
  *
  * @param connections the number of connections at each scale
  * @param reads whether the client reads responses
@@ -40,7 +40,7 @@ record Flood(
     IntFunction<Integer> connections,
     boolean reads,
     IntFunction<Stream<byte[]>> script) {
-  /** The key of a value just below the size from which responses wait for memory. */
+  /** The key of a value that is just below the size at which responses must wait for memory. */
   static final ByteString MEDIUM_KEY = ByteString.copyFromUtf8("medium");
 
   /** The prefix of the keys that the well-behaved client writes. */

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * No client can end a member. During each {@link Flood}, and during all of them at once, every put
+ * No client can crash a member. During each {@link Flood}, and during all of them at once, every
+ * put
  * of another client succeeds. Afterwards the memory is released.
  *
  * <p>{@code -Dcairn.flood.scale} multiplies the floods, and {@code -Dcairn.flood.megabytes} sets
@@ -44,7 +45,7 @@ final class FloodIT {
   private static final String LIMITS = System.getProperty("cairn.flood.limits", "true");
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** The memory of the well-behaved client and of the request for the metrics. */
+  /** The allowance for memory that the well-behaved client and the metrics request still use. */
   private static final int REMAINING_BYTES_MAX = 256 << 10;
 
   @TempDir Path directory;
@@ -141,7 +142,8 @@ final class FloodIT {
     assertThat(server.peakMegabytes()).isLessThanOrEqualTo(MEGABYTES * 4L / 3);
   }
 
-  /** Writes until the flood has been sent, and then some more while its connections are open. */
+  /** Writes until the flood has been sent, and continues briefly while the flood's connections are
+   * open. */
   private static void putUntil(GrpcClient client, AtomicBoolean isSent) {
     for (int after = 0, i = 0; after < 150; after += isSent.get() ? 1 : 0, i++) {
       put(client, Flood.WRITTEN + i % 2, 1_000);

@@ -17,10 +17,10 @@ import java.util.stream.Stream;
 
 /** Sockets that send prepared bytes as fast as the server takes them, and then stay open. */
 final class RawConnections implements AutoCloseable {
-  /** The most sockets that connect or send at a time. */
+  /** The maximum number of sockets that connect or send concurrently. */
   private static final int SENDING_MAX = 256;
 
-  /** A server that takes nothing for this long has stopped reading. */
+  /** A server that accepts no data for this long is assumed to have stopped reading. */
   private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final InetSocketAddress server;
@@ -37,7 +37,8 @@ final class RawConnections implements AutoCloseable {
     }
   }
 
-  /** Beyond {@code openMax} sockets the oldest is closed, to save file descriptors. */
+  /** When more than {@code openMax} sockets are open, the oldest is closed to save file
+   * descriptors. */
   RawConnections(int port, int openMax) {
     this.openMax = openMax;
     this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);

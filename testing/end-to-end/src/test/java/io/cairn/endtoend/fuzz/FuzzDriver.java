@@ -26,15 +26,16 @@ public final class FuzzDriver {
   static final String TARGET_PROPERTY = "cairn.fuzz.target";
 
   /**
-   * The class path of the target. Jazzer scans the JVM's own class path several times, which takes
-   * far longer than a default run if it holds all libraries.
+   * The property that holds the target's class path. Jazzer scans the JVM's own class path several
+   * times. With all libraries on that path, the scans would take far longer than a default run.
    */
   static final String CLASS_PATH_PROPERTY = "cairn.fuzz.class-path";
 
   /** The directory of inputs, within the working directory. */
   static final String CORPUS = "corpus";
 
-  /** Inputs have at most 4 KiB, so only a parser that trusts a length or a count gets this far. */
+  /** Inputs have at most 4 KiB, so only a parser that trusts a length or a count allocates this
+   * much. */
   private static final long ALLOCATED_BYTES_MAX = 64 << 20;
 
   private static final ThreadMXBean THREADS =
@@ -55,7 +56,8 @@ public final class FuzzDriver {
 
   /** Checks one input. */
   public static void fuzzerTestOneInput(byte[] input) throws Throwable {
-    // Loading and instrumenting a class allocates too, but not in a second run.
+    // Class loading and instrumentation also allocate memory, but only the first time an input
+    // runs.
     if (allocatedBy(input) > ALLOCATED_BYTES_MAX) {
       long bytes = allocatedBy(input);
       if (bytes > ALLOCATED_BYTES_MAX) {

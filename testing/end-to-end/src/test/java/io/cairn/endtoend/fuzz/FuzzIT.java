@@ -45,7 +45,8 @@ final class FuzzIT {
   /** The edit distance of "did you mean" would take most of the time if it were instrumented. */
   private static final String UNINSTRUMENTED = "io.cairn.distribution.config.NearestName";
 
-  /** Jazzer takes seconds to start, so counted runs overlap. A timed run gets the whole machine. */
+  /** Jazzer takes seconds to start, so runs with a fixed execution count overlap. A timed run gets
+   * the whole machine. */
   private static final ExecutorService RUNS = Executors.newFixedThreadPool(SECONDS > 0 ? 1 : 2);
 
   /**
@@ -175,7 +176,8 @@ final class FuzzIT {
                 "--custom_hook_includes=" + instrumented,
                 "--instrumentation_excludes=" + UNINSTRUMENTED,
                 "--custom_hook_excludes=" + UNINSTRUMENTED,
-                // The heap is limited. Linux reports the parent's peak as that of a new process.
+                // The RSS limit is off, because Linux reports the parent's peak for a new process.
+                // The heap limit still applies.
                 "-rss_limit_mb=0",
                 "-max_len=4096",
                 "-timeout=120",
@@ -201,7 +203,7 @@ final class FuzzIT {
         .collect(Collectors.joining(File.pathSeparator));
   }
 
-  /** Returns the log from Jazzer's report on, or its end if there is no report. */
+  /** Returns the log starting at Jazzer's report, or the log's tail if there is no report. */
   private static String finding(String log) {
     int report = log.indexOf("== Java Exception");
     return log.substring(report >= 0 ? report : Math.max(0, log.length() - 4000));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Requests that are not as they should be, each with the status that etcd gives it. */
+/** Each malformed request gets the same status as from etcd. */
 final class BadRequestsTest {
   @TempDir static Path data;
 
@@ -27,7 +27,7 @@ final class BadRequestsTest {
     server.close();
   }
 
-  /** A body for {@code /v3/kv/put}, and what the answer has. */
+  /** A request body for {@code /v3/kv/put}, with the expected status and part of the response. */
   private record Body(String json, int status, String part) {}
 
   private static final List<Body> BODIES =
@@ -67,7 +67,7 @@ final class BadRequestsTest {
     }
   }
 
-  /** A request as it goes over the wire, and how the answer begins. */
+  /** A raw request and the expected prefix of the response. */
   private record Wire(String request, String response) {}
 
   private static final String CLOSE = "Host: a\r\nConnection: close\r\n";
@@ -174,7 +174,7 @@ final class BadRequestsTest {
         .isEqualTo("{\"error\":{\"code\":4,\"message\":\"context deadline exceeded\"}}\n");
   }
 
-  /** The client reads only after it has sent more than the sockets hold. */
+  /** The client reads only after it has sent more than the socket buffers hold. */
   @Test
   void lastResponseSurvivesInputThatIsNeverRead() throws Exception {
     String rest = "x".repeat(8 << 20);

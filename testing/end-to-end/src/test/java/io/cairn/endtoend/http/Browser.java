@@ -24,15 +24,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Chromium, by the few calls of the WebDriver protocol that the tests need. */
+/** Drives Chromium through the few WebDriver calls that the tests need. */
 final class Browser implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Gson JSON = new Gson();
 
-  /** The name that the protocol gives to references to elements. */
+  /** WebDriver's JSON key for element references. */
   private static final String ELEMENT = "element-6066-11e4-a52e-4f735466cecf";
 
-  /** Keys as the protocol names them. */
+  /** WebDriver's key codes. */
   static final String ENTER = "\uE007";
 
   static final String CONTROL = "\uE009";
@@ -52,7 +52,7 @@ final class Browser implements AutoCloseable {
     this.session = session;
   }
 
-  /** Starts a browser with an empty profile; empty if the machine has none. */
+  /** Starts a browser with a fresh profile. Returns empty if no browser is installed. */
   static Optional<Browser> start(Path folder) throws Exception {
     Optional<Path> chromium = program("chromium");
     Optional<Path> chromedriver = program("chromedriver");
@@ -115,7 +115,7 @@ final class Browser implements AutoCloseable {
     call("POST", session + "/url", Map.of("url", url));
   }
 
-  /** Clicks the element whose text is {@code text}, once it is there. */
+  /** Waits for the element whose text is {@code text}, and clicks it. */
   void click(String kind, String text) throws Exception {
     click("//%s[normalize-space()='%s']".formatted(kind, text));
   }
@@ -124,14 +124,14 @@ final class Browser implements AutoCloseable {
     call("POST", find(path) + "/click", Map.of());
   }
 
-  /** Replaces what an input or text area with a name holds. */
+  /** Replaces the content of the named input or text area. */
   void type(String name, String text) throws Exception {
     String field = find("//*[@name='" + name + "']");
     call("POST", field + "/clear", Map.of());
     call("POST", field + "/value", Map.of("text", text));
   }
 
-  /** Presses keys one after the other, each where the focus is by then. */
+  /** Presses the keys in order. Each key goes to the element that has the focus at that moment. */
   void press(String... keys) throws Exception {
     for (String key : keys) {
       JsonObject focused = call("GET", session + "/element/active", null).getAsJsonObject();
@@ -161,7 +161,7 @@ final class Browser implements AutoCloseable {
     Eventually.holds("the page shows " + text, PATIENCE, () -> text().contains(text));
   }
 
-  /** All that the page shows. */
+  /** Returns the visible text of the page. */
   String text() throws Exception {
     return run("return document.body.innerText").getAsString();
   }
@@ -171,7 +171,7 @@ final class Browser implements AutoCloseable {
     return call("POST", session + "/execute/sync", Map.of("script", script, "args", List.of()));
   }
 
-  /** Runs a script that may wait, and returns what it resolves to. */
+  /** Runs an asynchronous script, and returns its result. */
   JsonElement runWaiting(String script) throws Exception {
     String settled =
         "const done = arguments[arguments.length - 1];"
@@ -180,8 +180,8 @@ final class Browser implements AutoCloseable {
   }
 
   /**
-   * The processor time that the page's main thread has taken so far. Unlike the time on the clock
-   * it does not depend on what else the machine does.
+   * Returns the CPU time that the page's main thread has used. Unlike elapsed time, CPU time does
+   * not depend on the machine's load.
    */
   double busyMillis() throws Exception {
     devTools("Performance.enable", Map.of("timeDomain", "threadTicks"));

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * Clients that close their sending side behind the last request, as {@code printf ... | nc} does.
+ * Tests clients that half-close the connection after the last request, as {@code printf ... | nc}
+ * does.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ClosedSendingSideTest {
@@ -32,7 +33,8 @@ final class ClosedSendingSideTest {
 
   private static final String PLAIN = "plain";
 
-  /** TLS has a message for it, which up to 1.2 closes both sides (RFC 5246, 7.2.1). */
+  /** A half-close needs TLS 1.3. Up to TLS 1.2, close_notify closes both sides (RFC 5246, 7.2.1).
+   */
   static final List<String> PROTOCOLS = List.of(PLAIN, "TLSv1.3");
 
   private HttpServer plain;
@@ -88,7 +90,7 @@ final class ClosedSendingSideTest {
     return socket;
   }
 
-  /** All that the server answers to {@code requests}, after which the client sends nothing more. */
+  /** Sends {@code requests}, half-closes the connection, and returns all responses. */
   private String answers(String protocol, String... requests) throws Exception {
     try (Socket socket = connect(protocol);
         InputStream in = socket.getInputStream()) {
@@ -137,7 +139,7 @@ final class ClosedSendingSideTest {
   void clientWithACertificateIsAnswered() throws Exception {
     URI url = mutual.request("/").build().uri();
     SSLSocketFactory factory = trust.context().getSocketFactory();
-    // The client resumes no session if it takes each connection for one to another port.
+    // Giving the client a different port number for each connection prevents session resumption.
     for (int port = 1; port <= 20; port++) {
       try (Socket tcp = new Socket(url.getHost(), url.getPort());
           Socket socket = factory.createSocket(tcp, url.getHost(), port, true)) {

@@ -283,7 +283,7 @@ final class ConsoleActionsIT {
         () -> browser.run(content).getAsString().contains(text));
   }
 
-  /** The browser gives a file its name when it is complete. */
+  /** The browser gives a file its final name only when the download is complete. */
   private static String downloaded(Path file) throws Exception {
     Eventually.holds(
         "the download of " + file, TIMEOUT, () -> Files.exists(file) && Files.size(file) > 0);

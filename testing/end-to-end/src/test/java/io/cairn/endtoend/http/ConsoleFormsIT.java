@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
-/** The forms in which the console shows values say what the values say. */
+/** Every display format of the console represents a value faithfully. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ConsoleFormsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -165,7 +165,7 @@ final class ConsoleFormsIT {
 
     assertThat(forms(text.getBytes(UTF_8))).containsEntry("YAML", text);
 
-    // The colours add nothing to the text and take nothing away.
+    // Syntax highlighting must not change the text.
     browser.open(server.request("/console/").build().uri() + "#keys/" + key);
     Eventually.holds("the page shows all of the text", PATIENCE, () -> shown().equals(text));
   }
@@ -226,7 +226,7 @@ final class ConsoleFormsIT {
     return message.build();
   }
 
-  /** The texts of a value by the names of their forms. */
+  /** Returns the displayed text of a value in each format, keyed by the format's name. */
   private Map<String, String> forms(byte[] value) throws Exception {
     JsonArray found =
         browser

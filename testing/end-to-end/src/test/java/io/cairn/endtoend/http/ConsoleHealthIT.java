@@ -92,7 +92,7 @@ final class ConsoleHealthIT {
       browser.awaitText("its value");
       assertThat(browser.text()).contains("may be out of date", "1 problem");
 
-      // With an engine that needs no majority, the same outage has other remedies.
+      // With an engine that needs no majority, the same outage has different remedies.
       browser.click("a", "Cluster");
       var _ = browser.run(NEEDS_NO_MAJORITY);
       browser.awaitText("m1 is down");

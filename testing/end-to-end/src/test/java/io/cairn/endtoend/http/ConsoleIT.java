@@ -33,7 +33,8 @@ final class ConsoleIT {
     console = server.request("/console/").build().uri().toString();
   }
 
-  /** Tests change things in the page, which a new address behind the # would leave as they are. */
+  /** Unloads the page. Tests modify the page, and changing only the URL fragment would not reset
+   * it. */
   @BeforeEach
   void leavePage() throws Exception {
     browser.open("about:blank");
@@ -138,7 +139,7 @@ final class ConsoleIT {
     assertThat(server.get("/kv/taken").body()).isEqualTo("theirs");
   }
 
-  /** A value is no key: a backslash stands for itself, and a line end is a part of it. */
+  /** Unlike keys, values have no escapes: backslashes and line breaks are stored literally. */
   @Test
   void transactionStoresValuesAsTheyAreTyped() throws Exception {
     browser.open(console + "#transaction");
@@ -160,7 +161,7 @@ final class ConsoleIT {
     assertThat(server.get("/kv/typed").body()).isEqualTo("{\"path\": \"C:\\x41\"}\n");
   }
 
-  /** Only what the reader changes, in a key that has a line end itself. */
+  /** Saving changes only the text that the user edited, even if the key contains a line break. */
   @Test
   void editChangesNothingElse() throws Exception {
     String value = "\ufeffone\r\ntwo\nthree\rfour\n";
@@ -201,7 +202,7 @@ final class ConsoleIT {
         .matches("\u6f22+");
   }
 
-  /** The answer for the first key comes after that for the second one. */
+  /** The response for the first key arrives after the response for the second key. */
   @Test
   void lateAnswerDoesNotReplaceAnotherKey() throws Exception {
     var _ = server.put("/kv/late/first", "slow");
@@ -269,7 +270,8 @@ final class ConsoleIT {
     browser.awaitText("694d"); // Their ids in hexadecimal begin so.
   }
 
-  /** Tokens that a member has made by itself end with it; the others still know the login. */
+  /** A member loses its own tokens when it restarts, but the login remains valid on the other
+   * members. */
   @Test
   void loginEndsWithTheMemberOfThePageOnly() throws Exception {
     browser.open(console);

@@ -23,13 +23,13 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The console stays quick with a million keys: its page never stands still, what a reader asks for
- * begins to show at once, and no answer is large.
+ * The console stays responsive with a million keys. The page never freezes, results start to appear
+ * immediately, and no response is large.
  *
- * <p>The page stands still as long as its longest task takes, but not for the time in which that
- * task waited for a processor; this holds in every round. How soon something shows is judged by the
- * quickest round, since it depends on all that the machine does. {@code -Dcairn.console.rounds=200}
- * is about as much as a reader does in an hour.
+ * <p>The freeze time is the duration of the page's longest task, excluding time spent waiting for a
+ * CPU. It is checked in every round. Display latency depends on the machine's load, so only the
+ * fastest round counts. {@code -Dcairn.console.rounds=200}
+ * corresponds to about an hour of use.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ConsoleWithManyKeysIT {
@@ -37,7 +37,7 @@ final class ConsoleWithManyKeysIT {
   private static final int ROUNDS = Integer.getInteger("cairn.console.rounds", 3);
   private static final double STALL_MILLIS_MAX = 200;
 
-  /** Until the first sign of an answer: far more than that takes, for machines that are busy. */
+  /** The time limit for a result to start appearing. It is generous, to allow for busy machines. */
   private static final double WAIT_MILLIS_MAX = 1000;
 
   private static final long ANSWER_BYTES_MAX = 1_000_000;
@@ -45,7 +45,7 @@ final class ConsoleWithManyKeysIT {
   private static final int KEYS_PER_TXN = 100;
   private static final int TXNS_UNDER_WAY = 64;
 
-  /** Notes when the page stood still, and measures how long it takes until something shows. */
+  /** A script that records page freezes and measures display latency. */
   private static final String WATCH_PAGE =
       """
       window.sizes = [];
@@ -151,7 +151,7 @@ final class ConsoleWithManyKeysIT {
 
   @Test
   void pageThatStandsStillIsNoticed() throws Exception {
-    // Half a second of work, however long it has to wait for a processor.
+    // The script does half a second of work, excluding time spent waiting for a CPU.
     String busy =
         "let sum = 0; for (let i = 0; i < 5e8; i++) { sum += Math.sqrt(i); } self.sum = sum;";
 
@@ -160,7 +160,7 @@ final class ConsoleWithManyKeysIT {
     assertThat(took.stillMillis()).isGreaterThan(STALL_MILLIS_MAX);
   }
 
-  /** How long a step took until something showed, and how long the page did not react meanwhile. */
+  /** The display latency of a step, and how long the page was frozen during the step. */
   private record Took(double shownMillis, double stillMillis) {}
 
   private Took take(String step) throws Exception {
@@ -170,7 +170,7 @@ final class ConsoleWithManyKeysIT {
     return new Took(millis.get(0).getAsDouble(), Math.min(millis.get(1).getAsDouble(), busy));
   }
 
-  /** What a reader does, each with the sign that it has begun to show. */
+  /** Returns the user's actions, each with a condition that detects the first visible result. */
   private static Map<String, String> steps(int round) {
     int pod = KEYS / 10 + round;
     int event = KEYS / 3 + round;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The sessions on pages about HTTP show what their commands print. */
+/** The example commands on the manual's HTTP pages print the documented output. */
 final class DocumentedCommandsTest {
   @TempDir Path folder;
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Etcd's JSON gateway, with the responses of etcd 3.7. */
+/** The JSON gateway returns the same responses as etcd 3.7. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class GatewayTest {
   /**
@@ -50,7 +50,7 @@ final class GatewayTest {
               "{\"key\":\"Zm9v\",\"revision\":99}",
               400,
               error(11, "etcdserver: mvcc: required revision is a future revision")),
-          // With the field names of a very old client no operation is left.
+          // The field names of a very old client are ignored, which leaves the operation empty.
           new Refusal(
               "POST",
               "/v3/kv/txn",

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What probes, scripts and load balancers ask, and connections that are not as they should be. */
+/** Tests the requests of probes, scripts and load balancers, as well as misbehaving connections. */
 final class HealthTest {
   @TempDir Path data;
 
@@ -90,7 +90,7 @@ final class HealthTest {
     assertThat(responses).contains("HTTP/1.1 404 Not Found").endsWith("404 page not found\n");
   }
 
-  /** Such as ApacheBench and old proxies. */
+  /** ApacheBench and old proxies are such clients. */
   @Test
   void clientsOfHttp10KeepTheirConnectionIfTheyAskForIt() throws Exception {
     String again = "GET /livez HTTP/1.0\r\nConnection: Keep-Alive\r\n\r\n";

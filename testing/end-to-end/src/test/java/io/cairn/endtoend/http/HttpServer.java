@@ -26,7 +26,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.stream.Stream;
 
-/** A server in this process, and what an HTTP client asks it. */
+/** An in-process server, with helpers that send HTTP requests to it. */
 final class HttpServer implements AutoCloseable {
   /** The password of the users of {@link #addUser}. */
   static final String PASSWORD = "password";
@@ -56,7 +56,7 @@ final class HttpServer implements AutoCloseable {
     return new HttpServer(EmbeddedServer.start(distribution, all));
   }
 
-  /** The store itself, to fill it quickly. */
+  /** Returns the store, so that a test can fill it quickly without HTTP. */
   StoreService store() {
     return server.store();
   }
@@ -84,12 +84,12 @@ final class HttpServer implements AutoCloseable {
     post("/v3/auth/role/grant", "{\"name\":\"%s\",\"perm\":%s}".formatted(role, range));
   }
 
-  /** Base64, as the gateway wants keys and values. */
+  /** Encodes a key or value in Base64, as the gateway requires. */
   static String base64(String text) {
     return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
   }
 
-  /** A request for a path, to be completed. */
+  /** Returns a request builder for a path. */
   HttpRequest.Builder request(String path) {
     return HttpRequest.newBuilder(URI.create(server.clientUrl() + path)).timeout(PATIENCE);
   }
@@ -124,7 +124,7 @@ final class HttpServer implements AutoCloseable {
         .join();
   }
 
-  /** Sends bytes as they are and returns all that comes until the server ends the connection. */
+  /** Sends raw bytes, and returns everything received until the server closes the connection. */
   String raw(String bytes) throws IOException {
     URI url = server.clientUrl();
     try (Socket socket = new Socket(url.getHost(), url.getPort());

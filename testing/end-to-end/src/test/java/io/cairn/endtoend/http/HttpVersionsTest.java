@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The same requests over both versions of HTTP, from the JDK's client, which offers both by ALPN.
+ * Sends the same requests over both HTTP versions. The JDK's client offers both through ALPN.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class HttpVersionsTest {

@@ -150,7 +150,8 @@ final class KeysTest {
     assertThat(page).contains("behind/b1").doesNotContain("behind/a1");
   }
 
-  /** Scripts join an address with a slash at its end, and a key may begin with one. */
+  /** Double slashes occur when a script's base URL ends with a slash, and when a key begins with a
+   * slash. */
   @Test
   void redirectLeavesTheKeyAsItIs() throws Exception {
     HttpResponse<String> redirect = server.get("//kv//shop//greeting?revision=3");
@@ -167,7 +168,8 @@ final class KeysTest {
     assertThat(server.put("/kv/huge", "x".repeat(3_000_000)).statusCode()).isEqualTo(413);
   }
 
-  /** A browser asks first, and lets such pages see named headers only. */
+  /** For cross-origin pages, a browser sends a preflight request and exposes only the listed
+   * headers. */
   @Test
   void pagesOfOtherSitesMayMakeConditionalRequests() throws Exception {
     var allowed =
@@ -179,7 +181,8 @@ final class KeysTest {
         .contains("etag");
   }
 
-  /** The length would be that of the value, which caches have. */
+  /** A 304 response omits Content-Length, because caches would take it as the cached value's
+   * length. */
   @Test
   void unchangedValueIsNotSentAgain() throws Exception {
     String tag = server.put("/kv/cached", "12345").headers().firstValue("etag").orElseThrow();
@@ -191,7 +194,7 @@ final class KeysTest {
     assertThat(got.headers().firstValue("content-length")).isEmpty();
   }
 
-  /** Each response is in memory several times while it is written. */
+  /** The server holds several copies of a response in memory while writing it. */
   @Test
   void listThatIsTooLargeIsRefused() throws Exception {
     String value = "v".repeat(1 << 20);
@@ -231,7 +234,7 @@ final class KeysTest {
     assertThat(events.headers().firstValue("content-type")).hasValue("text/event-stream");
   }
 
-  /** The connection may break while nothing happens. */
+  /** The connection may break before the first event. */
   @Test
   void changesCanBeContinuedBeforeTheFirstOne() throws Exception {
     HttpResponse<Stream<String>> events = server.open(server.request("/kv?prefix=quiet/&watch"));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the pages of other origins can do. */
+/** Tests cross-origin requests. */
 final class OriginsTest {
   private static final String OTHER = "Origin: http://localhost:8080\r\n";
   private static final String OWN = "Origin: http://localhost:2379\r\n";

@@ -6,11 +6,12 @@ import io.cairn.endtoend.ServerProcess;
 import java.nio.file.Path;
 import java.util.Objects;
 
-/** The unpacked archive, as the build leaves it. */
+/** The unpacked archive that the build produces. */
 final class Archive {
   private Archive() {}
 
-  /** Its folder; skips the test where no folder can be made another root. */
+  /** Returns the archive's directory. Skips the test if changing the root directory is not
+   * permitted. */
   static Path home() throws Exception {
     Namespaces.assumePermitted();
     return Objects.requireNonNull(

@@ -17,7 +17,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The image runs on a base with two libraries and nothing else, read-only, as an ordinary user. */
+/** The image runs read-only, as an unprivileged user, on a base image that has only two libraries.
+ */
 @Concurrent
 final class ContainerIT {
   private static final int SIGTERM_EXIT = 128 + 15;

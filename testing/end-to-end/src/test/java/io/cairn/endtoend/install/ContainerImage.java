@@ -17,14 +17,14 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder made by the steps of a {@code Containerfile}, and the settings that the file has for its
- * containers. The base image has the libraries of C and C++ and nothing else, as the smallest ones
- * do; images that files are copied from are this machine.
+ * A directory built from the steps of a {@code Containerfile}, together with that file's container
+ * settings. Like the smallest real images, the base image has only the C and C++ libraries. A step
+ * that copies from another image copies from this machine instead.
  */
 final class ContainerImage {
   private static final String PATH = "PATH";
 
-  /** What the file's COPY steps may say. */
+  /** The supported syntax of COPY steps. */
   private static final Pattern COPY =
       Pattern.compile(
           "(?:--from=(?<from>\\S+) )?(?:--chown=(?<owner>\\S+) )?(?:--chmod=(?<mode>\\S+) )?"
@@ -58,7 +58,7 @@ final class ContainerImage {
       if [ -n "$mode" ]; then chmod -R "$mode" "$target"; fi
       """;
 
-  /** Ends as the command, with the same process number. */
+  /** A script that sets up the container and then execs the command, which keeps the process ID. */
   private static final String RUN =
       """
       set -e
@@ -81,10 +81,10 @@ final class ContainerImage {
   }
 
   /**
-   * Follows the steps.
+   * Builds the image by executing the file's steps.
    *
-   * @param context the folder that the steps copy from
-   * @param root a new folder
+   * @param context the directory that the steps copy from
+   * @param root a new directory that becomes the image's root
    */
   static ContainerImage build(Path containerfile, Path context, Path root) throws Exception {
     ContainerImage image = new ContainerImage(root);
@@ -125,29 +125,29 @@ final class ContainerImage {
     return text == null ? "" : text;
   }
 
-  /** A new volume, with what the image has in its place, as container engines make it. */
+  /** Creates a volume with the image's content at the mount point, as container engines do. */
   Path newVolume(Path volume) throws Exception {
     shell("cp -pR \"$1\" \"$2\"", root + setting("VOLUME"), volume.toString());
     return volume;
   }
 
-  /** What a container runs if its user says nothing else. */
+  /** Returns the container's default arguments. */
   List<String> defaultArguments() {
     return words(setting("CMD"));
   }
 
-  /** Runs the image's own program in a container with a read-only root. */
+  /** Returns a command that runs the image's entry point in a container with a read-only root. */
   List<String> command(Path volume, String... arguments) {
     List<String> program = new ArrayList<>(words(setting("ENTRYPOINT")));
     program.addAll(List.of(arguments));
     return commandOf(volume, program);
   }
 
-  /** Runs another program, as a pod's {@code command} does. */
+  /** Returns a command that overrides the entry point, as a pod's {@code command} does. */
   List<String> commandOf(Path volume, List<String> program) {
     List<String> command = new ArrayList<>(List.of("/usr/bin/env", "-i"));
     environment.forEach((name, value) -> command.add(name + "=" + value));
-    // The programs that make the container are looked for in the image's path, too.
+    // The programs that set up the container are also looked up in the image's PATH.
     assertThat(environment.get(PATH)).contains("/usr/sbin:/usr/bin");
     command.addAll(List.of("unshare", "--mount", "/bin/sh", "-c", RUN, "sh"));
     command.addAll(List.of(root.toString(), volume.toString()));

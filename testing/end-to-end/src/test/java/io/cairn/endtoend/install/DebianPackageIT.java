@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The package is made, installed, run as its unit says, and purged, on a copy of this machine's
- * Debian that is gone afterwards.
+ * Builds and installs the package, runs it as its systemd unit specifies, and purges it. The test
+ * uses a disposable copy of this machine's Debian system.
  */
 final class DebianPackageIT {
   private static final String SCRIPT =

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** An ordinary user installs the unpacked archive, updates it, and removes it. */
 @Concurrent
 final class InstallScriptIT {
-  /** Where that user finds the archive, and has a home. */
+  /** Runs a command as an unprivileged user, with the archive at /mnt and the home directory at
+   * /srv. */
   private static final String RUN_AS_ORDINARY_USER =
       """
       set -e
@@ -73,7 +74,7 @@ final class InstallScriptIT {
   @Test
   void damagedArchiveIsNotInstalled() throws Exception {
     Path damaged = folder.resolve("damaged");
-    // Links to the files, but for the one that is changed.
+    // The copy uses hard links, except for the file that the test changes.
     var _ = run("cp", "-pRl", Archive.home().toString(), damaged.toString());
     Files.delete(damaged.resolve("LICENSE"));
     Files.writeString(damaged.resolve("LICENSE"), "free beer");
@@ -86,7 +87,7 @@ final class InstallScriptIT {
     assertThat(home.resolve(".local/lib")).isEmptyDirectory();
   }
 
-  /** As the command of GNU does where a user speaks Spanish. */
+  /** The stub imitates GNU sha256sum in a Spanish locale. */
   @Test
   void languageOfTheUserDoesNotMatter() throws Exception {
     Path command = Files.createDirectory(home.resolve("bin")).resolve("sha256sum");

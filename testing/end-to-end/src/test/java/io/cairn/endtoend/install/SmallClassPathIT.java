@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the page about embedding leaves out is not needed by the backend that it recommends. */
+/** The backend that the embedding guide recommends works without the libraries that the guide
+ * excludes. */
 @Concurrent
 final class SmallClassPathIT {
   private static final Pattern EXCLUDED =

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The archive outside the checkout: installed by its script, as a package of Debian, and in a
- * container's image. No container engine and no package of the machine is touched: everything
- * happens in folders that serve as roots, within mount namespaces that end with their processes.
+ * Tests that install the archive: with its script, as a Debian package, and in a container image.
+ * The tests use no container engine and leave the machine's packages unchanged. They run in
+ * separate root directories, within temporary mount namespaces.
  *
  * <p>Start with {@link io.cairn.endtoend.install.ContainerImage}.
  */

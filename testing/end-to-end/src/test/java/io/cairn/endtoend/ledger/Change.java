@@ -5,10 +5,10 @@ import io.cairn.apiprotos.mvccpb.Event;
 import java.util.Optional;
 
 /**
- * One key that one revision has changed.
+ * A change to one key at one revision.
  *
- * @param value empty if the key was deleted
- * @param version how often it was put since it was created, 0 if it was deleted
+ * @param value the new value, or empty if the key was deleted
+ * @param version the number of puts since the key was created, or 0 if the key was deleted
  */
 public record Change(
     long revision, String key, Optional<String> value, long createRevision, long version) {

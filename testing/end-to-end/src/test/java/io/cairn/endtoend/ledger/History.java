@@ -38,14 +38,14 @@ public final class History {
         .build();
   }
 
-  /** A history of those changes, in that order. */
+  /** Returns a history of the given changes, in the given order. */
   static History of(List<Change> changes) {
     History history = new History();
     changes.forEach(history::add);
     return history;
   }
 
-  /** The history of the member behind {@code client} up to {@code revision}. */
+  /** Reads a member's history up to {@code revision} through {@code client}. */
   public static History read(GrpcClient client, long revision)
       throws IOException, InterruptedException {
     History history = new History();
@@ -68,7 +68,7 @@ public final class History {
     return revisions.isEmpty() ? 0 : revisions.lastKey();
   }
 
-  /** What each revision has changed, in order. */
+  /** Returns the changes of each revision, in order. */
   public NavigableMap<Long, List<Change>> revisions() {
     return revisions;
   }

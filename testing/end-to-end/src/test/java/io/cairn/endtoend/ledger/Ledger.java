@@ -14,11 +14,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The promises that clients got. Every value is recorded before it is sent, and is written only
- * once; so the history of a member shows which writes were lost, applied twice, torn or invented.
+ * A record of the responses that clients received. Every value is recorded before it is sent, and
+ * is written only
+ * once. A member's history therefore shows which writes were lost, applied twice, torn or invented.
  *
- * <p>Real time counts, too: a response has at least the highest revision of all responses that
- * arrived before its request was sent. {@link #read} and {@link #written} check that at once.
+ * <p>The ledger also checks real-time order. Once a response has arrived, every later request must
+ * see at least that response's revision. {@link #read} and {@link #written} check this immediately.
  */
 public final class Ledger {
   private static final int VIOLATIONS_MAX = 20;
@@ -34,15 +35,15 @@ public final class Ledger {
   /**
    * A client's change of a key.
    *
-   * @param value empty for a deletion
+   * @param value the new value, or empty for a deletion
    */
   public record Write(String key, Optional<String> value) {
-    /** A value that is never written by another request. */
+    /** Returns a put. The value must be unique across all requests. */
     public static Write put(String key, String value) {
       return new Write(key, Optional.of(value));
     }
 
-    /** The end of a key. */
+    /** Returns a deletion. */
     public static Write delete(String key) {
       return new Write(key, Optional.empty());
     }
@@ -51,18 +52,19 @@ public final class Ledger {
   /** An acknowledged request: all of {@code writes}, and nothing else, happened at a revision. */
   private record Promise(long revision, List<Write> writes) {}
 
-  /** A linearizable read: at {@code revision} the key had that value, last changed then. */
+  /** The result of a linearizable read: the key's value and modification revision as of {@code
+   * revision}. */
   private record Sight(long revision, String key, Optional<String> value, long changedAt) {}
 
-  /** What holds when a request begins; its answer must not be older. */
+  /** The highest revisions seen when a request starts. The response must be at least as recent. */
   public record Floor(long revision, long ofKey) {}
 
-  /** To be called before a request that concerns {@code key} is sent. */
+  /** Returns the current floor. Call this before sending a request for {@code key}. */
   public Floor floor(String key) {
     return new Floor(revisionSeen.get(), ofKey(key).get());
   }
 
-  /** Notes values that are about to be sent. */
+  /** Records values that are about to be sent. */
   public void sending(List<Write> writes) {
     for (Write write : writes) {
       String value = write.value().orElse("");
@@ -72,7 +74,7 @@ public final class Ledger {
     }
   }
 
-  /** Notes that all of {@code writes} were acknowledged with {@code revision}. */
+  /** Records that all of {@code writes} were acknowledged with {@code revision}. */
   public void written(Floor floor, long revision, List<Write> writes) {
     promises.add(new Promise(revision, writes));
     if (revision <= floor.revision()) {
@@ -86,7 +88,7 @@ public final class Ledger {
   /**
    * Records the result of a linearizable read of a key that is never deleted.
    *
-   * @param revision that of the response
+   * @param revision the revision of the response
    * @param changedAt the key's modification revision, 0 if it did not exist
    */
   public void read(Floor floor, String key, long revision, Optional<String> value, long changedAt) {
@@ -120,14 +122,14 @@ public final class Ledger {
     unknown.computeIfAbsent(reason, _ -> new AtomicLong()).incrementAndGet();
   }
 
-  /** Notes something that must not be. */
+  /** Records a violation. */
   public void violation(String what) {
     if (violations.size() < VIOLATIONS_MAX) {
       violations.add(what);
     }
   }
 
-  /** The highest revision that any answer has shown. */
+  /** Returns the highest revision seen in any response. */
   public long revisionSeen() {
     return revisionSeen.get();
   }
@@ -137,7 +139,7 @@ public final class Ledger {
     return promises.size();
   }
 
-  /** One line about how much was asked. */
+  /** Returns a one-line summary of the request counts. */
   public String summary() {
     return promises.size()
         + " writes acknowledged, "
@@ -148,12 +150,13 @@ public final class Ledger {
         + unknown;
   }
 
-  /** The violations that were found while requests were answered. */
+  /** Returns the violations that were detected as responses arrived. */
   public List<String> violations() {
     return List.copyOf(violations);
   }
 
-  /** The violations in {@code history}, which must include the newest promise. */
+  /** Returns the violations in {@code history}. The history must include the latest acknowledged
+   * write. */
   public List<String> violationsIn(History history) {
     List<String> wrong = new ArrayList<>();
     checkPromises(history, wrong);
@@ -186,7 +189,7 @@ public final class Ledger {
     }
   }
 
-  /** Every value was sent, and is there at most once. */
+  /** Checks that every stored value was sent by a client and occurs at most once. */
   private void checkValues(History history, List<String> wrong) {
     Set<String> stored = new HashSet<>();
     history
@@ -206,7 +209,7 @@ public final class Ledger {
         });
   }
 
-  /** Versions and creations follow from what happened before. */
+  /** Checks that versions and creation revisions are consistent with the preceding changes. */
   private static void checkVersions(History history, List<String> wrong) {
     Map<String, Change> last = new HashMap<>();
     history

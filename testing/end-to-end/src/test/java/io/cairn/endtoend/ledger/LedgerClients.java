@@ -29,14 +29,14 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Clients that each send one request at a time, to a random member, never repeat one, and record
- * the responses in a {@link Ledger}.
+ * Clients that record their responses in a {@link Ledger}. Each client sends one request at a time
+ * to a random member, and never retries.
  *
- * <p>Each client has keys of its own, which it puts and deletes; all share a few registers, which
- * they read and write, and counters, which they increment by compare-and-swap.
+ * <p>Each client has keys of its own, which it puts and deletes. All clients read and write a few
+ * shared registers, and increment shared counters by compare-and-swap.
  */
 public final class LedgerClients implements AutoCloseable {
-  /** What all values begin with that must be unique. */
+  /** The prefix of all values that must be unique. */
   static final String VALUE_PREFIX = "value-";
 
   /** The prefix of counters' keys. */
@@ -49,7 +49,7 @@ public final class LedgerClients implements AutoCloseable {
   private static final long PAUSE_MILLIS = 20;
   private static final Duration END_MAX = Duration.ofSeconds(60);
 
-  /** How a member says that it cannot say. Everything else would be an answer, and a wrong one. */
+  /** The status codes that mean an unknown outcome. Any other error is a violation. */
   private static final Set<Status.Code> UNKNOWN =
       EnumSet.of(
           Status.Code.UNAVAILABLE,
@@ -85,7 +85,7 @@ public final class LedgerClients implements AutoCloseable {
     return clients;
   }
 
-  /** Lets every client finish its last request, and waits for that. */
+  /** Stops the clients, and waits for their requests in flight. */
   @Override
   public void close() {
     over = true;
@@ -111,17 +111,18 @@ public final class LedgerClients implements AutoCloseable {
   }
 
   private void failed(StatusRuntimeException failure) {
-    // Only the constant part of the message, without addresses and times.
+    // Only the constant part of the message is kept, without addresses and times.
     String said = String.valueOf(failure.getStatus().getDescription());
     ledger.unknown(
         failure.getStatus().getCode()
             + (said.startsWith("etcdserver") ? " " + said : "")
             + (said.startsWith("context") ? " by the server" : ""));
-    // etcd 3.4 sometimes gives the caller's deadline, which it knows, the code UNKNOWN.
+    // etcd 3.4 sometimes reports an expired client deadline with the code UNKNOWN.
     boolean deadline =
         "context deadline exceeded".equals(failure.getStatus().getDescription())
             || "context canceled".equals(failure.getStatus().getDescription());
-    // gRPC's own word for a connection that has broken under the request; no member has said that.
+    // If the connection breaks during a request, the status comes from the gRPC library, not from a
+    // member.
     boolean broken = failure.getStatus().getCause() instanceof IOException;
     if (!deadline && !broken && !UNKNOWN.contains(failure.getStatus().getCode())) {
       ledger.violation("unexpected refusal: " + failure.getStatus());
@@ -177,8 +178,8 @@ public final class LedgerClients implements AutoCloseable {
   }
 
   /**
-   * Reads a counter and increments it, together with a put of our own, unless another client was
-   * faster.
+   * Increments a counter by compare-and-swap, and puts one of this client's keys in the same
+   * transaction.
    */
   private void raise(GrpcClient member, String counter, String own, String value) {
     Optional<KeyValue> before = read(member, counter);

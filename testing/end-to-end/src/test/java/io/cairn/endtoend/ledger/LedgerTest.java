@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The ledger finds the error in histories with one error each. */
+/** Each test history contains one error, which the ledger must detect. */
 final class LedgerTest {
   private static final Floor NOTHING = new Floor(0, 0);
 

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * A watcher of everything that resumes at another member after its last revision, whenever its
- * stream ends or is silent for a while. It must receive every revision once.
+ * Watches all keys, and must receive every revision exactly once. When the stream closes or stays
+ * silent for a while, the watcher resumes on another member after the last revision received.
  */
 public final class ResumingWatcher implements AutoCloseable {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(2);
@@ -34,19 +34,19 @@ public final class ResumingWatcher implements AutoCloseable {
   private final AtomicInteger streams = new AtomicInteger();
   private volatile boolean over; // written by the thread that ends it, read by its own thread
 
-  /** Begins at revision 1 with the member {@code first}, counted from 0. */
+  /** Starts watching at revision 1, on the member with the zero-based index {@code first}. */
   public ResumingWatcher(Supplier<List<GrpcClient>> members, int first) {
     this.members = members;
     this.turn = first;
     this.thread = Thread.ofVirtual().start(this::run);
   }
 
-  /** How many streams it has needed so far. */
+  /** Returns the number of streams opened so far. */
   public int streams() {
     return streams.get();
   }
 
-  /** Waits until it has seen {@code revision}, and ends it. */
+  /** Waits until the watcher has received {@code revision}, and then stops the watcher. */
   public void finish(long revision, Duration max) throws Exception {
     Eventually.holds(
         "a watcher that sees revision " + revision + " (it has seen " + latest + ")",
@@ -55,7 +55,8 @@ public final class ResumingWatcher implements AutoCloseable {
     close();
   }
 
-  /** The differences between its events and {@code history}; only after its end. */
+  /** Returns the differences between the received events and {@code history}. The watcher must be
+   * stopped. */
   public List<String> violations(History history) {
     List<String> wrong = new ArrayList<>(violations);
     synchronized (seen) {

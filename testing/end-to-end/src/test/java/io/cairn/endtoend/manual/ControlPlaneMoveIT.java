@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The store of a control plane goes from etcd to Cairn and back, with the manual's commands. */
+/** Migrates a control plane's store from etcd to Cairn and back, with the manual's commands. */
 final class ControlPlaneMoveIT {
   @TempDir Path folder;
 
@@ -23,7 +23,7 @@ final class ControlPlaneMoveIT {
             .place("/var/lib/etcd", "etcd")
             .place("/var/lib/cairn.before", "cairn.before");
     String manifest = Files.readString(Path.of("../../docs/kubernetes/etcd.yaml"));
-    // As kubeadm wrote it.
+    // This recreates kubeadm's original manifest.
     Files.writeString(
         folder.resolve("etcd.yaml"),
         sandbox.translate(

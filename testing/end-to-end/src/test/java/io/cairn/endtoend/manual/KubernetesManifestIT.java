@@ -26,15 +26,15 @@ import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
- * The pods of the manifest with a cluster of its own run with their very arguments, and answer
- * their probes. Each has an address of loopback for its own.
+ * Runs the pods of the standalone cluster's manifest with their exact arguments, and checks their
+ * probes. Each pod has its own loopback address.
  */
 final class KubernetesManifestIT {
   private static final Path MANIFEST = Path.of("../../docs/kubernetes/cairn.yaml");
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String NAMESPACE = "default";
 
-  /** What the head of the manifest tells the reader to make. */
+  /** The certificate that the manifest's header tells the reader to create. */
   private static final String CERTIFICATE =
       "member=cairn-0.cairn.default.svc,cairn-1.cairn.default.svc,cairn-2.cairn.default.svc,"
           + "cairn-3.cairn.default.svc,cairn-4.cairn.default.svc,cairn-client.default.svc,localhost";
@@ -67,7 +67,7 @@ final class KubernetesManifestIT {
         pod.launch();
       }
 
-      // Ports of their own: nothing else listens at these addresses.
+      // The ports cannot conflict, because nothing else listens at these addresses.
       for (String host : hosts.subList(0, replicas)) {
         for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
           answers(container, container.at(probe).at("httpGet"), host);
@@ -121,7 +121,7 @@ final class KubernetesManifestIT {
     assertThat(made.exitCode()).as("%s", made).isZero();
   }
 
-  /** What a container of the pod runs, at an address and in folders of this test. */
+  /** Returns the process of a pod's container, adapted to this test's address and directories. */
   private ServerProcess pod(Node container, String name, String host) throws Exception {
     List<String> command =
         new ArrayList<>(

@@ -6,11 +6,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A script from blocks of the manual for three machines, m1 to m3. A comment in its first line says
- * on which of them a block runs; the others run in one shell of the operator.
+ * Builds a script for three machines, m1 to m3, from the manual's code blocks. A comment in a
+ * block's first line names the machines on which the block runs. Blocks without such a comment run
+ * in the operator's shell.
  */
 final class Machines {
-  /** What the file of functions for these scripts is called. */
+  /** The name of the file that defines shell functions for these scripts. */
   static final String PRELUDE = "machines.sh";
 
   private static final Pattern ON_SOME = Pattern.compile("# on (m[1-3])(?: and (m[1-3]))?\\b.*");
@@ -23,7 +24,7 @@ final class Machines {
     script.append(commands).append('\n');
   }
 
-  /** Adds a block as it is printed, with the folders of its machine. */
+  /** Adds a block as printed, substituting the directories of the block's machine. */
   void addBlock(String commands) {
     String first = commands.lines().findFirst().orElseThrow();
     Matcher some = ON_SOME.matcher(first);

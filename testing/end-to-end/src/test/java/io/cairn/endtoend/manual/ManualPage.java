@@ -10,17 +10,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What a page of the manual tells its reader to type.
+ * The commands on a page of the manual.
  *
- * @param blocks in the order of the page
+ * @param blocks the code blocks, in page order
  */
 record ManualPage(List<Block> blocks) {
   private static final String FENCE = "```";
 
   /**
-   * Some commands.
+   * A block of commands.
    *
-   * @param heading the heading above them, without its marks
+   * @param heading the heading above the block, without Markdown markers
    * @param commands lines for a shell
    */
   record Block(String heading, String commands) {}

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three members of etcd become three of Cairn, with the manual's commands. */
+/** Migrates a three-member cluster from etcd to Cairn, with the manual's commands. */
 final class MigrationIT {
   @TempDir Path folder;
 
@@ -24,7 +24,8 @@ final class MigrationIT {
 
     List<String> printed = new Sandbox(folder).run(Machines.PRELUDE, machines.script());
 
-    // Of the backup with its revisions, and of each member behind its endpoint.
+    // The backup's hash is printed before its revisions. Each member's hash is printed after its
+    // endpoint.
     List<String> hashes =
         printed.stream()
             .filter(line -> line.matches("(127\\S+, )?\\d+(, -?\\d+)*"))

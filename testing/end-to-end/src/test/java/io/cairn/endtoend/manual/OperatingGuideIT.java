@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every command of the operating guide, in its order: from three empty machines to the one that is
- * left.
+ * Runs every command of the operating guide in order, from three empty machines to a single
+ * survivor.
  */
 final class OperatingGuideIT {
   @TempDir Path folder;
@@ -36,7 +36,8 @@ final class OperatingGuideIT {
             .run(Machines.PRELUDE, machines.script());
 
     assertThat(isMajorityLost).isTrue();
-    // It is read from the backup, the archive and its restore, and is still there at the end.
+    // The value is read four times: from the backup, from the archive, after the archive is
+    // restored, and at the end.
     assertThat(printed.stream().filter("hello"::equals)).hasSize(4);
   }
 }

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs a script in which the addresses, ports and folders of the manual stand for those of a test.
- * All processes that it leaves end with it.
+ * Runs a script after replacing the manual's addresses, ports and directories with the test's own.
+ * Leftover processes are killed when the script exits.
  */
 final class Sandbox {
-  /** A busy machine takes several times what an idle one needs. */
+  /** The timeout allows for a busy machine, which is several times slower than an idle one. */
   private static final long SECONDS_MAX = 300;
 
   private static final int PROCESS_NUMBERS = 62_500;
@@ -26,11 +26,11 @@ final class Sandbox {
   private final Path folder;
   private final Map<String, String> places = new LinkedHashMap<>();
 
-  /** Works in {@code folder}, which the script finds as {@code $sandbox}. */
+  /** Creates a sandbox in {@code folder}, which scripts refer to as {@code $sandbox}. */
   Sandbox(Path folder) throws Exception {
     Namespaces.assumePermitted();
     this.folder = folder;
-    // An address of loopback that no other test has at this time.
+    // The process ID selects a loopback address that no concurrent test uses.
     long number = ProcessHandle.current().pid() % PROCESS_NUMBERS;
     String network = "127." + (2 + number / IN_ONE_BYTE) + "." + (1 + number % IN_ONE_BYTE) + ".";
     places.put("10.0.0.", network);
@@ -39,13 +39,13 @@ final class Sandbox {
     }
   }
 
-  /** Lets a folder of the manual stand for one of the sandbox. */
+  /** Maps a directory in the manual to a directory in the sandbox. */
   Sandbox place(String manual, String inSandbox) {
     places.put(manual, folder.resolve(inSandbox).toString());
     return this;
   }
 
-  /** The same text for this sandbox. */
+  /** Substitutes this sandbox's addresses, ports and directories in {@code text}. */
   String translate(String text) {
     String translated = text;
     for (Map.Entry<String, String> place : places.entrySet()) {
@@ -57,8 +57,8 @@ final class Sandbox {
   /**
    * Runs commands, which must all succeed.
    *
-   * @param prelude a file of functions that stand for programs of the manual's machines
-   * @return what they printed
+   * @param prelude a file of shell functions that simulate programs on the manual's machines
+   * @return the output of the commands
    */
   List<String> run(String prelude, String commands) throws Exception {
     Path script = folder.resolve("script.sh");

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The commands and manifests of the manual, run as they are printed: against real servers, on
- * addresses and folders of a test in place of those that the manual names.
+ * Runs the manual's commands and manifests against real servers. Only the addresses and directories
+ * are replaced.
  *
  * <p>Start with {@link io.cairn.endtoend.manual.ManualPage}.
  */

@@ -91,7 +91,7 @@ final class ClusterMetricsTest {
       assertThat(before.types()).containsEntry(used.name(), used.type());
       if (used.moves()) {
         String series = used.type().equals("histogram") ? used.name() + "_count" : used.name();
-        // Commits, samples of the engine's size and pings are made in the background.
+        // Commits, engine size sampling and pings happen in the background.
         Eventually.holds(
             used.name() + " grows",
             PATIENCE,
@@ -238,7 +238,7 @@ final class ClusterMetricsTest {
     }
   }
 
-  /** Puts through the gateway, whose calls are those of gRPC. */
+  /** Puts a key through the gateway. Gateway calls count as gRPC calls. */
   private static int put(EmbeddedServer member, String key) throws Exception {
     String encoded = Base64.getEncoder().encodeToString(key.getBytes(UTF_8));
     try (HttpClient client = HttpClient.newHttpClient()) {

@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * What {@code /metrics} said at one moment.
+ * One scrape of {@code /metrics}.
  *
- * @param text the page
+ * @param text the response body
  * @param types the type of each metric
- * @param values the value of each series, under its name and labels as they stand on the page
+ * @param values the value of each series, keyed by its name and labels as printed
  */
 public record MetricsPage(String text, Map<String, String> types, Map<String, Double> values) {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -25,7 +25,7 @@ public record MetricsPage(String text, Map<String, String> types, Map<String, Do
     return at(server.clientUrl());
   }
 
-  /** The page of the server at {@code address}. */
+  /** Scrapes the server at {@code address}. */
   public static MetricsPage at(URI address) throws Exception {
     try (HttpClient client = HttpClient.newHttpClient()) {
       HttpRequest request =
@@ -50,7 +50,8 @@ public record MetricsPage(String text, Map<String, String> types, Map<String, Do
     return new MetricsPage(text, types, values);
   }
 
-  /** The sum of all series of that name that have {@code labels}, each as {@code name="value"}. */
+  /** Sums all series with this name and these labels. Each label has the form {@code name="value"}.
+   */
   public double sum(String name, String... labels) {
     return values.entrySet().stream()
         .filter(series -> series.getKey().split("[{]", 2)[0].equals(name))
@@ -59,7 +60,7 @@ public record MetricsPage(String text, Map<String, String> types, Map<String, Do
         .sum();
   }
 
-  /** Whether there is a metric, or a series of a histogram, of that name. */
+  /** Returns whether a metric or a histogram series has this name. */
   boolean has(String name) {
     return types.containsKey(name)
         || "histogram".equals(types.get(name.replaceFirst("_(bucket|sum|count)$", "")));

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The manual, the alert rules and the dashboard name metrics that there are. */
+/** Every metric named in the manual, the alert rules or the dashboard exists. */
 final class MonitoringFilesTest {
   private static final Path MANUAL = Path.of("../../docs/monitoring.md");
   private static final Path FOLDER = Path.of("../../docs/monitoring");
@@ -19,7 +19,7 @@ final class MonitoringFilesTest {
   private static final Pattern METRIC =
       Pattern.compile("\\b(?:cairn|etcd|grpc|jvm|process)_[a-z_]+[a-z]\\b(?!=)");
 
-  /** Labels in the same form. */
+  /** Label names that look like metric names. */
   private static final List<String> LABELS = List.of("grpc_code", "grpc_method", "grpc_service");
 
   @TempDir Path folder;

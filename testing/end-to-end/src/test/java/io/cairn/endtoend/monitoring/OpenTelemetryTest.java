@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program that embeds a server sees its metrics in the program's own SDK. */
+/** An embedded server publishes its metrics to the host program's OpenTelemetry SDK. */
 final class OpenTelemetryTest {
   @TempDir Path folder;
 
@@ -77,7 +77,8 @@ final class OpenTelemetryTest {
     }
   }
 
-  /** Such as the global one and another, or the global one named once more. */
+  /** A program may register a second SDK alongside the global one, or register the same SDK twice.
+   */
   @Test
   void everySdkGetsEachValueOnce() throws Exception {
     InMemoryMetricReader first = InMemoryMetricReader.create();

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Prometheus' own tool reads the page of a server, and tries the alert rules. */
+/** Uses promtool to check a server's metrics and to test the alert rules. */
 final class PrometheusIT {
-  /** Its complaint about etcd's page, too: names that do not follow the conventions. */
+  /** Warnings about naming conventions, which promtool also reports for etcd's metrics. */
   private static final Pattern STYLE =
       Pattern.compile(
           ".*(should (not )?have \"_total\" suffix|use base unit \"seconds\" instead of"
@@ -30,7 +30,8 @@ final class PrometheusIT {
       "src/test/resources/io/cairn/endtoend/monitoring/alerts-test.yml";
 
   /**
-   * What etcd measures of parts that are not here, and names that it reserves the right to change.
+   * The etcd metrics that may be absent: those for components that Cairn lacks, and those with
+   * unstable names.
    */
   private static final Pattern ABSENT =
       Pattern.compile(

@@ -20,7 +20,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Takes spans as an OpenTelemetry collector does, by the field numbers of OTLP's messages. */
+/** Receives spans as an OpenTelemetry collector does, and decodes the OTLP messages by field
+ * number. */
 final class TraceCollector implements AutoCloseable {
   private static final MethodDescriptor.Marshaller<byte[]> BYTES =
       new MethodDescriptor.Marshaller<>() {
@@ -42,7 +43,7 @@ final class TraceCollector implements AutoCloseable {
   private final List<Span> spans = new CopyOnWriteArrayList<>();
   private final Server server;
 
-  /** What is looked at of a span; ids in hexadecimal. */
+  /** The fields of a span that tests check. IDs are hexadecimal. */
   record Span(String trace, String id, String parent, String name) {}
 
   TraceCollector() throws IOException {
@@ -67,7 +68,7 @@ final class TraceCollector implements AutoCloseable {
             .start();
   }
 
-  /** For {@code --distributed-tracing-address}. */
+  /** Returns the value for {@code --distributed-tracing-address}. */
   String address() {
     return "127.0.0.1:" + server.getPort();
   }

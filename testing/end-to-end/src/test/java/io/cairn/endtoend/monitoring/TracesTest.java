@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A request that is followed from its client through a follower to the leader. */
+/** Traces a request from the client through a follower to the leader. */
 final class TracesTest {
   private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";
   private static final String OTHER_TRACE = "0af7651916cd43dd8448eb211c80319d";

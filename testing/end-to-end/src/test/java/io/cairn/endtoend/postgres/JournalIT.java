@@ -258,7 +258,8 @@ final class JournalIT {
     get(create(client.journal));
     server.set("synchronous_standby_names", "absent");
     try {
-      // The checkpointer announces the setting a moment after sessions see it.
+      // The setting takes effect when the checkpointer publishes it, shortly after sessions see the
+      // new value.
       CompletableFuture<Response> read =
           Eventually.find("a commit that waits", Duration.ofSeconds(60), () -> cancelWait(client));
 
@@ -351,7 +352,7 @@ final class JournalIT {
     return assertThatThrownBy(() -> get(stage)).cause().isInstanceOf(JournalException.class);
   }
 
-  /** One process of a member that has seen nothing. */
+  /** Simulates one run of a member that has not yet read the journal. */
   private static final class Client {
     private static final AtomicLong RUNS = new AtomicLong();
 

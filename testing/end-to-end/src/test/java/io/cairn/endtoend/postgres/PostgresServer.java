@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 
 /**
  * A PostgreSQL server on loopback, in a temporary directory. Its database {@code store} belongs to
- * the role {@code cairn}, which has a password and no privileges. Root runs it as {@code nobody}.
+ * the role {@code cairn}, which has a password and no privileges. If the tests run as root, the
+ * server runs as {@code nobody}.
  */
 public final class PostgresServer implements AutoCloseable {
   /** The password of the role {@code cairn}. */
@@ -114,12 +115,12 @@ public final class PostgresServer implements AutoCloseable {
     return "127.0.0.1:" + poolerPort;
   }
 
-  /** Its host and port. */
+  /** Returns the server's host and port. */
   public String address() {
     return "127.0.0.1:" + port;
   }
 
-  /** The URL of the database {@code store} at some addresses, without the password. */
+  /** The URL of the database {@code store} at the given addresses, without the password. */
   public static String url(String... addresses) {
     return "postgresql://cairn@" + String.join(",", addresses) + "/store";
   }
@@ -138,7 +139,8 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /**
-   * Replaces the rule for the role {@code cairn}. It applies from the next start or {@link #set}.
+   * Replaces the authentication rule for the role {@code cairn}. The new rule applies from the next
+   * start or {@link #set}.
    */
   void authenticate(String rule) throws IOException {
     Files.writeString(
@@ -153,7 +155,7 @@ public final class PostgresServer implements AutoCloseable {
     await("SELECT current_setting('" + name + "') = '" + value + "'");
   }
 
-  /** Makes a standby a primary. The former primary continues to run. */
+  /** Promotes this standby. The former primary continues to run. */
   public void promote() throws Exception {
     await("SELECT pg_promote()");
   }
@@ -194,7 +196,7 @@ public final class PostgresServer implements AutoCloseable {
         "jdbc:postgresql://" + address() + "/" + database + "?sslmode=disable", "admin", "");
   }
 
-  /** Ends all processes of the server without a checkpoint. */
+  /** Terminates all processes of the server without a checkpoint. */
   public void crash() throws Exception {
     server.signal("QUIT");
     var _ = server.awaitEnd(PATIENCE.toSeconds());
@@ -240,7 +242,7 @@ public final class PostgresServer implements AutoCloseable {
     return command;
   }
 
-  /** A program of the newest version that Debian's packages have installed. */
+  /** Returns the path of a program from the newest installed Debian package of PostgreSQL. */
   private static String program(String name) throws IOException {
     try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
       return versions

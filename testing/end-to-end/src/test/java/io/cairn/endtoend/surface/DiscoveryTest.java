@@ -115,7 +115,7 @@ final class DiscoveryTest {
           .hasMessageContaining("cannot find local etcd member \"m2\" in SRV records");
     }
 
-    // Once it has a log, no member asks again.
+    // A member that already has a log skips discovery.
     List<EmbeddedServer> members =
         together(
             List.of(
@@ -126,7 +126,8 @@ final class DiscoveryTest {
   }
 
   /**
-   * The hosts of the records are no proof: every machine may have a certificate for its own host.
+   * Matching the host in an SRV record proves nothing, because any machine may have a certificate
+   * for its own host name.
    */
   @Test
   void certificatesOfFoundMembersHaveToBeForTheDomain() throws Exception {

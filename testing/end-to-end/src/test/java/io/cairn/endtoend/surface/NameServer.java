@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 
-/** A name server on this machine that knows SRV records and nothing else. */
+/** A local name server that serves only SRV records. */
 final class NameServer implements AutoCloseable {
   private static final int BYTES_MAX = 512;
   private static final int HEADER_BYTES = 12;
@@ -25,16 +25,16 @@ final class NameServer implements AutoCloseable {
   private final Thread thread =
       Thread.ofPlatform().daemon().name("name-server").unstarted(this::serve);
 
-  /** Where a service is. */
+  /** The target of an SRV record. */
   record Target(String host, int port) {}
 
-  /** Answers with {@code records}, by the name of their service. */
+  /** Serves {@code records}, which are keyed by service name. */
   NameServer(Map<String, List<Target>> records) throws IOException {
     this.records = records;
     thread.start();
   }
 
-  /** As the JDK wants it. */
+  /** Returns the server's URL in the format that the JDK expects. */
   String url() {
     return "dns://127.0.0.1:" + socket.getLocalPort();
   }

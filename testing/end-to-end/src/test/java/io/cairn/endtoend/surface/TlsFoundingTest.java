@@ -34,8 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Members with TLS that start at the same time form their cluster. {@code -Dcairn.clusters=N} sets
- * the number of clusters. Each has a new CA. They alternate between three listed members with
- * client certificates, and two members that use SRV records and the Java trust store.
+ * the number of clusters. Each has a new CA. Two configurations alternate: three listed members
+ * with client certificates, and two members that use SRV records and the Java trust store.
  */
 @ResourceLock(Resources.SYSTEM_PROPERTIES)
 final class TlsFoundingTest {
@@ -111,7 +111,8 @@ final class TlsFoundingTest {
     }
   }
 
-  /** Returns when all members serve, which takes a write of each through the cluster's log. */
+  /** Returns when all members are ready. To become ready, each member must commit a write to the
+   * log. */
   private void startTogether(List<Integer> ports, String... shared) throws Exception {
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       var starts = new ExecutorCompletionService<Boolean>(threads);

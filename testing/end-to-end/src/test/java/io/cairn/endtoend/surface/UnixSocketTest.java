@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A server whose addresses are files. */
+/** Tests a server that listens on Unix domain sockets. */
 final class UnixSocketTest {
   @TempDir Path folder;
 

@@ -23,39 +23,40 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients that watch and do not read do not affect the others: watchers that read receive every
- * event once and in order, puts take as long as without the idle clients, and the server stays
+ * Idle clients, which watch but never read, must not affect other clients. Active watchers receive
+ * every
+ * event once and in order, put latency is unchanged, and the server stays
  * within its memory budget.
  *
  * <p>The default sizes suit a build. {@code -Dcairn.watch.clients} and {@code
- * -Dcairn.watch.seconds} make it a load test; it prints its figures.
+ * -Dcairn.watch.seconds} turn this into a load test. The test prints its measurements.
  */
 final class IdleWatchersIT {
   private static final int CLIENTS = Integer.getInteger("cairn.watch.clients", 200);
   private static final int IDLE = CLIENTS / 4;
   private static final int READERS = CLIENTS - IDLE;
 
-  /** Each round writes for as long without idle watchers and beside them. */
+  /** Each round writes for the same duration with and without idle watchers. */
   private static final int ROUNDS = 2;
 
   private static final int SECONDS = Integer.getInteger("cairn.watch.seconds", 4);
 
-  /** The time between two large values, each of which every reader receives. */
+  /** The interval between puts of large values. Every reader receives each of these values. */
   private static final long LARGE_MILLIS = 5L * CLIENTS;
 
-  /** How much longer the slowest hundredth of the puts may take beside idle watchers. */
+  /** The maximum factor by which idle watchers may increase the 99th percentile of put latency. */
   private static final double SLOWER_MAX = 1.5;
 
   /**
-   * The additional time for a few puts on a busy machine. Puts that wait for idle clients take
-   * longer.
+   * The latency allowance for a busy machine. A put that was blocked by an idle client would exceed
+   * it.
    */
   private static final double NOISE_MILLIS = SECONDS >= 60 ? 5 : 2_000;
 
-  /** The memory budget, the smallest. */
+  /** The smallest permitted memory budget. */
   private static final int MEGABYTES = 256;
 
-  /** How many of the idle watchers read everything in the end. */
+  /** The number of idle watchers that catch up at the end of the test. */
   private static final int LATE = 5;
 
   private static final int LARGE_BYTES = 1_000_000;
@@ -132,7 +133,8 @@ final class IdleWatchersIT {
         () -> watchers.stream().allMatch(watcher -> watcher.has(last)));
   }
 
-  /** Puts small values one after the other, and now and then a large one; returns nanoseconds. */
+  /** Puts small values sequentially, with an occasional large one. Returns the latencies in
+   * nanoseconds. */
   private static List<Long> write(GrpcClient writer) {
     List<Long> nanos = new ArrayList<>();
     long begin = System.nanoTime();

@@ -10,9 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A watcher as an application sees it: over all connections that its client has had. It goes on as
- * etcd's client does, behind the last revision that it has in full or that progress has vouched
- * for.
+ * A watcher as an application sees it, across reconnections. Like etcd's client, it resumes after
+ * the last revision that was fully received or confirmed by a progress notification.
  */
 final class ModelWatcher {
   /**
@@ -29,7 +28,7 @@ final class ModelWatcher {
   /** The fragments of a response that is not complete. */
   private final List<Seen> fragments = new ArrayList<>();
 
-  /** The first revision that it is about; 0 until the server has said so. */
+  /** The watcher's start revision, or 0 until the server has reported it. */
   private long start;
 
   private long next;
@@ -40,7 +39,7 @@ final class ModelWatcher {
     this.next = start;
   }
 
-  /** Goes on with a new connection. */
+  /** Returns the request that resumes the watcher on a new connection. */
   WatchCreateRequest resume() {
     fragments.clear();
     return request.toBuilder().setStartRevision(next).build();
@@ -71,7 +70,7 @@ final class ModelWatcher {
   /**
    * Compares the received events with the list of all events.
    *
-   * @param complete whether all must have arrived, or only the beginning
+   * @param complete true if all events must have arrived, false if a prefix is enough
    */
   void verify(List<Seen> all, boolean complete) {
     if (start == 0) {

@@ -22,9 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Clients create and cancel watchers, request progress and fragments, stop reading and resume after
- * broken connections, at random, while another client writes. Each watcher must have received its
- * part of the list of all events: none missing, none twice, none out of order.
+ * While one client writes, other clients act at random. They create and cancel watchers, request
+ * progress and fragments, stop reading and resume after
+ * broken connections. Each watcher must receive every matching event exactly once and in order.
  *
  * <p>A seed determines the actions, but not the order in which the server's threads run.
  */
@@ -35,7 +35,7 @@ final class RandomWatchersTest {
   private static final int WATCHERS_MAX = 6;
   private static final int REVISIONS = Integer.getInteger("cairn.watch.revisions", 300);
 
-  /** How far in the future watchers may begin. */
+  /** The maximum number of revisions by which a watcher may start in the future. */
   private static final int AHEAD_MAX = 20;
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);

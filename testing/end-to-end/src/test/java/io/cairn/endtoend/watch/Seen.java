@@ -4,9 +4,9 @@ package io.cairn.endtoend.watch;
 import io.cairn.apiprotos.mvccpb.Event;
 
 /**
- * What an event says, without values.
+ * A watch event without its values.
  *
- * @param previous the revision of the previous key-value, 0 without one
+ * @param previous the revision of the previous key-value, or 0 if there is none
  */
 record Seen(long revision, String key, boolean deletion, long previous) {
   static Seen of(Event event) {

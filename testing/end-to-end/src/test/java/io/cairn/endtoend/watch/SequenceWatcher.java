@@ -21,8 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watcher of everything that checks that no revision is missing, repeated or out of order. It
- * keeps nothing of the events, so that a test can have thousands.
+ * Watches all keys, and checks that no revision is missing, repeated or out of order. Events are
+ * not retained, so a test can run thousands of these watchers.
  */
 final class SequenceWatcher extends ClientCall.Listener<List<Long>> implements AutoCloseable {
   private static final MethodDescriptor<WatchRequest, List<Long>> WATCH =
@@ -38,8 +38,8 @@ final class SequenceWatcher extends ClientCall.Listener<List<Long>> implements A
   private volatile @Nullable String fault;
 
   /**
-   * Watches from revision {@code first} on, over a channel that it closes in the end. Nothing is
-   * read before {@link #read}.
+   * Watches from revision {@code first}, and takes ownership of the channel. Reading starts only
+   * when {@link #read} is called.
    */
   SequenceWatcher(ManagedChannel channel, long first) {
     this.channel = channel;
@@ -58,12 +58,13 @@ final class SequenceWatcher extends ClientCall.Listener<List<Long>> implements A
             .build());
   }
 
-  /** Reads from now on, as fast as events come. */
+  /** Starts reading events as fast as they arrive. */
   void read() {
     call.request(1);
   }
 
-  /** Whether every revision up to {@code last} has come; fails if there was a fault before. */
+  /** Returns whether every revision up to {@code last} has arrived. Fails if an error has been
+   * detected. */
   boolean has(long last) {
     String found = fault;
     if (found != null) {
@@ -95,7 +96,7 @@ final class SequenceWatcher extends ClientCall.Listener<List<Long>> implements A
     var _ = channel.shutdownNow();
   }
 
-  /** Reads the revisions of a response's events, and passes over everything else. */
+  /** Reads the revisions of a response's events, and skips everything else. */
   private static final class Revisions implements MethodDescriptor.Marshaller<List<Long>> {
     private static final int EVENTS = 11;
     private static final int KEY_VALUE = 2;
@@ -123,7 +124,7 @@ final class SequenceWatcher extends ClientCall.Listener<List<Long>> implements A
       void run() throws IOException;
     }
 
-    /** Runs {@code reading} within each field of a message that has the number {@code wanted}. */
+    /** Runs {@code reading} on the content of each field whose number is {@code wanted}. */
     private static void read(CodedInputStream in, int wanted, Reading reading) throws IOException {
       for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
         if (WireFormat.getTagFieldNumber(tag) == wanted) {

@@ -25,11 +25,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client with a stream of watchers. It takes responses when the test says so, and resumes all
- * watchers after its connection has broken.
+ * A client with one watch stream. It reads responses on demand, and resumes all watchers after a
+ * disconnection.
  */
 final class WatchingClient implements AutoCloseable {
-  /** The server forgets a request for progress while a watcher catches up. */
+  /** The retry interval for progress requests, which the server drops while a watcher catches up.
+   */
   private static final Duration ASK_AGAIN = Duration.ofMillis(50);
 
   private final URI server;
@@ -57,7 +58,7 @@ final class WatchingClient implements AutoCloseable {
     this.stream = new WatchCall(connection);
   }
 
-  /** How many watchers it has. */
+  /** Returns the number of watchers. */
   int size() {
     return requested.size() + watchers.size();
   }
@@ -90,8 +91,7 @@ final class WatchingClient implements AutoCloseable {
   }
 
   /**
-   * Breaks the connection, drops the responses that it has not taken yet, and continues with a new
-   * connection.
+   * Breaks the connection, discards unread responses, and resumes on a new connection.
    */
   void reconnect() {
     fragment = null;
@@ -105,7 +105,7 @@ final class WatchingClient implements AutoCloseable {
     requested.forEach(watcher -> send(watcher.resume()));
   }
 
-  /** Takes up to {@code count} responses, as far as they come in time. */
+  /** Reads up to {@code count} responses, and stops early on a timeout. */
   void read(int count, Duration max) throws IOException, InterruptedException {
     for (int i = 0; i < count; i++) {
       Optional<WatchResponse> response = stream.next(max);
@@ -116,7 +116,8 @@ final class WatchingClient implements AutoCloseable {
     }
   }
 
-  /** Reads until everything up to {@code last} has come, which a progress notice confirms. */
+  /** Reads until a progress notification confirms that all events up to {@code last} have arrived.
+   */
   void finish(long last, Duration max) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + max.toNanos();
     while (size() > 0 && (confirmed < last || !requested.isEmpty())) {

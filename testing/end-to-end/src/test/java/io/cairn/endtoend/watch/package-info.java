@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Many watchers at a time: random ones beside a model, and load with clients that do not read.
+ * Tests with many concurrent watchers: random watchers compared with a model, and load tests with
+ * clients that do not read.
  * Start reading at {@link io.cairn.endtoend.watch.RandomWatchersTest}.
  */
 @NullMarked

@@ -5,12 +5,12 @@ import com.google.protobuf.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The error of a faulty server; everything else is correct. Calls come from any thread. */
+/** A single defect injected into an otherwise correct server. Any thread may call these methods. */
 interface Fault {
-  /** A right server does nothing wrong. */
+  /** Injects no defect. */
   Fault NONE = new Fault() {};
 
-  /** Answers a request of a call with one answer. */
+  /** Returns the response to a unary request. */
   default Message answer(Message request, Right right) {
     return right.ask(request);
   }
@@ -30,27 +30,27 @@ interface Fault {
     return List.of(response);
   }
 
-  /** What happens while a client does not read its stream. */
+  /** Returns how the server treats a client that does not read its stream. */
   default SlowReader slowReader() {
     return SlowReader.WAITED_FOR;
   }
 
   /** How streams treat clients that do not read. */
   enum SlowReader {
-    /** Its stream waits, and no other. */
+    /** Only the slow client's stream waits. */
     WAITED_FOR,
     /** Messages that the client does not read are lost. */
     LOSES_MESSAGES,
-    /** All streams wait for it. */
+    /** All streams wait for the slow client. */
     DELAYS_OTHERS
   }
 
-  /** The right server. */
+  /** The correct server behind the proxy. */
   interface Right {
-    /** Sends a request by the method that was called. */
+    /** Sends a request to the method that the client called. */
     Message ask(Message request);
 
-    /** To send requests by other methods. */
+    /** Returns access to the server's other methods. */
     Others others();
   }
 }

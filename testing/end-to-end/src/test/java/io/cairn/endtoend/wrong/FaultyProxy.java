@@ -54,8 +54,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Forwards everything between clients and a correct server, except for the changes of a {@link
- * Fault}. Other data than messages of the API is forwarded unchanged.
+ * A proxy that applies a {@link Fault} to the traffic between clients and a correct server. Data
+ * that is not an API message is forwarded unchanged.
  */
 final class FaultyProxy implements AutoCloseable {
   private static final List<ServiceDescriptor> SERVICES =
@@ -81,7 +81,7 @@ final class FaultyProxy implements AutoCloseable {
   private final Map<String, MethodDescriptor<?, ?>> methods = new LinkedHashMap<>();
   private final Server server;
 
-  /** For streams that wait for each other. */
+  /** Makes streams wait for each other when the fault requires it. */
   private final Semaphore turn = new Semaphore(1);
 
   private FaultyProxy(int rightPort, Fault fault) throws IOException {
@@ -104,7 +104,7 @@ final class FaultyProxy implements AutoCloseable {
             .start();
   }
 
-  /** In front of the server that listens on this port of the loopback. */
+  /** Starts a proxy in front of the server at this loopback port. */
   static FaultyProxy start(int rightPort, Fault fault) throws IOException {
     return new FaultyProxy(rightPort, fault);
   }
@@ -120,7 +120,7 @@ final class FaultyProxy implements AutoCloseable {
     threads.shutdownNow();
   }
 
-  /** Passes the client's token on to the right server. */
+  /** Forwards the client's token to the correct server behind the proxy. */
   private final class Tokens implements ServerInterceptor, ClientInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -226,8 +226,8 @@ final class FaultyProxy implements AutoCloseable {
   }
 
   /**
-   * From the right server to the client, one message at a time: the next is requested when the
-   * client has room for it.
+   * Forwards responses to the client with backpressure. The next message is requested only when the
+   * client is ready for it.
    */
   private final class Backwards implements ClientResponseObserver<byte[], byte[]> {
     private final Codec codec;
@@ -235,7 +235,8 @@ final class FaultyProxy implements AutoCloseable {
     // Written before the call begins, read afterwards.
     private @Nullable ClientCallStreamObserver<byte[]> call;
 
-    /** A message was passed on, and the next has not been requested. Any thread. */
+    /** True if a message was forwarded and the next has not been requested. Any thread may access
+     * this. */
     private final AtomicBoolean waiting = new AtomicBoolean();
 
     Backwards(Codec codec, ServerCallStreamObserver<byte[]> answers) {
@@ -271,7 +272,7 @@ final class FaultyProxy implements AutoCloseable {
       goOn();
     }
 
-    /** Requests the next message, unless the client has yet to read the one before. */
+    /** Requests the next message if the client has read the previous one. */
     void goOn() {
       boolean mayGoOn =
           fault.slowReader() == SlowReader.LOSES_MESSAGES
@@ -298,9 +299,11 @@ final class FaultyProxy implements AutoCloseable {
     }
   }
 
-  /** Knows the messages of a method, or that it is none of the API. */
+  /** Encodes and decodes a method's messages. {@code method} is null for a method outside the API.
+   */
   private record Codec(@Nullable MethodDescriptor<?, ?> method) {
-    /** Null if the bytes are no message, which is for the right server to say. */
+    /** Returns null if the bytes are not a valid message. The server behind the proxy reports that
+     * error. */
     @Nullable Message request(byte[] bytes) {
       if (method == null) {
         return null;

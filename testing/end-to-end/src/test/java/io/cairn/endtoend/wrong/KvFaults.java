@@ -19,11 +19,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
 
-/** What can be wrong with keys and values. */
+/** Faults of the KV service. */
 final class KvFaults {
   private KvFaults() {}
 
-  /** Changes answers to ranges. */
+  /** Modifies range responses. */
   private static Fault range(BiFunction<RangeRequest, RangeResponse, RangeResponse> change) {
     return answers((request, response) ->
         request instanceof RangeRequest range && response instanceof RangeResponse answer
@@ -31,7 +31,7 @@ final class KvFaults {
             : response);
   }
 
-  /** Changes ranges before they are read. */
+  /** Modifies range requests before they are executed. */
   private static Fault rangeRequest(UnaryOperator<RangeRequest> change) {
     return new Fault() {
       @Override
@@ -41,7 +41,7 @@ final class KvFaults {
     };
   }
 
-  /** Changes answers. */
+  /** Modifies responses. */
   static Fault answers(BiFunction<Message, Message, Message> change) {
     return new Fault() {
       @Override
@@ -51,7 +51,7 @@ final class KvFaults {
     };
   }
 
-  /** Some puts are acknowledged and not done. */
+  /** Some puts are acknowledged but not executed. */
   static Fault lostWrite() {
     AtomicInteger puts = new AtomicInteger();
     return new Fault() {
@@ -98,7 +98,7 @@ final class KvFaults {
     });
   }
 
-  /** Linearizable reads are of the revision before the latest. */
+  /** Linearizable reads are stale by one revision. */
   static Fault staleRead() {
     return new Fault() {
       @Override
@@ -128,12 +128,12 @@ final class KvFaults {
             : response);
   }
 
-  /** There never is more. */
+  /** The {@code more} flag is always false. */
   static Fault wrongMore() {
     return range((request, response) -> response.toBuilder().setMore(false).build());
   }
 
-  /** Reads of revisions that are gone get the latest instead of a refusal. */
+  /** A read at a compacted revision returns the latest data instead of an error. */
   static Fault missingCompactionError() {
     return new Fault() {
       @Override
@@ -151,7 +151,7 @@ final class KvFaults {
     };
   }
 
-  /** The operations of a transaction are done one after the other, each on its own. */
+  /** The operations of a transaction are executed separately instead of atomically. */
   static Fault transactionInParts() {
     return new Fault() {
       @Override
@@ -173,7 +173,7 @@ final class KvFaults {
     };
   }
 
-  /** Answers to reads of the past have the revision read in their header. */
+  /** The header of a historical read has the requested revision instead of the current one. */
   static Fault headerOfThePast() {
     return range((request, response) -> {
       if (request.getRevision() <= 0) {
@@ -193,12 +193,12 @@ final class KvFaults {
             : response);
   }
 
-  /** Results come in key order, whatever was asked for. */
+  /** Results are in key order, regardless of the requested sort order. */
   static Fault orderIgnored() {
     return rangeRequest(range -> range.toBuilder().clearSortOrder().clearSortTarget().build());
   }
 
-  /** Bounds of creation and change are ignored. */
+  /** The filters on creation and modification revisions are ignored. */
   static Fault boundsIgnored() {
     return rangeRequest(range ->
         range.toBuilder()
@@ -209,12 +209,12 @@ final class KvFaults {
             .build());
   }
 
-  /** Values come though only keys were asked for. */
+  /** Keys-only reads also return values. */
   static Fault keysOnlyIgnored() {
     return rangeRequest(range -> range.toBuilder().clearKeysOnly().build());
   }
 
-  /** The end of a range counts as part of it. */
+  /** The range end is treated as inclusive. */
   static Fault endIncluded() {
     return rangeRequest(range ->
         range.getRangeEnd().size() < 2
@@ -241,7 +241,7 @@ final class KvFaults {
     };
   }
 
-  /** A transaction that writes a key twice is said to be done. */
+  /** A transaction that writes a key twice is reported as successful. */
   static Fault duplicatesAccepted() {
     return new Fault() {
       @Override
@@ -258,7 +258,7 @@ final class KvFaults {
     };
   }
 
-  /** Refusals have the right words and the wrong code. */
+  /** Errors have the correct message but the wrong status code. */
   static Fault wrongCode() {
     return new Fault() {
       @Override
@@ -277,7 +277,7 @@ final class KvFaults {
     };
   }
 
-  /** Each response header has another member. */
+  /** Each response header has a different member ID. */
   static Fault wrongMember() {
     return range((request, response) -> {
       RangeResponse.Builder changed = response.toBuilder();

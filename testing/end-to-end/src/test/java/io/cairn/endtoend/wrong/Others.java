@@ -5,7 +5,7 @@ import io.cairn.apiprotos.etcdserverpb.KVGrpc;
 import io.cairn.apiprotos.etcdserverpb.LeaseGrpc;
 import io.grpc.Channel;
 
-/** The methods of the right server with which faults are made. */
+/** The methods of the correct server that faults may call. */
 record Others(Channel channel) {
   KVGrpc.KVBlockingStub kv() {
     return KVGrpc.newBlockingStub(channel);

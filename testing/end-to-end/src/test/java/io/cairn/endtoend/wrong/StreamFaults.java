@@ -25,7 +25,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What can be wrong with watches, leases and backups. */
+/** Faults of watches, leases and backups. */
 final class StreamFaults {
   private static final long TOO_EARLY_MILLIS = 300;
 
@@ -52,7 +52,7 @@ final class StreamFaults {
     });
   }
 
-  /** Changes the watchers that are asked for. */
+  /** Modifies the requests that create watchers. */
   private static Fault watchRequest(UnaryOperator<WatchCreateRequest> change) {
     return new Fault() {
       @Override
@@ -97,7 +97,7 @@ final class StreamFaults {
     });
   }
 
-  /** The changes of one revision come one by one. */
+  /** The events of one revision arrive in separate responses. */
   static Fault revisionInParts() {
     return watch(response -> {
       if (response.getEventsCount() < 2) {
@@ -111,7 +111,7 @@ final class StreamFaults {
     });
   }
 
-  /** The changes of one response come in reverse. */
+  /** The events of a response are in reverse order. */
   static Fault eventsReversed() {
     return watch(response ->
         List.of(
@@ -138,7 +138,7 @@ final class StreamFaults {
     });
   }
 
-  /** Progress notices are behind events that were sent before. */
+  /** Progress notifications report a revision older than events that were already sent. */
   static Fault lateProgress() {
     return watch(response -> {
       if (response.getEventsCount() > 0 || response.getCreated() || response.getCanceled()) {
@@ -150,7 +150,7 @@ final class StreamFaults {
     });
   }
 
-  /** The last fragment of a revision comes after the message behind it. */
+  /** The last fragment of a revision is swapped with the next message. */
   static Fault fragmentsApart() {
     return new Fault() {
       private boolean withinRevision;
@@ -174,7 +174,7 @@ final class StreamFaults {
     };
   }
 
-  /** Of several watchers of one stream only the first is sent the events of a revision. */
+  /** Only the first watcher on a stream receives the events of a revision. */
   static Fault oneWatcherARevision() {
     AtomicLong newest = new AtomicLong();
     return watch(response ->
@@ -185,7 +185,7 @@ final class StreamFaults {
             : List.of());
   }
 
-  /** Clients that do not read are treated in another way than to be waited for. */
+  /** Applies {@code treatment} to clients that do not read, instead of waiting for them. */
   static Fault slowReader(Fault.SlowReader treatment) {
     return new Fault() {
       @Override
@@ -195,7 +195,7 @@ final class StreamFaults {
     };
   }
 
-  /** The confirmation of a watcher lacks its revision. */
+  /** The response that confirms a new watcher has no revision. */
   static Fault noBeginning() {
     return watch(response -> {
       WatchResponse.Builder changed = response.toBuilder();
@@ -206,12 +206,12 @@ final class StreamFaults {
     });
   }
 
-  /** The end of a compacted watcher lacks the compact revision. */
+  /** The response that cancels a compacted watcher has no compact revision. */
   static Fault noCompactRevision() {
     return watch(response -> List.of(response.toBuilder().clearCompactRevision().build()));
   }
 
-  /** History begins one revision too late. */
+  /** A watch of past events starts one revision too late. */
   static Fault lateStart() {
     return watchRequest(create ->
         create.getStartRevision() > 0
@@ -224,7 +224,7 @@ final class StreamFaults {
     return watchRequest(create -> create.toBuilder().clearFilters().build());
   }
 
-  /** A lease ends before its time. */
+  /** A lease expires early. */
   static Fault earlyEnd() {
     return new Fault() {
       @Override
@@ -243,7 +243,7 @@ final class StreamFaults {
     try {
       var _ = right.lease().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
     } catch (StatusRuntimeException e) {
-      // The test has revoked it itself, or is over: the fault comes too late, and does nothing.
+      // The test has already revoked the lease or has finished, so the fault has no effect.
       return;
     }
   }
@@ -293,7 +293,7 @@ final class StreamFaults {
     };
   }
 
-  /** Hashes are never twice the same. */
+  /** Every hash request returns a different hash. */
   static Fault unsteadyHash() {
     AtomicInteger hashes = new AtomicInteger();
     return KvFaults.answers((request, response) ->

@@ -15,7 +15,7 @@ import io.cairn.endtoend.wrong.Fault.SlowReader;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** All that was ever made wrong on purpose, and the rule that must catch it. */
+/** Lists all deliberately faulty servers, each with the rule that must detect its fault. */
 final class WrongServers {
   /**
    * A faulty server.

@@ -26,10 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The protocol kit notices every server that is wrong, and is content with the right one. */
+/** The protocol kit fails every faulty server and passes the correct one. */
 @Concurrent
 final class WrongServersIT {
-  /** A wrong server keeps tests waiting for what never comes. */
+  /** The timeout is short, because a faulty server may never send what a test waits for. */
   private static final Duration PATIENCE = Duration.ofSeconds(4);
 
   private static final int DRAWN = 16;
@@ -59,8 +59,9 @@ final class WrongServersIT {
   }
 
   /**
-   * A run draws some of the servers. {@code -Dcairn.rules=all} selects all of them, and {@code
-   * -Dcairn.rules=LOCK.*} those whose rule matches the pattern.
+   * Returns a random sample of the servers. {@code -Dcairn.rules=all} selects all of them, and
+   * {@code
+   * -Dcairn.rules=LOCK.*} selects those whose rule matches the pattern.
    */
   static Stream<WrongServer> wrongServers() {
     List<WrongServer> servers = new ArrayList<>(WrongServers.ALL);

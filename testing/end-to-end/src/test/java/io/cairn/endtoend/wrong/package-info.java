@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Servers that are wrong on purpose, and the proof that the protocol kit notices each of them.
+ * Deliberately faulty servers, and tests that the protocol kit detects each of them.
  *
- * <p>A wrong server is a right one behind a {@link io.cairn.endtoend.wrong.FaultyProxy} with one
+ * <p>A faulty server is a correct server behind a {@link io.cairn.endtoend.wrong.FaultyProxy} with
+ * one
  * {@link io.cairn.endtoend.wrong.Fault}. Start reading at {@link
  * io.cairn.endtoend.wrong.WrongServers}, the list of all faults.
  */

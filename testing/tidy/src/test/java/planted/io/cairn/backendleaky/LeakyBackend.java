@@ -8,7 +8,7 @@ import io.cairn.spi.storage.StorageOptions;
 import io.cairn.tidy.Breaks;
 import planted.io.cairn.kernel.Facade;
 
-/** May be open, but not all of it. */
+/** The backend class may be public, but its nested class must not be. */
 public abstract class LeakyBackend implements StorageBackend {
   @Breaks("PLUGINS_KNOW_ONLY_THE_SPI")
   final Facade kernel = new Facade();
@@ -19,7 +19,7 @@ public abstract class LeakyBackend implements StorageBackend {
   @Override
   public abstract StorageEngine open(StorageOptions options);
 
-  /** Open as its surroundings. */
+  /** An internal class that is public like its enclosing class. */
   @Breaks("BACKENDS_HIDE_THEIR_INSIDES")
   public static final class Page {}
 }

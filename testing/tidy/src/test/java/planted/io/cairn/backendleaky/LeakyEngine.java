@@ -3,6 +3,6 @@ package planted.io.cairn.backendleaky;
 
 import io.cairn.tidy.Breaks;
 
-/** Public without need. */
+/** An engine class that is needlessly public. */
 @Breaks("BACKENDS_HIDE_THEIR_INSIDES")
 public final class LeakyEngine {}

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Every way out that is not the environment. */
+/** Accesses the outside world in every way that bypasses the environment. */
 final class Escapes {
   @Breaks("OUTSIDE_ONLY_THROUGH_ENVIRONMENT")
   long nanoTime() {

@@ -4,7 +4,7 @@ package planted.io.cairn.kernel;
 import io.cairn.tidy.Breaks;
 import planted.io.cairn.backendleaky.LeakyBackend;
 
-/** Names a plugin, and is named by it. */
+/** Has a cyclic dependency with a plugin. */
 public final class Facade {
   @Breaks("ONLY_ASSEMBLERS_NAME_PLUGINS")
   boolean names(Object backend) {

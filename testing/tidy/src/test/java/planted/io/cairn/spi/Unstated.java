@@ -4,10 +4,10 @@ package planted.io.cairn.spi;
 import com.google.protobuf.ByteString;
 import io.cairn.tidy.Breaks;
 
-/** Says nothing about threads, and brings a library along. */
+/** Declares no threading contract, and exposes a third-party library. */
 @Breaks("SPI_STATES_ITS_THREADING")
 public interface Unstated {
-  /** A type that the implementer would have to know. */
+  /** Returns a library type, on which every implementation would have to depend. */
   @Breaks("SPI_IS_SELF_CONTAINED")
   ByteString bytes();
 }

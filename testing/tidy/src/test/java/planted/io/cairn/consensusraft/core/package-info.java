@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A core of Raft that is not a function of its inputs. */
+/** A Raft core that is not a pure function of its inputs. */
 @NullMarked
 package planted.io.cairn.consensusraft.core;
 

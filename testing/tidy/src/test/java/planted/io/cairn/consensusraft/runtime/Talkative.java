@@ -4,7 +4,7 @@ package planted.io.cairn.consensusraft.runtime;
 import io.cairn.tidy.Breaks;
 import io.grpc.Metadata;
 
-/** Speaks gRPC by itself. */
+/** Uses gRPC directly. */
 final class Talkative {
   @Breaks("CONSENSUS_KNOWS_NO_TRANSPORT")
   Metadata greets() {

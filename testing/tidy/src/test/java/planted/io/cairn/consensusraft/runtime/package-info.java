@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** A shell of Raft that knows by what means its messages travel. */
+/** A Raft runtime that depends on a specific transport. */
 @NullMarked
 package planted.io.cairn.consensusraft.runtime;
 

@@ -4,7 +4,7 @@ package planted.io.cairn.kernel.circle;
 import io.cairn.tidy.Breaks;
 import planted.io.cairn.kernel.circle.arc.Arc;
 
-/** Needs the arc, which needs it. */
+/** Has a cyclic dependency with {@code Arc}. */
 @Breaks("NO_PACKAGE_CYCLES")
 public final class Chord {
   Arc arc = new Arc();

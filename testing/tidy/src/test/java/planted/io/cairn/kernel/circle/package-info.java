@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** One half of a circle between two packages. */
+/** The first half of a dependency cycle between two packages. */
 @NullMarked
 package planted.io.cairn.kernel.circle;
 

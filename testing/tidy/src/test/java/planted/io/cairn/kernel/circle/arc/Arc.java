@@ -5,7 +5,7 @@ import io.cairn.tidy.Breaks;
 import org.jspecify.annotations.Nullable;
 import planted.io.cairn.kernel.circle.Chord;
 
-/** Needs the chord, which needs it. */
+/** Has a cyclic dependency with {@code Chord}. */
 @Breaks("NO_PACKAGE_CYCLES")
 public final class Arc {
   @Nullable Chord chord;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The other half of the circle. */
+/** The second half of a dependency cycle between two packages. */
 @NullMarked
 package planted.io.cairn.kernel.circle.arc;
 
