@@ -215,12 +215,14 @@ final class AutoRejoin {
   void warnAboutOptions(Bootstrap bootstrap, List<Member> members) {
     if (isEnabled() && !bootstrap.peerUrls().stream().allMatch(url -> url.startsWith("https:"))) {
       log.warn(
-          "--auto-rejoin admits no member without https peer URLs and --peer-client-cert-auth");
+          "--auto-rejoin requires https peer URLs and --peer-client-cert-auth; set both"
+              + " on every member, or requests to join will be refused");
     }
     if (isEnabled() && bootstrap.contacts().isEmpty() && members.size() > 1) {
       log.warn(
-          "--initial-cluster names no other member, so this member would found a second cluster if"
-              + " it lost its data directory; add the other members to that option");
+          "--initial-cluster names no other member, so this member would bootstrap a"
+              + " second cluster if it lost its data directory; add the other members to that"
+              + " option");
     }
   }
 

@@ -186,7 +186,8 @@ final class AutoRepair {
     }
     // The cause is left out, because it may name paths and keys.
     String what =
-        "This member has repaired itself %s in the last 24 hours, last at %s by a %s."
+        ("This member has repaired itself %s in the last 24 hours. The latest repair"
+            + " began at %s and was a %s.")
             .formatted(
                 recent.size() == 1 ? "once" : recent.size() + " times",
                 Instant.ofEpochMilli(recent.getLast().begunMillis())

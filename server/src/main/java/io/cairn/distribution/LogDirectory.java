@@ -76,8 +76,8 @@ final class LogDirectory {
       found = "'%s' has no log files; is its disk mounted?".formatted(Files.readSymbolicLink(link));
     } else if (wanted.isPresent() && !isLink(wanted.get())) {
       found =
-          ("'%s' has no log files; if they are in --wal-dir=%s, make it a symbolic link to "
-                  + "that directory.")
+          ("'%s' has no log files; if the files are in --wal-dir=%s, replace the first"
+              + " path with a symbolic link to --wal-dir.")
               .formatted(link, wanted.get());
     } else {
       found = "'%s' has no log files.".formatted(link);
@@ -135,8 +135,9 @@ final class LogDirectory {
     try (Stream<Path> files = Files.list(target)) {
       if (files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"))) {
         throw new StartException(
-            ("--wal-dir=%s holds the log of another member, or of this one if its data directory is"
-                    + " missing; mount or restore the data directory, or name an empty --wal-dir")
+            ("--wal-dir=%s holds the log of another member, or this member's data"
+                + " directory is missing; mount or restore the data directory, or name an empty"
+                + " --wal-dir")
                 .formatted(target));
       }
     }

@@ -369,7 +369,7 @@ public final class Server {
             .filter(origin -> rejoin.replacesRemoved(self, origin, network))
             .isPresent()) {
       throw StartException.logLost(
-          "the data directory is an older copy, of a member that has been replaced");
+          "the data directory is an older copy and belongs to a member that has been replaced");
     }
   }
 
@@ -403,8 +403,9 @@ public final class Server {
     }
     if (!differing.isEmpty()) {
       throw new StartException(
-          ("%s found data inconsistency with peers %s; if a majority agrees with those peers,"
-                  + " remove this one, add it again and start it with an empty data directory")
+          ("%s found data inconsistency with peers %s; if a majority agrees with those"
+              + " peers, remove this member, add it again and start it with an empty data"
+              + " directory")
               .formatted(id, differing.stream().map(MemberIds::text).toList()));
     }
     log.info("initial corruption checking passed; no corruption", field("local-member-id", id));

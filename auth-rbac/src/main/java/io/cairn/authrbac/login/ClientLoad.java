@@ -48,8 +48,8 @@ final class ClientLoad {
   }
 
   /**
-   * Counts a queued attempt. Attempts are not counted per user, because many clients share one user
-   * name.
+   * Counts a queued attempt for its host and connection. Only failed attempts count against the
+   * user name, because many clients share one user name.
    */
   void arrived(Client client) {
     add(client.host, 1);

@@ -13,10 +13,10 @@ final class TokenRefusal extends RuntimeException {
   /** The reasons. The log has a separate rate limit for each. */
   enum Why {
     MALFORMED("the token is not a well-formed JSON Web Token with an accepted algorithm"),
-    NO_TOKENS("this member issues and accepts no tokens, because --auth-token is empty"),
+    NO_TOKENS("this member neither issues nor accepts tokens, because --auth-token is empty"),
     UNKNOWN(
         "this member does not know the token; it may have expired, or the member has restarted"),
-    REVOKED("the token's user has been deleted or has another password"),
+    REVOKED("the token's user has been deleted or has changed the password"),
     OUTDATED(
         "the token was issued before its user was deleted or changed the password, before the"
             + " last 'auth disable', or before the users that this member loaded at startup"),

@@ -28,10 +28,10 @@ import java.util.function.Supplier;
 public final class IncarnationGuard {
   /** The message with which a member stops after its peers refused its directory. */
   public static String refused(long self) {
-    return ("the cluster knows this member with another data directory, or with a later state "
-            + "of this one, so this directory cannot be used; remove it with 'etcdctl member "
-            + "remove %1$x', then add it again, and start it with an empty directory and "
-            + "--initial-cluster-state existing; --auto-rejoin does all of this")
+    return ("this data directory cannot be used, because the cluster has seen this member run"
+        + " with another data directory or with newer data; remove the member with 'etcdctl"
+        + " member remove %1$x', then add it again, and start it with an empty directory and"
+        + " --initial-cluster-state existing; --auto-rejoin does all of this")
         .formatted(self);
   }
 

@@ -193,12 +193,12 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
       return "is an older copy, and has been refused before";
     }
     if (boot < known.boot) {
-      return "is an older copy: this is start %d, but start %d has been seen"
+      return "is an older copy: its start count is %d, but the member has already reported %d"
           .formatted(boot, known.boot);
     }
     long sameStart = evidence.run(boot - known.boot);
     if (known.run != 0 && sameStart != 0 && sameStart != known.run) {
-      return "is an older copy: another process has been seen at start %d".formatted(known.boot);
+      return "is an older copy: another process has already reported start count %d".formatted(known.boot);
     }
     if (known.acknowledgedBoot < boot
         && evidence.lastIndex() >= 0
@@ -334,7 +334,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
       // write is retried after a tick. Log only once, because on a full disk every attempt fails
       // for the same reason.
       if (!isWriteFailing) {
-        events.warn("cannot write the records of other members", field("error", e.toString()));
+        events.warn("cannot write the file that tracks the data directories of other members", field("error", e.toString()));
       }
       isWriteFailing = true;
       synchronized (this) {

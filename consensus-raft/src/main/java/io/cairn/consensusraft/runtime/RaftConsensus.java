@@ -425,7 +425,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
       return PeerIncarnations.open(
           new PeerIncarnationsFile(disk, sizes.wal().directory()), events, observer);
     } catch (IOException e) {
-      throw LogOpening.failure("cannot read the records of other members", e);
+      throw LogOpening.failure(
+          "cannot read the file that tracks the data directories of other members", e);
     }
   }
 

@@ -85,7 +85,9 @@ final class SnapshotFetch implements SnapshotOutcomes {
         new SnapshotTransfers(
             new SnapshotTransfers.Member(options.memberId(), options.incarnation(), 0),
             _ -> {
-              throw new InvariantViolation("a member without a state was asked to send it");
+              throw new InvariantViolation(
+                  "a member that is fetching a snapshot must not be asked to send a"
+                      + " snapshot");
             },
             sinks,
             this,
@@ -228,11 +230,11 @@ final class SnapshotFetch implements SnapshotOutcomes {
 
   @Override
   public void sent(long member, long index) {
-    throw new InvariantViolation("a member without a state has sent a snapshot");
+    throw new InvariantViolation("a member that is fetching a snapshot must not send a snapshot");
   }
 
   @Override
   public SnapshotPoint describe(AppliedPoint point) {
-    throw new InvariantViolation("a member without a state has sent a snapshot");
+    throw new InvariantViolation("a member that is fetching a snapshot must not send a snapshot");
   }
 }

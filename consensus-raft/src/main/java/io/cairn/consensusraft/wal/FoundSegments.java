@@ -116,7 +116,7 @@ final class FoundSegments implements AutoCloseable {
       throw new WalDamagedException(
           options.directory() + "/" + WalFormat.fileName(newest + 1),
           0,
-          "the file is missing, although the log continues in it");
+          "the file is missing, although the previous segment shows that the log continues");
     }
     for (long sequence = segments.firstKey(); sequence <= used.lastKey(); sequence++) {
       if (used.containsKey(sequence)) {

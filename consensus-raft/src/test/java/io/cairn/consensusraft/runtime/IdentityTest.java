@@ -186,7 +186,7 @@ final class IdentityTest {
     cluster.world.passMillis(3000);
 
     assertThat(rolledBack.isRunning()).isFalse();
-    assertThat(rolledBack.lastWords).contains("later state of this one");
+    assertThat(rolledBack.lastWords).contains("or with newer data");
   }
 
   @Test
@@ -200,7 +200,7 @@ final class IdentityTest {
     // After five starts the member's boot count exceeds the count that its peers have seen.
     for (int i = 0; i < 5; i++) {
       assertThatThrownBy(rolledBack::start).isInstanceOf(VirtualTime.MemberEnded.class);
-      assertThat(rolledBack.lastWords).contains("later state of this one");
+      assertThat(rolledBack.lastWords).contains("or with newer data");
     }
   }
 
@@ -240,7 +240,7 @@ final class IdentityTest {
     leader.start();
 
     assertThatThrownBy(rolledBack::start).isInstanceOf(VirtualTime.MemberEnded.class);
-    assertThat(rolledBack.lastWords).contains("later state of this one");
+    assertThat(rolledBack.lastWords).contains("or with newer data");
   }
 
   @Test
@@ -304,7 +304,7 @@ final class IdentityTest {
     rolledBack.start();
     cluster.world.passMillis(3000);
     assertThat(rolledBack.isRunning()).isFalse();
-    assertThat(rolledBack.lastWords).contains("later state of this one");
+    assertThat(rolledBack.lastWords).contains("or with newer data");
   }
 
   @Test

@@ -78,12 +78,13 @@ public final class MemoryAdmission {
     this.limits = new ClusterLimits(context, calls, own);
     this.refusedPuts =
         new Refusals(
-            "the key index has reached its memory limit, so puts are refused; delete keys and"
-                + " compact, or raise --index-memory-limit or the memory of the limiting member");
+            "the key index has reached its memory limit, so puts are refused; delete"
+                + " keys and compact, or raise --index-memory-limit or the memory of the member"
+                + " with the lowest limit");
     this.refusedGrants =
         new Refusals(
-            "the number of leases has reached its limit, so grants are refused; revoke leases, or"
-                + " raise --memory-budget of the limiting member");
+            "the number of leases has reached its limit, so grants are refused; revoke"
+                + " leases, or raise --memory-budget of the member with the lowest limit");
     context
         .statePublisher()
         .listen((before, after) -> {

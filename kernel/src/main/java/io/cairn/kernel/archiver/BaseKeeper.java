@@ -144,7 +144,7 @@ final class BaseKeeper {
     timeline.listSegments(Segment.DELTAS, base.to().index(), chain);
     if (chain.end.index() < head.index() || !retention.isComplete(base)) {
       status.unbased();
-      return Optional.of("no complete base leads to the newest delta");
+      return Optional.of("the base is incomplete, or the deltas after the base have a gap");
     }
     status.based(base, head);
     try {

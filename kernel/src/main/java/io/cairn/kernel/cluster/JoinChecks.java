@@ -28,7 +28,7 @@ record JoinChecks(
   @Nullable String refusalOf(JoinRequest request) {
     Member old = membership.findMember(request.replaces()).orElse(null);
     if (membership.isRemoved(request.id())) {
-      return "the id of the request has been removed";
+      return "the requested member ID has been removed from the cluster";
     }
     if (membership.isTaken(request.peerUrls(), request.replaces())
         || (old != null && !PeerUrls.areSame(old.peerUrls(), request.peerUrls()))) {
@@ -62,7 +62,7 @@ record JoinChecks(
       }
     }
     if (learnersAfter(request) > learnersMax) {
-      return "the cluster has no place for another learner; raise --max-learners";
+      return "the cluster already has the maximum number of learners; raise --max-learners";
     }
     return others.size() >= ClusterFacade.MEMBERS_MAX ? "the cluster has too many members" : null;
   }

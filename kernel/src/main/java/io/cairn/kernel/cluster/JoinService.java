@@ -172,7 +172,7 @@ final class JoinService implements PeerNetwork.JoinResponder {
           context
               .log()
               .warn(
-                  "removed a member that has lost its log; it returns under a new id",
+                  "removed a member that has lost its log; the member will rejoin with a new ID",
                   field("removed-remote-peer-id", MemberIds.text(old.id())),
                   field("removed-remote-peer-urls", old.peerUrls()));
           return after;

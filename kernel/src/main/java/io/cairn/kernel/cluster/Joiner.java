@@ -180,8 +180,8 @@ public final class Joiner {
       Member former = cluster.membership().findMember(candidate.formerId()).orElse(null);
       if (former != null && !PeerUrls.areSame(former.peerUrls(), candidate.peerUrls())) {
         retry(
-            ("member %s has the peer URLs %s; name them in --initial-advertise-peer-urls and"
-                    + " --initial-cluster, or remove that member")
+            ("member %s has the peer URLs %s; use these URLs in"
+                + " --initial-advertise-peer-urls and --initial-cluster, or remove that member")
                 .formatted(JoinChecks.shown(former), former.peerUrls()),
             survey);
         return;

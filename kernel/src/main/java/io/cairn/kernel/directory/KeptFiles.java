@@ -53,8 +53,8 @@ final class KeptFiles {
       String oldest = directory(kept.removeFirst());
       new EngineListing(disk).remove(oldest);
       log.info(
-          "removed the files of a repair; those of the last two repairs are kept if the disk has"
-              + " space",
+          "removed the files that a repair had set aside; such files are kept only for"
+              + " the last two repairs, and only if the disk has space",
           field("path", oldest));
     }
   }

@@ -119,9 +119,10 @@ public final class Repairs implements MetricSource {
     long recent = within(HOUR_MILLIS).count();
     if (limit > 0 && recent >= limit) {
       throw new TooMany(
-          ("this member needs another repair (%s) after %d within an hour, so it stops; its disk or"
-                  + " memory is probably faulty. The file '%s' in the data directory lists the"
-                  + " repairs. Replace the hardware, or remove that file to allow more repairs")
+          ("this member needs another repair (%s) but has already had %d within an hour,"
+              + " so it stops; its disk or memory is probably faulty. The file '%s' in the data"
+              + " directory lists the repairs. Replace the hardware, or remove that file to"
+              + " allow more repairs")
               .formatted(cause, recent, HISTORY));
     }
     abandon();

@@ -137,10 +137,12 @@ public final class ImageLoader {
 
   private void run(ImageHeader header, ImageFrames frames) throws IOException {
     StoredNumbers stored = StoredNumbers.of(view);
-    require(stored.revision() >= header.to(), "the storage engine lacks its newest revisions");
+    require(stored.revision() >= header.to(),
+        "the storage engine lacks the image's newest revisions");
     // If the engine's compaction is behind the image's, the engine has records that the index does
     // not list, and those records would never be freed.
-    require(stored.compacted() >= header.compacted(), "the storage engine lacks its compaction");
+    require(stored.compacted() >= header.compacted(),
+        "the image is compacted further than the storage engine");
     require(
         !header.isOvertakenBy(stored.compactRevision()), "it is older than the last compaction");
     require(
@@ -176,7 +178,8 @@ public final class ImageLoader {
         KeyValue kv = KeyValueFormat.decode(RECORDS.open(key, cursor.value()));
         RevisionKey at = RevisionKey.parse(key);
         if (at.main() > header.to() || !writer.hasReached(kv.key(), at.main(), at.sub())) {
-          require(add(writer, at, kv), "it does not lead to the newer records");
+          require(add(writer, at, kv),
+              "the storage engine's newer records cannot be applied to the image");
           requireMemory();
         }
         newerRecords++;

@@ -68,8 +68,9 @@ final class RequestChecks {
   }
 
   /**
-   * Checks the operations of a transaction. The limit on the number of operations in a nested
-   * transaction is the configured limit minus the operations of the enclosing transactions.
+   * Checks the operations of a transaction. A transaction's size is the length of its longest list:
+   * comparisons, success branch or failure branch. The size limit of a nested transaction is the
+   * configured limit minus the sizes of the enclosing transactions.
    */
   private static @Nullable Reason validateOperations(TxnRequest txn, int budget) {
     int operations =

@@ -143,7 +143,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   /** The failure with which a member stops if a majority has different data at {@code revision}. */
   public static StorageException.Damaged divergence(long revision) {
     return new StorageException.Damaged(
-        "a majority of the members has other data at revision " + revision);
+        "this member's data differs from the majority's at revision " + revision);
   }
 
   /** Whether this member's engine can be rebuilt. Rebuilding must be enabled, and every voter that
@@ -191,8 +191,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
 
   private void logStay(StorageException.Damaged damage, Census census) {
     log.error(
-        "the storage of this member is damaged; it keeps running because the cluster has no"
-            + " majority of intact members without it, and nothing is removed. Start the other"
+        "the storage of this member is damaged; the member keeps running and keeps its"
+            + " data, because a rebuild requires a majority of intact members. Start the other"
             + " members. If they are lost or damaged too, decide which data to keep: start an"
             + " intact member with --force-new-cluster, or restore a backup",
         field("error", String.valueOf(damage.getMessage())),

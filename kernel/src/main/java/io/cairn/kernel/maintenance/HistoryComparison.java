@@ -287,11 +287,12 @@ public final class HistoryComparison {
         .log()
         .error(
             isUnknown
-                ? "members have different data, and no majority agrees, so none is rebuilt; compare"
-                    + " them with 'etcdctl endpoint hashkv', decide which data to keep, and"
-                    + " replace the other members"
-                : "members have different data; those at fault rebuild their storage engine. If one"
-                    + " does not, remove it and add it again with an empty directory",
+                ? "members have different data, and no majority agrees, so no member is"
+                    + " rebuilt; compare the members with 'etcdctl endpoint hashkv', decide"
+                    + " which data to keep, and replace the other members"
+                : "members have different data; each member that differs from the majority"
+                    + " will rebuild its storage engine. If a member fails to rebuild, remove"
+                    + " it and add it again with an empty directory",
             field("revision", revision),
             field("hashes", shown.toString()),
             field(

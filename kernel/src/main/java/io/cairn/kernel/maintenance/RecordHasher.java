@@ -16,12 +16,11 @@ import org.jspecify.annotations.Nullable;
  * records up to R in order.
  *
  * <p>It is the CRC-32C over the name of etcd's bucket and then the key and the bytes of each
- * record. Below the compact revision C, a member may or may not have freed the unreadable records
- * yet. So below C the hash includes only records that every member still has: for each key, the
- * record
- * that is current at R. If no key exists at R, etcd instead includes the records that compaction
- * left at C. That fallback does not apply if the hash is computed during a compaction to R and a
- * key was deleted at R itself.
+ * record. At or below the compact revision C, a member may or may not have freed the unreadable
+ * records yet. So at or below C the hash includes only records that every member still has: for
+ * each key, the record that is current at R. If no key exists at R, etcd instead includes the
+ * records that compaction left at C. That fallback does not apply if the hash is computed during a
+ * compaction to R and a key was deleted at R itself.
  */
 @OnLane("caller")
 public final class RecordHasher {
@@ -40,8 +39,8 @@ public final class RecordHasher {
   private long bytes;
 
   /**
-   * A record below the compact revision is included only if it is current at this revision. The
-   * value is determined when the first such record is added.
+   * A record at or below the compact revision is included only if it is current at this revision.
+   * The value is determined when the first such record is added.
    */
   private long currentAt = -1;
 

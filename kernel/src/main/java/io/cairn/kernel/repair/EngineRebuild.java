@@ -118,8 +118,9 @@ public final class EngineRebuild {
     }
     if (!isAllowed) {
       log.warn(
-          "the storage engine was found to be damaged or different from those of the other members;"
-              + " it is used nevertheless, because this start does not repair",
+          "the storage engine was found to be damaged or different from those of the"
+              + " other members; it is used nevertheless, because automatic repair is disabled"
+              + " for this start",
           field("cause", cause.get()));
       if (isPending()) {
         repairs.abandon();

@@ -58,7 +58,7 @@ final class RepairsTest {
 
     assertThatThrownBy(() -> start(2).begin(Repair.Kind.REJOIN, "third"))
         .isInstanceOf(Repairs.TooMany.class)
-        .hasMessageContaining("(third) after 2 within an hour");
+        .hasMessageContaining("(third) but has already had 2 within an hour");
     nowMillis += 3_600_000;
     repair(start(2), "third");
     assertThat(start(2).history())

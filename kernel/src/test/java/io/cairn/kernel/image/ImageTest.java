@@ -195,8 +195,10 @@ final class ImageTest {
       member.run.compact(member.run.revision(), true);
       member.awaitImage();
 
-      assertIgnored(member.disk.files, early, "the storage engine lacks its newest revisions");
-      assertIgnored(member.disk.files, uncompacted, "the storage engine lacks its compaction");
+      assertIgnored(member.disk.files, early,
+          "the storage engine lacks the image's newest revisions");
+      assertIgnored(member.disk.files, uncompacted,
+          "the image is compacted further than the storage engine");
     });
   }
 

@@ -11,7 +11,7 @@ import java.io.IOException;
  * @param cause the exception
  */
 record ExitReason(String what, Throwable cause) {
-  private static final String KNOWN_OTHERWISE = "the cluster knows this member";
+  private static final String KNOWN_OTHERWISE = "the cluster has seen this member run";
 
   /** Whether the member's disk has failed. */
   boolean isDiskFailure() {
@@ -28,7 +28,7 @@ record ExitReason(String what, Throwable cause) {
 
   /** Whether other members have rejected this member's data directory. */
   boolean isRefusedByOthers() {
-    return what.startsWith(KNOWN_OTHERWISE);
+    return what.contains(KNOWN_OTHERWISE);
   }
 
   /**

@@ -160,8 +160,8 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   }
 
   /**
-   * Asks the consensus engine for its truncated index, or falls back to the deprecated {@code
-   * cutIndex} method.
+   * Returns the greater of the consensus engine's truncated index and the result of the deprecated
+   * {@code cutIndex} method, if the engine has that method.
    */
   @SuppressWarnings("deprecation")
   private static long truncatedIndex(Consensus engine, List<KnownLog> log) {

@@ -33,7 +33,8 @@ public final class SimulatedPostgres implements ConsensusFixture {
 
   @Override
   public Consensus member(ConsensusOptions options, Surroundings surroundings) {
-    throw new IllegalStateException("members need the database that forCluster creates");
+    throw new IllegalStateException(
+        "call forCluster first: it creates the database that the members share");
   }
 
   @Override

@@ -46,8 +46,8 @@ public interface PasswordCheck {
           || all.indexOf(0) >= 0
           || !StandardCharsets.UTF_8.newEncoder().canEncode(all)) {
         throw new IllegalArgumentException(
-            "an account needs a user, and its names must be valid Unicode without a zero character"
-                + " and have at most %d characters in total".formatted(CHARACTERS_MAX));
+            ("an account needs a user name; the user and role names must be valid Unicode"
+                + " without a zero character and have at most %d characters in total").formatted(CHARACTERS_MAX));
       }
     }
   }

@@ -99,7 +99,7 @@ final class TimeArgument {
     }
     if (offsets.size() > 1) {
       throw new IllegalArgumentException(
-          "this time occurred twice in %s; write %s or %s after it"
+          "this time occurred twice in %s; append the offset %s or %s"
               .formatted(zone, offsets.getFirst(), offsets.getLast()));
     }
     return time.toInstant(offsets.getFirst());

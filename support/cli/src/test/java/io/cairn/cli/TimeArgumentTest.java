@@ -44,7 +44,7 @@ final class TimeArgumentTest {
       delimiter = '|',
       textBlock =
           """
-          2026-10-25 02:30           | occurred twice in Europe/Berlin; write +02:00 or +01:00
+          2026-10-25 02:30           | occurred twice in Europe/Berlin; append the offset +02:00 or +01:00
           2026-03-29 02:30           | skipped this time
           2026-12-26 08:05 CST       | is not an unambiguous time zone
           2026-12-26 14:05 UTC+1     | is not an unambiguous time zone

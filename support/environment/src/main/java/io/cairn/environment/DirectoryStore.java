@@ -73,7 +73,7 @@ public final class DirectoryStore implements ObjectStore {
     Path file = root.resolve(name);
     try (FileChannel channel = FileChannel.open(file)) {
       if (channel.size() > OBJECT_BYTES_MAX) {
-        throw new IOException("the file is larger than any object");
+        throw new IOException("the file exceeds the maximum size of an archive object");
       }
       ByteBuffer content = ByteBuffer.allocate((int) channel.size());
       int read = 0;

@@ -115,11 +115,11 @@ final class RebuildIT {
 
       flipBit(leader, 0, true);
       awaitRepairs(cluster, leader, 1);
-      assertThat(hasLogged(leader, "a majority of the members has other data")).isTrue();
+      assertThat(hasLogged(leader, "data differs from the majority")).isTrue();
 
       flipBit(leader, 0, true);
       assertThat(leader.process().awaitEnd(Cluster.PATIENCE.toSeconds()).exitCode()).isNotZero();
-      assertThat(hasLogged(leader, "after 1 within an hour, so it stops")).isTrue();
+      assertThat(hasLogged(leader, "already had 1 within an hour, so it stops")).isTrue();
     }
   }
 
@@ -146,7 +146,7 @@ final class RebuildIT {
           () ->
               members.stream()
                       .flatMap(member -> member.process().logLines().stream())
-                      .filter(line -> line.contains("no majority agrees, so none is rebuilt"))
+                      .filter(line -> line.contains("no majority agrees, so no member is rebuilt"))
                       .count()
                   >= 3);
       // The alarm blocks writes, so the hashes are read directly.
