@@ -15,8 +15,10 @@ import io.netty.channel.Channel;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Routes each request of an HTTP/2 connection to gRPC or to the frontend, depending on the
- * request's content type. */
+/**
+ * Routes each request of an HTTP/2 connection to gRPC or to the frontend, depending on the
+ * request's content type.
+ */
 @OnLane("event loop of the connection")
 final class ApiSelector implements Endpoint.Server {
   private static final HeaderBlock STARTING =

@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Accepts client connections up to the connection limit, and applies the security settings of each
- * address. */
+/**
+ * Accepts client connections up to the connection limit, and applies the security settings of each
+ * address.
+ */
 final class ClientListener {
   static final int BACKLOG = 1024;
 
@@ -112,7 +114,8 @@ final class ClientListener {
   /** Runs a listening socket. */
   @FunctionalInterface
   interface Server {
-    /** Binds {@code socket} to {@code local}, and passes incoming connections to {@code acceptor}.
+    /**
+     * Binds {@code socket} to {@code local}, and passes incoming connections to {@code acceptor}.
      */
     void bind(SocketAddress local, ServerChannel socket, Acceptor acceptor) throws IOException;
   }

@@ -156,10 +156,9 @@ public final class GatewayServices {
   /**
    * Begins a call on the event loop of its connection. The listener receives the request messages
    * that {@code call} asks for, and then the half-close. Finally, the listener receives {@code
-   * onComplete} when
-   * the response has been written, or {@code onCancel} if the connection was closed first. If
-   * {@code call} is a {@code ResponseClient}, it is cut off when it stops reading a large response
-   * while other calls need that memory.
+   * onComplete} when the response has been written, or {@code onCancel} if the connection was
+   * closed first. If {@code call} is a {@code ResponseClient}, it is cut off when it stops reading
+   * a large response while other calls need that memory.
    */
   public static ServerCall.Listener<Bytes> begin(
       ServerMethodDefinition<Bytes, Reply> method,

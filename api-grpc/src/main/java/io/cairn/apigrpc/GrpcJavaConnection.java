@@ -38,8 +38,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A connection that grpc-java serves. This class sees each frame before grpc-java does, and charges
- * the
- * connection's memory account for the streams and for the requests that grpc-java buffers.
+ * the connection's memory account for the streams and for the requests that grpc-java buffers.
  *
  * <p>The server has a direct executor, so grpc-java starts a call while it reads the headers of the
  * stream. A new call therefore belongs to the stream whose headers are being read.
@@ -82,8 +81,10 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
     this.stateKey = http2.connection().newKey();
   }
 
-  /** Hands a connection to grpc-java, whose handlers go at the end of the pipeline. The connection
-   * must already be known to use HTTP/2. */
+  /**
+   * Hands a connection to grpc-java, whose handlers go at the end of the pipeline. The connection
+   * must already be known to use HTTP/2.
+   */
   static void serve(
       Channel channel, GrpcHttp2ConnectionHandler http2, CallEnvironment environment) {
     GrpcJavaConnection connection = new GrpcJavaConnection(channel, http2, environment);

@@ -100,8 +100,7 @@ public final class GrpcServices implements AutoCloseable {
 
   /**
    * Ends all calls with {@code UNAVAILABLE}, refuses new calls, and stops the threads. Call this
-   * method
-   * before waiting for the server to terminate, because watches never end by themselves.
+   * method before waiting for the server to terminate, because watches never end by themselves.
    */
   @Override
   public void close() {

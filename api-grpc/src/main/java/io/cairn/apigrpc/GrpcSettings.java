@@ -16,12 +16,10 @@ import io.netty.util.concurrent.Ticker;
  *
  * @param eventLoops how many threads serve connections, at least one
  * @param responseBytesMax the memory limit for large responses in flight, at least one byte. Each
- * response takes heap memory and buffers outside the heap. A single response may take twice the
- * limit.
- *     Responses that are sent in parts are not counted; their number is limited so that two parts
- *     of each response fit into this memory. Watch streams may take the same amount in addition:
- * half on the
- *     heap and half in buffers outside the heap
+ *     response takes heap memory and buffers outside the heap. A single response may take twice the
+ *     limit. Responses that are sent in parts are not counted; their number is limited so that two
+ *     parts of each response fit into this memory. Watch streams may take the same amount in
+ *     addition: half on the heap and half in buffers outside the heap
  * @param requestBytesMax the memory limit for large requests in flight, at least one byte; flow
  *     control holds further requests back. A single request may exceed the limit
  * @param stalledMillis the time after which a client that does not read its response is cut off, if

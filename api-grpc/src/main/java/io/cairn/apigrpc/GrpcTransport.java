@@ -80,8 +80,10 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
     this(log, settings, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
-  /** Creates a transport whose clients may use a third of the heap. The transport is not started
-   * yet. */
+  /**
+   * Creates a transport whose clients may use a third of the heap. The transport is not started
+   * yet.
+   */
   public GrpcTransport(
       EventLog log,
       Optional<GrpcSettings> settings,

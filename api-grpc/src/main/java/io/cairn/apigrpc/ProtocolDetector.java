@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While the member is starting, the settings are also delayed until the first request. gRPC
  * clients wait for the settings before they send a request. They use other members meanwhile, as
- * they
- * do with etcd. Probes and scrapers send their request at once.
+ * they do with etcd. Probes and scrapers send their request at once.
  */
 @OnLane("event loop of the connection")
 final class ProtocolDetector extends ChannelInboundHandlerAdapter {
@@ -64,8 +63,10 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
     this.http1 = http1;
   }
 
-  /** Creates the initial handlers of a connection. They include a detector only if detection is
-   * needed. */
+  /**
+   * Creates the initial handlers of a connection. They include a detector only if detection is
+   * needed.
+   */
   static Function<Channel, List<ChannelHandler>> before(
       Startup startup,
       Function<Channel, List<ChannelHandler>> http2,

@@ -4,17 +4,15 @@
  *
  * <p>A call runs on the event loop of its connection: it is decoded there, passed to the store, and
  * its response is written there. The store completes requests on its own lanes. The results are
- * queued for the loop, which is woken once per batch ({@link
- * io.cairn.apigrpc.call.LoopQueue}). Nothing here blocks, and the store makes every check.
+ * queued for the loop, which is woken once per batch ({@link io.cairn.apigrpc.call.LoopQueue}).
+ * Nothing here blocks, and the store makes every check.
  *
  * <p>This package must never depend on a kernel, a storage engine or a consensus engine. Only
- * {@link
- * io.cairn.apigrpc.call.StatusMapping} knows error messages and codes.
+ * {@link io.cairn.apigrpc.call.StatusMapping} knows error messages and codes.
  *
  * <p>This package has the listeners and connections. {@code call} has the lifecycle of one call,
- * {@code
- * service} the methods of the API, {@code wire} their encoding, {@code memory} the limits, and
- * {@code metrics} the counters.
+ * {@code service} the methods of the API, {@code wire} their encoding, {@code memory} the limits,
+ * and {@code metrics} the counters.
  *
  * <p>Start reading at {@link io.cairn.apigrpc.GrpcTransport}, then {@link
  * io.cairn.apigrpc.GrpcConnection} and {@link io.cairn.apigrpc.service.UnaryCall} for the path of

@@ -26,7 +26,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** A client that sends Netty's HTTP/2 frames to a connection. It uses virtual time and no socket.
+/**
+ * A client that sends Netty's HTTP/2 frames to a connection. It uses virtual time and no socket.
  */
 public final class EmbeddedClient implements AutoCloseable {
   private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);

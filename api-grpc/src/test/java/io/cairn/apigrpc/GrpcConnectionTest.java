@@ -223,8 +223,10 @@ final class GrpcConnectionTest {
     return Objects.requireNonNull(memory.enter(1, () -> {}));
   }
 
-  /** Opens a stream with the headers of a valid call, modified by the name-value pairs in {@code
-   * changes}. */
+  /**
+   * Opens a stream with the headers of a valid call, modified by the name-value pairs in {@code
+   * changes}.
+   */
   private void call(int stream, String... changes) {
     Http2Headers headers = new DefaultHttp2Headers(false).method("POST").path("/Test/Take");
     headers.set("content-type", "application/grpc+proto");

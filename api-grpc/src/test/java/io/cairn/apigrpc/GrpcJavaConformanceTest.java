@@ -6,8 +6,10 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 
 final class GrpcJavaConformanceTest extends TransportConformance {
-  /** Silences the log for connections that the kit breaks. The reference keeps the logger and its
-   * level from being garbage collected. */
+  /**
+   * Silences the log for connections that the kit breaks. The reference keeps the logger and its
+   * level from being garbage collected.
+   */
   private static final Logger NETTY = Logger.getLogger("io.grpc.netty.NettyServerTransport");
 
   static {

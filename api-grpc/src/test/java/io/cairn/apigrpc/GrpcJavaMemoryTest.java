@@ -38,8 +38,10 @@ final class GrpcJavaMemoryTest {
   private static final int CAPACITY = 4 << 20;
   private static final String PUT = "/etcdserverpb.KV/Put";
 
-  /** Silences the log for streams that these tests break. The reference keeps the logger and its
-   * level from being garbage collected. */
+  /**
+   * Silences the log for streams that these tests break. The reference keeps the logger and its
+   * level from being garbage collected.
+   */
   private static final Logger NETTY = Logger.getLogger("io.grpc.netty.NettyServerHandler");
 
   static {
@@ -118,8 +120,10 @@ final class GrpcJavaMemoryTest {
         .isEqualTo(Status.Code.UNAVAILABLE);
   }
 
-  /** Starts calls that read nothing, and returns the first failure. Also checks that another client
-   * is still served. */
+  /**
+   * Starts calls that read nothing, and returns the first failure. Also checks that another client
+   * is still served.
+   */
   @SuppressWarnings("unchecked") // Only ranges are sent.
   private <Q, R> Status flood(MethodDescriptor<Q, R> method, int calls, boolean sends) {
     KVGrpc.KVBlockingStub other = KVGrpc.newBlockingStub(fixture.channel());

@@ -20,8 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The server authenticates a client before it reads a large request. Small requests skip this
- * early check. */
+/**
+ * The server authenticates a client before it reads a large request. Small requests skip this early
+ * check.
+ */
 @ParameterizedClass
 @EnumSource(Http2Server.class)
 final class LargeRequestLoginTest {

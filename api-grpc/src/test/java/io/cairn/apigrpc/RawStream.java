@@ -82,8 +82,10 @@ public final class RawStream implements AutoCloseable {
     }
   }
 
-  /** Reads until the server has sent headers. If a call has no response message, these headers
-   * complete it. */
+  /**
+   * Reads until the server has sent headers. If a call has no response message, these headers
+   * complete it.
+   */
   void awaitHeaders() throws IOException {
     while (read() != HEADERS) {
       // Settings and window updates may precede the headers.

@@ -257,7 +257,8 @@ final class StreamCallsTest {
     requests.onCompleted();
   }
 
-  /** The store may still deliver messages and results after the transport has closed their calls.
+  /**
+   * The store may still deliver messages and results after the transport has closed their calls.
    */
   @Test
   void storeMayGoOnAfterTheTransportHasStopped() throws Exception {

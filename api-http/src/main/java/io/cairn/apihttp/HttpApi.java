@@ -104,8 +104,10 @@ public final class HttpApi implements HttpFrontend {
                 uri -> startup.services() == null ? deferred : afterStart.find(uri))));
   }
 
-  /** The handler for an HTTP/1.1 connection to the peer port. The handler serves information about
-   * the members. */
+  /**
+   * The handler for an HTTP/1.1 connection to the peer port. The handler serves information about
+   * the members.
+   */
   public List<ChannelHandler> handlersForPeers(StoreService store) {
     MemberEndpoints members = new MemberEndpoints(store);
     HttpRouter router = new HttpRouter(null, log, List.of(uri -> members.endpoint(uri.rawPath())));

@@ -9,8 +9,10 @@ import dagger.multibindings.IntoSet;
 import io.cairn.apigrpc.HttpFrontend;
 import io.cairn.spi.plugin.Plugin;
 
-/** Serves HTTP alongside gRPC. A component must list this module together with the gRPC transport's
- * module. */
+/**
+ * Serves HTTP alongside gRPC. A component must list this module together with the gRPC transport's
+ * module.
+ */
 @Module
 public interface HttpApiModule {
   /** Lists the plugin. */

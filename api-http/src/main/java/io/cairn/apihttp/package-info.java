@@ -7,8 +7,8 @@
  * endpoints are in {@code gateway}, {@code keys}, {@code monitoring} and {@code console}, and do
  * not know the version of HTTP.
  *
- * <p>This package leaves decisions to the store wherever possible. Start reading at
- * {@code HttpApi}.
+ * <p>This package leaves decisions to the store wherever possible. Start reading at {@code
+ * HttpApi}.
  */
 @NullMarked
 package io.cairn.apihttp;

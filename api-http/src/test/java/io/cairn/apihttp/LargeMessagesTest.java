@@ -49,8 +49,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests large requests and responses over sockets. The memory budget fits little more than one
- * message. */
+/**
+ * Tests large requests and responses over sockets. The memory budget fits little more than one
+ * message.
+ */
 final class LargeMessagesTest {
   private static final int LARGE = 200_000;
   private static final ResponseHeader HEADER = new ResponseHeader(7, 8, 9, 2);
@@ -93,8 +95,10 @@ final class LargeMessagesTest {
     transports.forEach(GrpcTransport::stop);
   }
 
-  /** Creates a stub. A stub store holds one huge value and ignores writes. A stub lane runs tasks
-   * immediately. */
+  /**
+   * Creates a stub. A stub store holds one huge value and ignores writes. A stub lane runs tasks
+   * immediately.
+   */
   private static <T> T stub(Class<T> type) {
     return type.cast(
         Proxy.newProxyInstance(

@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Opens archives at {@code s3://bucket/prefix}. The AWS SDK is loaded only when an archive is
- * opened. */
+/**
+ * Opens archives at {@code s3://bucket/prefix}. The AWS SDK is loaded only when an archive is
+ * opened.
+ */
 public final class S3ArchivePlugin implements ArchivePlugin {
   static final String ENDPOINT = "archive-s3-endpoint";
   static final String REGION = "archive-s3-region";

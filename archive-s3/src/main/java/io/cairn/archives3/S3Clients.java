@@ -36,8 +36,10 @@ final class S3Clients {
 
   private S3Clients() {}
 
-  /** Creates a client without contacting a server. The client reads the credentials at its first
-   * request. */
+  /**
+   * Creates a client without contacting a server. The client reads the credentials at its first
+   * request.
+   */
   static S3Client create(Settings settings) {
     String endpoint = settings.text(S3ArchivePlugin.ENDPOINT);
     String addressing = settings.text(S3ArchivePlugin.ADDRESSING);

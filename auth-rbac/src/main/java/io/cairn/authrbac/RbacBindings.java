@@ -38,8 +38,10 @@ public interface RbacBindings {
   @Binds
   IssuedTokens issuedTokens(RbacAuthenticator authenticator);
 
-  /** The provider that verifies a token issuer's certificate. If no provider is bound, the JDK
-   * verifies the certificate. */
+  /**
+   * The provider that verifies a token issuer's certificate. If no provider is bound, the JDK
+   * verifies the certificate.
+   */
   @BindsOptionalOf
   TlsProvider tls();
 

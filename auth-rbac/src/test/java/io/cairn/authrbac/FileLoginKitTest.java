@@ -26,8 +26,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-/** Runs the kit on a login plugin that has its own users and tokens. The plugin delegates all other
- * users to RBAC. */
+/**
+ * Runs the kit on a login plugin that has its own users and tokens. The plugin delegates all other
+ * users to RBAC.
+ */
 final class FileLoginKitTest {
   private static final AccessFixture.Credentials IN_FILE =
       new AccessFixture.Credentials("bob", "from the file");

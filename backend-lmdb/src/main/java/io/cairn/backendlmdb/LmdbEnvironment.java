@@ -33,9 +33,8 @@ import org.lmdbjava.TxnFlags;
  * <p>LMDB maps its file into memory, and the file cannot outgrow the map. The map therefore has its
  * final size from the beginning. The map takes only address space, of which a process has 128 TiB.
  * The map takes neither memory nor disk space, since the file is only as large as the data. So no
- * reader
- * ever waits for the map to be enlarged. Where address space is limited ({@code ulimit -v}), the
- * largest possible map is used; the map can become full only in that case.
+ * reader ever waits for the map to be enlarged. Where address space is limited ({@code ulimit -v}),
+ * the largest possible map is used; the map can become full only in that case.
  */
 final class LmdbEnvironment implements AutoCloseable {
   static final String DATA = "data.mdb";
@@ -77,8 +76,10 @@ final class LmdbEnvironment implements AutoCloseable {
     this.env = env;
   }
 
-  /** Opens the data file in {@code directory}. Creates the file if the directory has never had a
-   * data file. */
+  /**
+   * Opens the data file in {@code directory}. Creates the file if the directory has never had a
+   * data file.
+   */
   static LmdbEnvironment open(Path directory, List<Table> tables, long mapBytesWanted) {
     DirectoryLock lock = DirectoryLock.acquire(directory);
     LmdbEnvironment opened = null;
@@ -151,8 +152,10 @@ final class LmdbEnvironment implements AutoCloseable {
     }
   }
 
-  /** Opens the environment at {@code path}. The path names the data file if {@code flags} includes
-   * NOSUBDIR, and a directory otherwise. */
+  /**
+   * Opens the environment at {@code path}. The path names the data file if {@code flags} includes
+   * NOSUBDIR, and a directory otherwise.
+   */
   private static Env<MemorySegment> openLargest(
       Path path, int tables, long mapBytesWanted, EnvFlags... flags) {
     List<EnvFlags> all = new ArrayList<>(List.of(flags));
@@ -176,9 +179,8 @@ final class LmdbEnvironment implements AutoCloseable {
 
   /**
    * Throws if pages in use lie beyond the end of the file, because reading such a page would crash
-   * the
-   * process. Free pages may be missing: pages that a commit allocated and freed again were never
-   * written.
+   * the process. Free pages may be missing: pages that a commit allocated and freed again were
+   * never written.
    */
   private void checkLength(Path data) throws IOException {
     int pageBytes = env.stat().pageSize;

@@ -18,11 +18,9 @@ import org.lmdbjava.TargetName;
 
 /**
  * Loads the native libraries of LMDB and of jffi, through which lmdbjava calls LMDB. Each library
- * is
- * loaded from {@code java.library.path} if a file there has the same name as in the library's jar.
- * Otherwise the library is unpacked once into a directory of the member. By themselves, lmdbjava
- * and jffi
- * would unpack the libraries into the temporary directory at every start.
+ * is loaded from {@code java.library.path} if a file there has the same name as in the library's
+ * jar. Otherwise the library is unpacked once into a directory of the member. By themselves,
+ * lmdbjava and jffi would unpack the libraries into the temporary directory at every start.
  */
 final class LmdbLibrary {
   private static final String PACKED = "org/lmdbjava/native/";
@@ -110,8 +108,7 @@ final class LmdbLibrary {
 
   /**
    * Whether musl is the C library of this process. The presence of musl's loader does not prove
-   * this, because musl can
-   * be installed alongside another C library, to build programs for musl.
+   * this, because musl can be installed alongside another C library, to build programs for musl.
    *
    * @param maps the files that the process has mapped
    */

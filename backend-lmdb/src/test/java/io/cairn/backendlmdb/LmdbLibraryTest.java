@@ -17,8 +17,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A JVM loads the libraries only once, so the test starts a new JVM with the flags of an embedding
- * application. */
+/**
+ * A JVM loads the libraries only once, so the test starts a new JVM with the flags of an embedding
+ * application.
+ */
 final class LmdbLibraryTest {
   @TempDir Path temporary;
 

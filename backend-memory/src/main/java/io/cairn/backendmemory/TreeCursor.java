@@ -100,8 +100,10 @@ abstract sealed class TreeCursor implements Cursor {
       return to.isEmpty() || key.compareTo(to) < 0;
     }
 
-    /** Moves to the first entry at or after {@code key}. If {@code above} is true, an entry equal
-     * to {@code key} is skipped. */
+    /**
+     * Moves to the first entry at or after {@code key}. If {@code above} is true, an entry equal to
+     * {@code key} is skipped.
+     */
     private void seek(Bytes key, boolean above) {
       Node node = tree.root();
       Node after = null; // the subtree that follows the current one

@@ -41,8 +41,10 @@ final class MemoryEngineTest {
     }
   }
 
-  /** Looks up the key until the engine refuses a view or the number of matches is not 1. Returns
-   * the last number of matches. */
+  /**
+   * Looks up the key until the engine refuses a view or the number of matches is not 1. Returns the
+   * last number of matches.
+   */
   private static int found(MemoryEngine engine) {
     int[] found = {1};
     while (true) {

@@ -24,10 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>RocksDB's binding passes paths in JNI's modified UTF-8. That encoding differs from the file
  * system's encoding for characters above U+FFFF, and for all non-ASCII characters if the locale is
- * not UTF-8.
- * A directory whose path has such characters is held open and named by its descriptor in {@code
- * /proc}. A symbolic link would
- * need a writable directory with a plain name, which a container may not have.
+ * not UTF-8. A directory whose path has such characters is held open and named by its descriptor in
+ * {@code /proc}. A symbolic link would need a writable directory with a plain name, which a
+ * container may not have.
  */
 final class NativeDirectoryName implements AutoCloseable {
   private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
@@ -42,8 +41,10 @@ final class NativeDirectoryName implements AutoCloseable {
     this.handle = handle;
   }
 
-  /** Returns the name of an existing {@code directory}. The name is valid until the returned object
-   * is closed. */
+  /**
+   * Returns the name of an existing {@code directory}. The name is valid until the returned object
+   * is closed.
+   */
   static NativeDirectoryName open(Path directory) {
     String path = directory.toString();
     byte[] bytes = path.getBytes(Charset.forName(System.getProperty("sun.jnu.encoding"), UTF_8));

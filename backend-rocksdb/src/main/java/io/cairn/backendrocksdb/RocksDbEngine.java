@@ -51,8 +51,10 @@ final class RocksDbEngine implements StorageEngine {
 
   private final Path directory;
 
-  /** The directory lock. RocksDB's own lock does not detect that one process opens a directory
-   * under two names. */
+  /**
+   * The directory lock. RocksDB's own lock does not detect that one process opens a directory under
+   * two names.
+   */
   private final DirectoryLock lock;
 
   private final NativeDirectoryName name;
@@ -158,8 +160,8 @@ final class RocksDbEngine implements StorageEngine {
 
   /**
    * Writes the batch. If the batch has to wait for background writes, their rate limit is lifted
-   * until the
-   * next barrier. Otherwise that limit would also bound the speed of a snapshot or a restore.
+   * until the next barrier. Otherwise that limit would also bound the speed of a snapshot or a
+   * restore.
    */
   private void write() throws RocksDBException {
     try {
@@ -214,10 +216,9 @@ final class RocksDbEngine implements StorageEngine {
    * Returns when the files and the manifest that names them are synced.
    *
    * <p>RocksDB 11.8 may end a flush of several families too early if an automatic flush is still in
-   * progress. RocksDB then compares the write buffer id of one family with
-   * that of another family. So each family that still has a buffer to flush is flushed again
-   * separately. That keeps the families consistent, because there is no commit between the two
-   * flushes.
+   * progress. RocksDB then compares the write buffer id of one family with that of another family.
+   * So each family that still has a buffer to flush is flushed again separately. That keeps the
+   * families consistent, because there is no commit between the two flushes.
    */
   private void flush() throws RocksDBException {
     database.flush(settings.flushes, allFamilies);

@@ -17,13 +17,12 @@ import org.rocksdb.RocksIterator;
  * table, such as those of one bulk load. On a block cache hit, stepping takes 0.4 us per key,
  * compared with 1.8 us for a point lookup. On a cache miss, stepping saves even more. This class
  * therefore first tries to step. If the keys are far apart, the class makes some point lookups and
- * then
- * tries to step again. It starts with only a few point lookups, because the gaps may soon shrink:
- * keys that many clients
- * wrote at once lie close together in the middle of a range and further apart at its ends.
+ * then tries to step again. It starts with only a few point lookups, because the gaps may soon
+ * shrink: keys that many clients wrote at once lie close together in the middle of a range and
+ * further apart at its ends.
  *
- * <p>RocksDB's multi-get is not used. Its Java binding reports a key whose block is
- * damaged as absent, and multi-get is hardly faster than point lookups.
+ * <p>RocksDB's multi-get is not used. Its Java binding reports a key whose block is damaged as
+ * absent, and multi-get is hardly faster than point lookups.
  */
 final class RocksDbLookup {
   /** The minimum number of keys for which an iterator is faster than single lookups. */

@@ -27,9 +27,8 @@ import org.rocksdb.WriteOptions;
  *
  * <p>{@code memoryBytesMax} is divided into quarters: one for the write buffer of the tables being
  * written, one for the buffer being flushed, and one for the block cache. The last quarter is
- * reserved for
- * allocations that RocksDB does not bound. Memory that the write buffers cannot use goes to the
- * cache.
+ * reserved for allocations that RocksDB does not bound. Memory that the write buffers cannot use
+ * goes to the cache.
  *
  * <p>With little memory the block cache takes only a third of its quarter, mostly for indexes. The
  * server caches the records that it has read, so a few more MiB of block cache would only duplicate
@@ -79,8 +78,10 @@ final class RocksDbSettings implements AutoCloseable {
   private static final long LOG_BYTES_MAX = 1 << 20;
   private static final int LOGS_KEPT = 2;
 
-  /** The number of file descriptors that RocksDB reserves for files other than data files. RocksDB
-   * subtracts this number from its open file limit. */
+  /**
+   * The number of file descriptors that RocksDB reserves for files other than data files. RocksDB
+   * subtracts this number from its open file limit.
+   */
   private static final int OTHER_FILES = 10;
 
   /**
@@ -108,8 +109,7 @@ final class RocksDbSettings implements AutoCloseable {
   /**
    * The options for {@link RocksDbEngine#reclaim}. Closing the engine cancels a merge through a
    * flag in these options. The options must stay allocated until the engine is closed, because
-   * RocksDB reads the flag while
-   * it merges, and the engine may be closed at any time.
+   * RocksDB reads the flag while it merges, and the engine may be closed at any time.
    */
   final CompactRangeOptions merges;
 

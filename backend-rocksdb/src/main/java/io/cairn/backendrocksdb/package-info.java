@@ -4,9 +4,8 @@
  *
  * <p>A table is a column family. RocksDB's own write-ahead log is disabled, because the consensus
  * log already holds all unflushed changes. A commit only writes to the memtables, and a barrier
- * flushes the memtables to
- * sorted files. Every flush takes all tables at the same commit (atomic flush), so the files always
- * hold a prefix of the commits. Never disable atomic flush in {@link
+ * flushes the memtables to sorted files. Every flush takes all tables at the same commit (atomic
+ * flush), so the files always hold a prefix of the commits. Never disable atomic flush in {@link
  * io.cairn.backendrocksdb.RocksDbSettings}.
  *
  * <p>The package knows nothing of what is stored, and does not expose RocksDB types. Native objects

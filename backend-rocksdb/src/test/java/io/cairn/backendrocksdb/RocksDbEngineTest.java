@@ -357,8 +357,10 @@ final class RocksDbEngineTest {
     return Bytes.of(value);
   }
 
-  /** Waits until the engine's size is at most {@code bytes} or a timeout expires, and returns the
-   * size. */
+  /**
+   * Waits until the engine's size is at most {@code bytes} or a timeout expires, and returns the
+   * size.
+   */
   private static long allocatedOnceAtMost(StorageEngine engine, long bytes) {
     long deadline = System.nanoTime() + DEADLINE_NANOS;
     long allocated = engine.size().allocatedBytes();
@@ -369,8 +371,9 @@ final class RocksDbEngineTest {
     return allocated;
   }
 
-  /** A merge that filled the disk would stop all writes, so the engine refuses the merge in
-   * advance. */
+  /**
+   * A merge that filled the disk would stop all writes, so the engine refuses the merge in advance.
+   */
   @Test
   void mergeNeedsRoomForAllData() {
     long live = 1 << 30;

@@ -131,7 +131,8 @@ final class SqliteEngine implements StorageEngine {
     }
   }
 
-  /** Makes a small synced commit. That sync also makes all earlier commits in SQLite's log durable.
+  /**
+   * Makes a small synced commit. That sync also makes all earlier commits in SQLite's log durable.
    */
   private void sync() throws SQLException {
     checkpoints.requireWorking();

@@ -19,7 +19,8 @@ final class SqliteFailures {
   private static final int FORMAT = 24;
   private static final int NOT_A_DATABASE = 26;
 
-  /** The error code for a log index that cannot grow. The only possible cause is a lack of space.
+  /**
+   * The error code for a log index that cannot grow. The only possible cause is a lack of space.
    */
   private static final int INDEX_SIZE = IO_ERROR | 19 << 8;
 

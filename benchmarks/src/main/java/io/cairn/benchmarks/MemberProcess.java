@@ -78,7 +78,8 @@ final class MemberProcess {
     return folder.resolve("data");
   }
 
-  /** Starts the process as a member of {@code cluster}, without waiting for the member to be ready.
+  /**
+   * Starts the process as a member of {@code cluster}, without waiting for the member to be ready.
    */
   void launch(String cluster, boolean existing) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command(cluster, existing));

@@ -159,8 +159,7 @@ final class ServerProcess implements AutoCloseable {
 
   /**
    * Adds a member without data, and promotes it as soon as the leader considers the member up to
-   * date.
-   * Returns the time taken, in seconds. May run concurrently with a load.
+   * date. Returns the time taken, in seconds. May run concurrently with a load.
    */
   double join() throws IOException, InterruptedException {
     long begun = System.nanoTime();

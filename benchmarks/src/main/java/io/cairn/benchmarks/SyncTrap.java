@@ -15,9 +15,8 @@ import java.util.OptionalLong;
 
 /**
  * A seccomp filter that blocks each {@code fsync} and {@code fdatasync} until that call is
- * released. The
- * filter applies to the thread that installs it, and to the processes that this thread starts
- * afterwards. Unlike a tracer, the filter does not slow down other system calls.
+ * released. The filter applies to the thread that installs it, and to the processes that this
+ * thread starts afterwards. Unlike a tracer, the filter does not slow down other system calls.
  *
  * <p>The filter needs Linux 5.19 on x86-64 or arm64. The constants are those of seccomp_unotify(2).
  */
@@ -56,7 +55,8 @@ final class SyncTrap implements AutoCloseable {
   private final MethodHandle syscall;
   private final int listener;
 
-  /** Installs the filter on the calling thread. The filter stays in effect until the thread exits.
+  /**
+   * Installs the filter on the calling thread. The filter stays in effect until the thread exits.
    */
   SyncTrap() throws IOException {
     String system = System.getProperty("os.name") + " " + System.getProperty("os.arch");

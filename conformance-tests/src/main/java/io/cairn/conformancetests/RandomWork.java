@@ -83,8 +83,10 @@ final class RandomWork {
     read(List.of(view), state);
   }
 
-  /** Reads at random from several views of the same state, and compares the results with {@code
-   * state}. */
+  /**
+   * Reads at random from several views of the same state, and compares the results with {@code
+   * state}.
+   */
   void read(List<StorageView> views, StoredTables state) {
     Table table = TABLES.get(random.nextInt(TABLES.size()));
     if (random.nextBoolean()) {

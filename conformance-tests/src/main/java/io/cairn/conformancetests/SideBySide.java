@@ -166,8 +166,10 @@ final class SideBySide {
     batches.subList(prefix, batches.size()).forEach(subject.engine::commit);
   }
 
-  /** Checks that all engines refuse a failing batch in the same way. They must also refuse all
-   * later operations in the same way. */
+  /**
+   * Checks that all engines refuse a failing batch in the same way. They must also refuse all later
+   * operations in the same way.
+   */
   private void fail() {
     Mutation[] batch = work.batch(states.size()).toArray(Mutation[]::new);
     for (Subject subject : subjects) {

@@ -31,7 +31,7 @@ public final class StorageJars {
    * Searches jars, and directories of jars or classes.
    *
    * @throws CannotRunException if a jar or directory cannot be read, or has a backend that cannot
-   * be examined
+   *     be examined
    */
   public static StorageJars open(List<String> places) throws CannotRunException {
     StorageJars opened = new StorageJars(SubjectJars.of(places).paths());

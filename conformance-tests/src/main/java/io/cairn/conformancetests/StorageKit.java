@@ -79,8 +79,10 @@ public final class StorageKit implements KitCommand {
     return asked.map(Integer::valueOf).orElseGet(StoragePowerCutConformance::defaultImages);
   }
 
-  /** Throws if a library that the backend needs is missing from the command line. That is a usage
-   * error, not a fault of the backend. */
+  /**
+   * Throws if a library that the backend needs is missing from the command line. That is a usage
+   * error, not a fault of the backend.
+   */
   private static void requireLibraries(StorageBackend backend) throws CannotRunException {
     Path directory = TemporaryFolders.create("cairn-probe-");
     try {

@@ -72,8 +72,10 @@ abstract class StorageSuite {
     return backend().descriptor();
   }
 
-  /** Whether the backend keeps data across a restart. For a backend that does not, a note is added
-   * to the report. */
+  /**
+   * Whether the backend keeps data across a restart. For a backend that does not, a note is added
+   * to the report.
+   */
   final boolean durable(TestReporter reporter) {
     boolean offered = descriptor().offers(StorageBackend.DURABLE);
     if (!offered) {

@@ -22,8 +22,10 @@ public final class JarOfBackend {
 
   private JarOfBackend() {}
 
-  /** Writes a jar that contains the model backend with the named flaw, or without a flaw if the
-   * name is null. */
+  /**
+   * Writes a jar that contains the model backend with the named flaw, or without a flaw if the name
+   * is null.
+   */
   public static Path write(Path jar, @Nullable String flaw) throws IOException {
     return write(jar, flaw, ChosenBackend.class.getName());
   }

@@ -95,8 +95,10 @@ final class ModelEngine implements StorageEngine {
     published = next;
   }
 
-  /** Whether to expose a partial commit. Large tables are excluded, because each part requires a
-   * copy. */
+  /**
+   * Whether to expose a partial commit. Large tables are excluded, because each part requires a
+   * copy.
+   */
   private boolean partsShow(Mutation mutation) {
     return has(Flaw.S3_PARTS_OF_A_BATCH_SHOW) && mutation.table().keys() == KeyOrder.ANY;
   }

@@ -31,8 +31,7 @@ final class SideBySideTest {
 
   /**
    * The other flaws involve cases that this workload does not cover: partial commits, damage, many
-   * views or
-   * cursors at a time, long ranges.
+   * views or cursors at a time, long ranges.
    */
   @ParameterizedTest
   @EnumSource(

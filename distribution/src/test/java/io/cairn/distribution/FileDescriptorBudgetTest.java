@@ -10,8 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class FileDescriptorBudgetTest {
-  /** Java and its libraries have about 90 files open; the log may open 40, and two engines may open
-   * another 40. */
+  /**
+   * Java and its libraries have about 90 files open; the log may open 40, and two engines may open
+   * another 40.
+   */
   private static final int OTHERS = 170;
 
   @ParameterizedTest

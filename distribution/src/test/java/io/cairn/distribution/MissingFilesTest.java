@@ -46,8 +46,10 @@ final class MissingFilesTest {
   private static final int WRITES = 20;
   private static final String ANY_PORT = "http://127.0.0.1:0";
 
-  /** A joined member that has lost its identity first queries its cluster. In this test the cluster
-   * is down. */
+  /**
+   * A joined member that has lost its identity first queries its cluster. In this test the cluster
+   * is down.
+   */
   private static final String REFUSAL =
       "(?is).*(restore|add it again|mounted|cannot fetch cluster info).*";
 

@@ -15,7 +15,8 @@ final class StartedPartsTest {
       new StartedParts(
           new SystemTime(), new JsonEventLog(List.of(), Level.INFO, JsonEventLog.Form.JSON));
 
-  /** This case occurs when a thread is interrupted while waiting for a quorum and then cleans up.
+  /**
+   * This case occurs when a thread is interrupted while waiting for a quorum and then cleans up.
    */
   @Test
   void interruptedThreadStopsPartsLikeAnyOther() {

@@ -12,8 +12,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A copy of all files of a stopped member. A test can restore the copy after damaging the
- * originals. */
+/**
+ * A copy of all files of a stopped member. A test can restore the copy after damaging the
+ * originals.
+ */
 final class StoredMember {
   private static final byte[] ZEROS = new byte[4096];
 

@@ -103,8 +103,10 @@ final class TlsServersTest {
     return EmbeddedServer.start(options.toArray(String[]::new));
   }
 
-  /** A client with its own connection. It presents the certificate {@code name} and trusts {@code
-   * bundle}. */
+  /**
+   * A client with its own connection. It presents the certificate {@code name} and trusts {@code
+   * bundle}.
+   */
   private final class Client implements AutoCloseable {
     private final ManagedChannel channel;
 
@@ -131,8 +133,10 @@ final class TlsServersTest {
       return AuthGrpc.newBlockingStub(channel).withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS);
     }
 
-    /** Watches the keys between {@code from} and {@code to}. A stream error is queued as a response
-     * that holds the error message. */
+    /**
+     * Watches the keys between {@code from} and {@code to}. A stream error is queued as a response
+     * that holds the error message.
+     */
     BlockingQueue<WatchResponse> watch(String from, String to) {
       BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
       StreamObserver<WatchRequest> requests =
@@ -221,8 +225,10 @@ final class TlsServersTest {
     }
   }
 
-  /** The members trust the old CA, then both CAs, then only the new CA. No request may fail during
-   * the rotation. */
+  /**
+   * The members trust the old CA, then both CAs, then only the new CA. No request may fail during
+   * the rotation.
+   */
   @Test
   void membersLiveThroughTheExchangeOfTheirAuthority() throws Exception {
     CertificateAuthority former = CertificateAuthority.create("former", 2);
@@ -303,8 +309,10 @@ final class TlsServersTest {
     }
   }
 
-  /** Creates passwordless users for certificate authentication. The user ann has full access to the
-   * prefix a/. */
+  /**
+   * Creates passwordless users for certificate authentication. The user ann has full access to the
+   * prefix a/.
+   */
   private static void setUpUsers(AuthGrpc.AuthBlockingStub auth) {
     ByteString from = ByteString.copyFromUtf8("a/");
     for (String name : List.of("root", "ann")) {

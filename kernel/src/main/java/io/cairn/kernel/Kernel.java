@@ -134,7 +134,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * The parts of a kernel.
    *
    * @param engine the storage engine, opened with the tables of {@link
-   * io.cairn.kernel.state.Tables#ALL}; the kernel takes ownership of it
+   *     io.cairn.kernel.state.Tables#ALL}; the kernel takes ownership of it
    * @param engines opens the next engine when a snapshot arrives from another member
    * @param consensus the consensus engine, not started yet
    * @param network connects to the other members; it must not have delivered a request yet
@@ -314,7 +314,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * Starts consensus, which recovers its log; entries may be applied before the call returns.
    *
    * @return a stage that completes on a lane when the cluster has applied this member's attributes.
-   * The member can then serve clients
+   *     The member can then serve clients
    */
   public CompletionStage<Void> start() {
     startServices();
@@ -323,8 +323,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
 
   /**
    * Starts like {@link #start}, for a consensus engine that {@linkplain Consensus#needsMajority
-   * needs no
-   * majority}. The member first adds itself to the cluster with these peer URLs.
+   * needs no majority}. The member first adds itself to the cluster with these peer URLs.
    */
   public CompletionStage<Void> startAndRegister(List<String> peerUrls) {
     startServices();
@@ -362,8 +361,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
 
   /**
    * Makes the value cache, leases and users share the heap with {@code clients}. Call this method
-   * before
-   * {@link #start}.
+   * before {@link #start}.
    */
   public void shareHeapWith(ClientMemory clients) {
     HeapShares shares = new HeapShares(clients, replica.cache);
@@ -390,8 +388,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
 
   /**
    * Makes this member write an archive whenever it leads. Call this method at most once, before
-   * {@link
-   * #start}, and stop the archiver before {@link #stop}.
+   * {@link #start}, and stop the archiver before {@link #stop}.
    */
   public Archiver archiveTo(ArchiveOptions options) {
     return new Archiver(

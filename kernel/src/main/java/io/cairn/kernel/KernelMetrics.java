@@ -25,8 +25,7 @@ import io.cairn.spi.store.KeyRange;
 
 /**
  * Reports the metrics of a kernel under etcd's names. The values are read from the kernel's
- * components at
- * each scrape.
+ * components at each scrape.
  */
 @ThreadSafe
 record KernelMetrics(

@@ -4,9 +4,8 @@
  *
  * <p>The kernel is assembled from a storage engine, a consensus engine and an environment, and
  * knows only their interfaces. Start at {@link io.cairn.kernel.Kernel}. The path of a write: {@code
- * kv} checks and
- * proposes, {@code apply} changes {@code index} and {@code records} and publishes, {@code state}
- * flushes the published state to the engine.
+ * kv} checks and proposes, {@code apply} changes {@code index} and {@code records} and publishes,
+ * {@code state} flushes the published state to the engine.
  */
 @NullMarked
 package io.cairn.kernel;

@@ -30,10 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The server's part of {@code --auto-rejoin}. If a start finds that the log is lost, the start is
- * aborted, and the
- * next {@link Server} of the process is told of the loss. That server obtains a new id from the
- * cluster. Only then does it set the old files aside. The loss is not stored: a new process detects
- * the loss again, unless an operator has restored the files.
+ * aborted, and the next {@link Server} of the process is told of the loss. That server obtains a
+ * new id from the cluster. Only then does it set the old files aside. The loss is not stored: a new
+ * process detects the loss again, unless an operator has restored the files.
  */
 @Singleton
 final class AutoRejoin {
@@ -80,8 +79,10 @@ final class AutoRejoin {
     return config.values().isTrue("learner-serves-reads") ? JoinMode.LEARNER : JoinMode.VOTER;
   }
 
-  /** Makes this start replace the member, because an earlier start found that the member's log is
-   * lost. */
+  /**
+   * Makes this start replace the member, because an earlier start found that the member's log is
+   * lost.
+   */
   void replaceMember(StartException why) {
     loss = why;
   }

@@ -187,7 +187,7 @@ final class AutoRepair {
     // The cause is left out, because it may name paths and keys.
     String what =
         ("This member has repaired itself %s in the last 24 hours. The latest repair"
-            + " began at %s and was a %s.")
+                + " began at %s and was a %s.")
             .formatted(
                 recent.size() == 1 ? "once" : recent.size() + " times",
                 Instant.ofEpochMilli(recent.getLast().begunMillis())

@@ -64,7 +64,8 @@ final class BoundParts {
     this.tls = tls;
   }
 
-  /** Returns the listed plugins, plus one plugin for each bound part that no listed plugin creates.
+  /**
+   * Returns the listed plugins, plus one plugin for each bound part that no listed plugin creates.
    */
   Plugins plugins() {
     // Remove duplicates, because HttpModule and HttpApiModule list the same plugin.

@@ -87,8 +87,7 @@ final class ClientService {
 
   /**
    * Creates the transports, and binds the addresses of the transports that can serve probes and
-   * metrics
-   * without a store. Registers the listeners in {@code started}.
+   * metrics without a store. Registers the listeners in {@code started}.
    */
   void listen(int connectionsMax, StartedParts started) throws StartException {
     Map<Installed, List<ListenAddress>> others = new LinkedHashMap<>();

@@ -80,7 +80,7 @@ final class DataDirectory implements AutoCloseable {
    * @param backend the name of the storage backend
    * @param durable whether the storage backend keeps its data across restarts
    * @param context the context for a consensus engine with a shared log; such an engine knows the
-   * cluster's id
+   *     cluster's id
    * @throws StartException naming the directory and what is wrong with it
    */
   void open(

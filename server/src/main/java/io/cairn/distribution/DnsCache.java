@@ -5,9 +5,8 @@ import java.security.Security;
 
 /**
  * Controls the JVM's DNS cache. By default the cache keeps an address for 30 seconds and a failed
- * lookup
- * for ten. A member whose name resolves to a new address, as a pod's name does, would still be
- * dialed at the old address. System resolvers respect the TTL of the record.
+ * lookup for ten. A member whose name resolves to a new address, as a pod's name does, would still
+ * be dialed at the old address. System resolvers respect the TTL of the record.
  *
  * <p>The settings are read at the first look-up of the process.
  */

@@ -26,8 +26,7 @@ import java.util.stream.Stream;
  * of the JVM.
  *
  * <p>Several servers may run in one JVM, each in its own data directory. A fatal error of the
- * server, such
- * as a failed disk sync, terminates this JVM.
+ * server, such as a failed disk sync, terminates this JVM.
  *
  * <p><b>Threads.</b> All methods may be called from any thread, but only one thread may call {@link
  * #close}.
@@ -56,8 +55,7 @@ public final class EmbeddedServer implements AutoCloseable {
    * ready.
    *
    * @param options the server's command-line options; if they name no addresses, the server listens
-   * on
-   *     free ports of 127.0.0.1
+   *     on free ports of 127.0.0.1
    * @throws StartException if the server cannot start; nothing is left running then
    * @throws io.cairn.distribution.config.ConfigException if the options are invalid
    */

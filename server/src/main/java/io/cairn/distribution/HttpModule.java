@@ -13,8 +13,7 @@ import io.cairn.spi.plugin.PluginDescriptor;
  * The former name of {@code io.cairn.apihttp.HttpApiModule}, which new distributions list instead.
  *
  * <p>It is not annotated as deprecated, because a distribution that treats compiler warnings as
- * errors must
- * still build.
+ * errors must still build.
  */
 @Module
 public interface HttpModule {

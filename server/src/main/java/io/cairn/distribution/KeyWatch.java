@@ -68,8 +68,10 @@ public final class KeyWatch implements AutoCloseable {
     return ended.isDone();
   }
 
-  /** Cancels the watch and waits for the listener to return. A call from the listener itself does
-   * not wait. */
+  /**
+   * Cancels the watch and waits for the listener to return. A call from the listener itself does
+   * not wait.
+   */
   @Override
   public void close() {
     closed = true;

@@ -13,10 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The directory of the member's log. With {@code --wal-dir} the operator chooses the directory, for
- * example on
- * a dedicated disk, and {@code member/wal} is a symbolic link to that directory. Every reader finds
- * the log
- * through the link, even a server that is later started without the option.
+ * example on a dedicated disk, and {@code member/wal} is a symbolic link to that directory. Every
+ * reader finds the log through the link, even a server that is later started without the option.
  */
 final class LogDirectory {
   private final Path link;
@@ -77,7 +75,7 @@ final class LogDirectory {
     } else if (wanted.isPresent() && !isLink(wanted.get())) {
       found =
           ("'%s' has no log files; if the files are in --wal-dir=%s, replace the first"
-              + " path with a symbolic link to --wal-dir.")
+                  + " path with a symbolic link to --wal-dir.")
               .formatted(link, wanted.get());
     } else {
       found = "'%s' has no log files.".formatted(link);
@@ -111,8 +109,7 @@ final class LogDirectory {
 
   /**
    * Removes the log of a member that starts from scratch, and the link to that log. Other files in
-   * an
-   * operator's directory are kept.
+   * an operator's directory are kept.
    *
    * @param isOfLog whether a file of that name belongs to the log
    */
@@ -136,8 +133,8 @@ final class LogDirectory {
       if (files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"))) {
         throw new StartException(
             ("--wal-dir=%s holds the log of another member, or this member's data"
-                + " directory is missing; mount or restore the data directory, or name an empty"
-                + " --wal-dir")
+                    + " directory is missing; mount or restore the data directory, or name an empty"
+                    + " --wal-dir")
                 .formatted(target));
       }
     }

@@ -49,8 +49,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A start first binds all addresses, so that probes and metrics respond. It then starts the
  * parts in this order: directory, engine, recovery, consensus, other members, clients. The started
  * parts are stopped in reverse order, both at shutdown and when a later step of the start fails. A
- * leader transfers leadership
- * before it disconnects its clients.
+ * leader transfers leadership before it disconnects its clients.
  */
 public final class Server {
   /**
@@ -175,8 +174,9 @@ public final class Server {
             && !(parts.chosen(Choice.CONSENSUS).plugin() instanceof SharedLogPlugin));
   }
 
-  /** Tells this server why the previous server failed to start. Call it before starting this
-   * server. */
+  /**
+   * Tells this server why the previous server failed to start. Call it before starting this server.
+   */
   void continueAfter(StartException failure) {
     if (failure.isLogLost()) {
       rejoin.replaceMember(failure);
@@ -325,8 +325,10 @@ public final class Server {
     return bound;
   }
 
-  /** Starts a member of a cluster whose membership comes from the configuration and is changed only
-   * by an operator. */
+  /**
+   * Starts a member of a cluster whose membership comes from the configuration and is changed only
+   * by an operator.
+   */
   private CompletionStage<Void> resume(Kernel kernel) {
     IgnoredFlagsWarning.warn(
         config.name(),
@@ -404,8 +406,8 @@ public final class Server {
     if (!differing.isEmpty()) {
       throw new StartException(
           ("%s found data inconsistency with peers %s; if a majority agrees with those"
-              + " peers, remove this member, add it again and start it with an empty data"
-              + " directory")
+                  + " peers, remove this member, add it again and start it with an empty data"
+                  + " directory")
               .formatted(id, differing.stream().map(MemberIds::text).toList()));
     }
     log.info("initial corruption checking passed; no corruption", field("local-member-id", id));

@@ -33,8 +33,10 @@ public final class StartException extends Exception {
             || (cause instanceof ConsensusException failure && failure.isLogLost());
   }
 
-  /** Returns the error for a member that has lost votes or entries. Other members may rely on
-   * those, so the member cannot keep its id. */
+  /**
+   * Returns the error for a member that has lost votes or entries. Other members may rely on those,
+   * so the member cannot keep its id.
+   */
   static StartException logLost(String message) {
     StartException failure = new StartException(message);
     failure.isLogLost = true;
@@ -53,8 +55,10 @@ public final class StartException extends Exception {
     return isLogLost;
   }
 
-  /** Returns the error for an address that cannot be bound. It uses etcd's wording where possible,
-   * because scripts match on that wording. */
+  /**
+   * Returns the error for an address that cannot be bound. It uses etcd's wording where possible,
+   * because scripts match on that wording.
+   */
   static StartException cannotListen(String option, IOException failure) {
     if (!String.valueOf(failure.getMessage()).startsWith("listen ")) {
       return new StartException(

@@ -86,7 +86,8 @@ final class StorageFailureExit implements ProcessExit {
     throw halt.fail(message, cause);
   }
 
-  /** Replaces the process with a new process. Returns only if the restart is not allowed or fails.
+  /**
+   * Replaces the process with a new process. Returns only if the restart is not allowed or fails.
    */
   void restartIfAllowed(String message) {
     if (!mayRestart.getAsBoolean()) {

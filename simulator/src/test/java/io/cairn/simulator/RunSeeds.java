@@ -9,8 +9,10 @@ import java.util.stream.Stream;
 public final class RunSeeds {
   private RunSeeds() {}
 
-  /** Returns the seeds 1 to {@code repeated} plus this run's fresh seeds. In a replay, returns only
-   * the replayed seed. */
+  /**
+   * Returns the seeds 1 to {@code repeated} plus this run's fresh seeds. In a replay, returns only
+   * the replayed seed.
+   */
   public static Stream<Long> with(int repeated) {
     return System.getProperty("cairn.seed") != null
         ? Seeds.ofThisRun()

@@ -10,8 +10,7 @@ import java.util.Locale;
 /**
  * Checks that a peer connects from an address that its certificate is valid for. As in etcd, the
  * address is compared with the certificate's IP addresses, and the certificate's DNS names are
- * checked through
- * DNS look-ups.
+ * checked through DNS look-ups.
  */
 final class AddressCheck {
   private static final String REMEDY =
@@ -50,8 +49,10 @@ final class AddressCheck {
     this.resolver = resolver;
   }
 
-  /** Checks that {@code certificate} is valid for {@code remote}. A certificate that names no host
-   * is also accepted. */
+  /**
+   * Checks that {@code certificate} is valid for {@code remote}. A certificate that names no host
+   * is also accepted.
+   */
   void verify(CertificateNames certificate, String remote) throws CertificateException {
     if (certificate.all().isEmpty()) {
       return;

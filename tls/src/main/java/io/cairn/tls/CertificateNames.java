@@ -44,8 +44,10 @@ record CertificateNames(String commonName, List<AltName> altNames) {
   /** The characters allowed in a {@code PrintableString}, plus two more that Go accepts. */
   private static final Pattern PRINTABLE = Pattern.compile("[A-Za-z0-9 '()+,./:=?*&-]*+");
 
-  /** Decodes the names. The JDK's decoder is not used, because a single rejected name makes it drop
-   * all names. */
+  /**
+   * Decodes the names. The JDK's decoder is not used, because a single rejected name makes it drop
+   * all names.
+   */
   static CertificateNames of(X509Certificate certificate) throws CertificateParsingException {
     try {
       List<AltName> altNames = new ArrayList<>();
@@ -73,8 +75,10 @@ record CertificateNames(String commonName, List<AltName> altNames) {
     return name;
   }
 
-  /** The last common name of the subject. It is returned unescaped, because it may be used as a
-   * user name. */
+  /**
+   * The last common name of the subject. It is returned unescaped, because it may be used as a user
+   * name.
+   */
   private static String commonNameOf(X509Certificate certificate) throws IOException {
     String name = "";
     for (RDN part :

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A member accepts any policy, so a chain fails only if it requires an explicit policy and its
  * certificates have no policy in common. The outcome depends only on the lowest level of the RFC's
  * policy tree, so a set replaces the tree. Each of the three counters is the number of further
- * certificates after
- * which a rule takes effect.
+ * certificates after which a rule takes effect.
  *
  * @param asserted the policies of the certificate
  * @param mappings the policy mappings that apply below this CA
@@ -85,8 +84,10 @@ record CertificatePolicies(
     return value == null || value.longValueExact() < 0 ? NEVER : value.longValueExact();
   }
 
-  /** Whether the policies of a chain are valid. The chain must begin with the leaf. The root's
-   * policies are ignored. */
+  /**
+   * Whether the policies of a chain are valid. The chain must begin with the leaf. The root's
+   * policies are ignored.
+   */
   static boolean areValid(List<ParsedCertificate> chain) {
     if (chain.size() == 1) {
       return true;

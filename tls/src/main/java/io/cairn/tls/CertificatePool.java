@@ -61,8 +61,10 @@ final class CertificatePool {
         .toList();
   }
 
-  /** The reason why an issuer of {@code child} was left out of the pool; null if no issuer was left
-   * out. */
+  /**
+   * The reason why an issuer of {@code child} was left out of the pool; null if no issuer was left
+   * out.
+   */
   @Nullable CertificateException findMalformedIssuer(ParsedCertificate child) {
     String reason = malformed.get(child.issuer());
     return reason == null ? null : new CertificateParsingException(reason);

@@ -26,8 +26,10 @@ final class ChainVerifier {
    */
   static final int CANDIDATES_MAX = 100;
 
-  /** The maximum number of comparisons (names times name constraints), summed over all chains of
-   * one search. */
+  /**
+   * The maximum number of comparisons (names times name constraints), summed over all chains of one
+   * search.
+   */
   static final long COMPARISONS_MAX = 1_000_000;
 
   /** The role that a certificate must be valid for. */
@@ -83,7 +85,7 @@ final class ChainVerifier {
    *
    * @return a valid chain, from the leaf to a trusted certificate
    * @throws CertificateException if there is no valid chain. The message gives the reason and the
-   * remedy
+   *     remedy
    */
   static List<ParsedCertificate> verify(
       List<X509Certificate> presented, TrustedCas trusted, Usage usage, Instant now)

@@ -20,7 +20,7 @@ import org.bouncycastle.asn1.ASN1TaggedObject;
  * subject alternative names below the CA, and not to subjects or common names.
  *
  * @param permitted the permitted subtrees. A name must lie in a subtree of its own kind, if the
- * list has any of that kind
+ *     list has any of that kind
  * @param excluded the excluded subtrees. A name must lie outside all of them
  * @param isComplete false if constraints of other kinds, such as directory names, were dropped
  */
@@ -88,8 +88,10 @@ record NameConstraints(List<AltName> permitted, List<AltName> excluded, boolean 
     return permitted.size() + excluded.size();
   }
 
-  /** Checks that every name in {@code certificate} satisfies these constraints, which belong to
-   * {@code ca}. */
+  /**
+   * Checks that every name in {@code certificate} satisfies these constraints, which belong to
+   * {@code ca}.
+   */
   void check(ParsedCertificate certificate, ParsedCertificate ca) throws CertificateException {
     for (AltName name : certificate.names().altNames()) {
       String violation = violation(name);

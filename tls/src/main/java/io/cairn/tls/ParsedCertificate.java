@@ -121,8 +121,10 @@ final class ParsedCertificate {
     return value == null ? List.of() : List.of(ASN1Sequence.getInstance(value).toArray());
   }
 
-  /** Returns the encoded name, because Go compares names by their encoding. The JDK would ignore
-   * case, spaces and string types. */
+  /**
+   * Returns the encoded name, because Go compares names by their encoding. The JDK would ignore
+   * case, spaces and string types.
+   */
   static String encoded(X500Principal name) {
     return new String(name.getEncoded(), ISO_8859_1);
   }
@@ -232,8 +234,10 @@ final class ParsedCertificate {
     return Objects.equals(keyId, child.issuerKeyId);
   }
 
-  /** Whether both certificates have the same names and key, as cross-signed certificates of one CA
-   * do. */
+  /**
+   * Whether both certificates have the same names and key, as cross-signed certificates of one CA
+   * do.
+   */
   boolean isSameEntity(ParsedCertificate other) {
     return subject.equals(other.subject)
         && Arrays.equals(x509.getPublicKey().getEncoded(), other.x509.getPublicKey().getEncoded())

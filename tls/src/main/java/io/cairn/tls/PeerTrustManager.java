@@ -37,7 +37,7 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
    *
    * @param trusted the CAs that serve as trust anchors
    * @param revoked the serial numbers of revoked certificates. As in etcd, the issuer is not
-   * compared
+   *     compared
    * @param checks the operator's further requirements
    * @param resolver looks up names for the address check
    * @param clock the time at which certificates must be valid

@@ -142,7 +142,8 @@ final class ReloadingEngines implements TlsEngines {
     return factory.engine(loaded, remoteHost, remotePort);
   }
 
-  /** The expiry time of the certificate for new connections; empty if there is no such certificate.
+  /**
+   * The expiry time of the certificate for new connections; empty if there is no such certificate.
    */
   Optional<Instant> validUntil() {
     return loaded.validUntil();

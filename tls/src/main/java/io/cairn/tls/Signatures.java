@@ -59,8 +59,10 @@ final class Signatures {
 
   private Signatures() {}
 
-  /** Rejects keys that Go does not support. Go refuses a certificate with such a key even if the
-   * certificate is not part of any chain. */
+  /**
+   * Rejects keys that Go does not support. Go refuses a certificate with such a key even if the
+   * certificate is not part of any chain.
+   */
   static void checkKeyEncoding(PublicKey key) throws IOException {
     AlgorithmIdentifier type = info(key).getAlgorithm();
     if (Objects.equals(type.getAlgorithm(), X9ObjectIdentifiers.id_ecPublicKey)

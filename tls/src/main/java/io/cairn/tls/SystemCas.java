@@ -21,12 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The CAs of the operating system, from the locations that Go searches on Linux. They are read
- * once, when the
- * first certificate is verified against them. Thread-safe.
+ * once, when the first certificate is verified against them. Thread-safe.
  *
  * <p>The trust store of the Java runtime is used instead if the program has configured a trust
- * store, or if the
- * system keeps no CAs in files, as on macOS and Windows.
+ * store, or if the system keeps no CAs in files, as on macOS and Windows.
  */
 final class SystemCas implements TrustedCas {
   private static final String TRUST_STORE = "javax.net.ssl.trustStore";

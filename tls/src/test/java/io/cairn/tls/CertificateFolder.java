@@ -34,8 +34,10 @@ record CertificateFolder(Path folder) {
     return folder.resolve("revoked.crl");
   }
 
-  /** Replaces all files. {@code issuer} signs the new certificate, and the CA file lists {@code
-   * trusted}. */
+  /**
+   * Replaces all files. {@code issuer} signs the new certificate, and the CA file lists {@code
+   * trusted}.
+   */
   CertificateFolder write(CertificateAuthority issuer, CertificateAuthority... trusted) {
     try {
       Files.createDirectories(folder);

@@ -54,8 +54,9 @@ final class CertificateNamesTest {
     assertThat(commonName(new X500Name("O=root"))).isEmpty();
   }
 
-  /** Directory services list common names from the root down to the user. Go also uses the last
-   * one. */
+  /**
+   * Directory services list common names from the root down to the user. Go also uses the last one.
+   */
   @Test
   void ofSeveralCommonNamesTheLastCounts() throws Exception {
     assertThat(commonName(new X500Name("DC=example,CN=Users,CN=ann"))).isEqualTo("ann");

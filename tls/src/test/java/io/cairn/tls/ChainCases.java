@@ -56,7 +56,8 @@ final class ChainCases {
 
   private ChainCases() {}
 
-  /** Returns all chains, keyed by description. Each chain's trusted certificates have unique names.
+  /**
+   * Returns all chains, keyed by description. Each chain's trusted certificates have unique names.
    */
   static SequencedMap<String, TestChain> generate() {
     ChainCases all = new ChainCases();
@@ -93,8 +94,10 @@ final class ChainCases {
     add("root: " + name, chain -> change.accept(chain.root));
   }
 
-  /** Applies a change only to certificates sent in the handshake. etcd would not start with such a
-   * certificate in its CA file. */
+  /**
+   * Applies a change only to certificates sent in the handshake. etcd would not start with such a
+   * certificate in its CA file.
+   */
   private void inHandshake(String name, Consumer<Draft> change) {
     add("leaf: " + name, chain -> change.accept(chain.leaf));
     add("intermediate: " + name, chain -> change.accept(chain.intermediate));
@@ -377,8 +380,10 @@ final class ChainCases {
         });
   }
 
-  /** Adds cases in which a CA has {@code constraint} and permits localhost. Each leaf is for
-   * localhost and one of {@code names}. */
+  /**
+   * Adds cases in which a CA has {@code constraint} and permits localhost. Each leaf is for
+   * localhost and one of {@code names}.
+   */
   private void constrain(String constraint, String... names) {
     for (String name : names) {
       String description = "constraint " + constraint + ", leaf " + name;

@@ -90,7 +90,8 @@ final class EtcdProcess implements AutoCloseable {
             : "--client-cert-allowed-hostname=" + allowedHost);
   }
 
-  /** Starts an etcd that treats {@code peer} as another member, and therefore dials it repeatedly.
+  /**
+   * Starts an etcd that treats {@code peer} as another member, and therefore dials it repeatedly.
    */
   static EtcdProcess dialing(Path program, Path caFile, ServerSocket peer) throws IOException {
     return new EtcdProcess(

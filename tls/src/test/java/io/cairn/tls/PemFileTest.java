@@ -49,7 +49,8 @@ final class PemFileTest {
     assertThat(come).isEqualTo("hello");
   }
 
-  /** Covers openssl's current encryption (PKCS#8) and its legacy encryption (a header in PKCS#1).
+  /**
+   * Covers openssl's current encryption (PKCS#8) and its legacy encryption (a header in PKCS#1).
    */
   @ParameterizedTest
   @ValueSource(strings = {"encrypted", "encrypted-pkcs1"})
@@ -69,8 +70,10 @@ final class PemFileTest {
         .hasMessageContaining("no password file is configured");
   }
 
-  /** The password file has a byte-order mark and a CRLF line ending, as if saved by a Windows
-   * editor. */
+  /**
+   * The password file has a byte-order mark and a CRLF line ending, as if saved by a Windows
+   * editor.
+   */
   @Test
   void passwordNeedNotBeAscii(@TempDir Path folder) throws Exception {
     PemFile key = PemFile.read(resource("encrypted-utf8.key"));

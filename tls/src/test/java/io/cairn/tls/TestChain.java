@@ -9,8 +9,10 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 
-/** The certificates that one side presents, and those that the other side trusts. The chain is
- * valid until a test changes it. */
+/**
+ * The certificates that one side presents, and those that the other side trusts. The chain is valid
+ * until a test changes it.
+ */
 final class TestChain {
   final Draft root = Draft.ca("root", TestKey.ROOT);
   final Draft intermediate = Draft.ca("intermediate", TestKey.INTERMEDIATE).issuedBy(root);

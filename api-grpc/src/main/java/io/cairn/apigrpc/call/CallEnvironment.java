@@ -40,8 +40,10 @@ public final class CallEnvironment {
   /** The open streams that never end by themselves, in no particular order. */
   private final Set<EndlessCall> endless = ConcurrentHashMap.newKeySet();
 
-  /** Written by the draining thread. Each new stream registers itself first and then reads this
-   * flag. */
+  /**
+   * Written by the draining thread. Each new stream registers itself first and then reads this
+   * flag.
+   */
   private volatile boolean draining;
 
   /** Written before the first call begins, and read by the event loops. */

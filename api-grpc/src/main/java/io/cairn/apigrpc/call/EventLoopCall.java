@@ -67,8 +67,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    * The memory reservation of the response; null until a thread opens it. Written under the call's
    * lock by any thread. The loop that ends the call first sets {@link #ENDED} and then reads this
    * field. The thread that opens the account checks for {@link #ENDED} afterwards. So one of the
-   * two threads
-   * closes the account.
+   * two threads closes the account.
    */
   private volatile ResponseMemoryLimiter.@Nullable Account account;
 
@@ -133,8 +132,10 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   /** Makes as much progress as is possible now; {@link #isClosed} is false. */
   public abstract void proceed();
 
-  /** Releases the call's resources in the store. This method runs exactly once, regardless of how
-   * the call ended. */
+  /**
+   * Releases the call's resources in the store. This method runs exactly once, regardless of how
+   * the call ended.
+   */
   public abstract void release();
 
   /**
@@ -152,7 +153,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    * Checks that the caller may send a large request, and fails the call otherwise.
    *
    * @param whenPassed runs on the loop if the check passes. If the store responds at once, the
-   * action runs before this method returns
+   *     action runs before this method returns
    */
   public final void requireLogin(Runnable whenPassed) {
     CompletableFuture<?> login = environment.authorizeLargeRequest(caller).toCompletableFuture();

@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
  * does not write responses. (With 64 requests in flight over 8 connections and one completing
  * thread, this took 15 to 20 microseconds of CPU per put on two busy cores. Writing from the
  * completing thread took 38 microseconds. With 256 in flight there was no difference.) The queue is
- * a list that
- * is linked through the calls themselves, so adding allocates nothing. Each call is queued at most
- * once, so the number of open calls bounds the queue's length.
+ * a list that is linked through the calls themselves, so adding allocates nothing. Each call is
+ * queued at most once, so the number of open calls bounds the queue's length.
  *
  * <p><b>Threads.</b> {@link #add} may be called by any thread; calls run only on the loop, in the
  * order in which they were added.
@@ -34,8 +33,7 @@ public final class LoopQueue implements Runnable, Executor {
 
   /**
    * The head of a linked list of calls, newest first. Producer threads push calls, and the loop
-   * takes
-   * the whole list. The compare-and-set publishes earlier writes to the call's fields.
+   * takes the whole list. The compare-and-set publishes earlier writes to the call's fields.
    */
   private final AtomicReference<@Nullable EventLoopCall> newest = new AtomicReference<>();
 

@@ -37,7 +37,8 @@ public final class MethodTable {
     return methods.get(path);
   }
 
-  /** The status for a {@code path} that names an unknown method. The message is the same as etcd's.
+  /**
+   * The status for a {@code path} that names an unknown method. The message is the same as etcd's.
    */
   public Status refusalOf(String path) {
     int slash = path.lastIndexOf('/');

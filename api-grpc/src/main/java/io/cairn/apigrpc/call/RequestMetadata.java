@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestMetadata {
 
-  /** The identity in the client certificate of a call's connection. It is set if the listener
-   * requires client certificates. */
+  /**
+   * The identity in the client certificate of a call's connection. It is set if the listener
+   * requires client certificates.
+   */
   public static final Attributes.Key<TlsIdentity> IDENTITY = Attributes.Key.create("identity");
 
   /** The memory account of a call's connection. */
@@ -36,8 +38,10 @@ public final class RequestMetadata {
   /** The headers of a call, other than those of the protocol. */
   @FunctionalInterface
   public interface Headers {
-    /** Returns the first value of a header, or null if the header is absent. Bytes that cannot be
-     * decoded become U+FFFD. */
+    /**
+     * Returns the first value of a header, or null if the header is absent. Bytes that cannot be
+     * decoded become U+FFFD.
+     */
     @Nullable String first(Metadata.Key<String> key);
   }
 
@@ -63,7 +67,7 @@ public final class RequestMetadata {
    * The caller of {@code call}.
    *
    * @param identity the identity in the client's certificate, if the listener requires client
-   * certificates
+   *     certificates
    */
   public static Caller caller(Headers headers, @Nullable TlsIdentity identity, Caller.Call call) {
     String token = headers.first(TOKEN);

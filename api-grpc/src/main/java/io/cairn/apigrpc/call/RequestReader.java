@@ -25,10 +25,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Data stays outside the heap until its message is complete and the call has asked for it. Flow
  * control keeps the buffered data below {@link #WINDOW_BYTES}, so the rest of a large request stays
- * with the client. The size of a
- * request is known from its prefix. A large request is admitted only if its caller has logged in;
- * then the client may send the whole request. Data that has not been admitted is charged to the
- * connection.
+ * with the client. The size of a request is known from its prefix. A large request is admitted only
+ * if its caller has logged in; then the client may send the whole request. Data that has not been
+ * admitted is charged to the connection.
  */
 @OnLane("event loop of the connection")
 public final class RequestReader {
@@ -159,8 +158,10 @@ public final class RequestReader {
     }
   }
 
-  /** Removes and returns the first message. Returns null if the message is incomplete, has to wait,
-   * or has caused the call to fail. */
+  /**
+   * Removes and returns the first message. Returns null if the message is incomplete, has to wait,
+   * or has caused the call to fail.
+   */
   private @Nullable Bytes next() {
     long length = held.length();
     long missing = held.missing();

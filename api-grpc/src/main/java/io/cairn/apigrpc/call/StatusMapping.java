@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * The codes and messages of every refusal, as etcd 3.7 sends them.
  *
  * <p>Clients of every language inspect the messages, and several clients compare them for equality.
- * The messages must therefore match
- * etcd's exactly. For two refusals, etcd sends a different code than it declares, and so does this
- * class: {@link Reason.TooManyRequests} and {@link Reason.NotEnoughStarted} are sent as {@code
- * UNKNOWN}. Messages that etcd does not have begin with {@code cairn:}.
+ * The messages must therefore match etcd's exactly. For two refusals, etcd sends a different code
+ * than it declares, and so does this class: {@link Reason.TooManyRequests} and {@link
+ * Reason.NotEnoughStarted} are sent as {@code UNKNOWN}. Messages that etcd does not have begin with
+ * {@code cairn:}.
  */
 public final class StatusMapping {
 

@@ -13,10 +13,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A large request needs a reservation, called a {@link Place}. The reservation is granted from
  * the budget, or waits in a queue. While the reservation is queued, {@code RequestReader} keeps the
- * client from
- * sending the rest of the request. So the requests of any number of clients never exceed the
- * budget. If {@link #WAITING_MAX} requests are queued already, further ones are refused. Small
- * requests need no reservation and never wait.
+ * client from sending the rest of the request. So the requests of any number of clients never
+ * exceed the budget. If {@link #WAITING_MAX} requests are queued already, further ones are refused.
+ * Small requests need no reservation and never wait.
  *
  * <p>The queue is served in order. A request that is larger than the budget is admitted when no
  * other request holds a reservation.

@@ -34,12 +34,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>A range in key order is sent in parts and needs no reservation. {@link StreamingSlots}
  *       decides when.
  *   <li>Any other read is aborted, releases its memory, and waits in the queue. The read then
- * restarts with twice as much memory as it last needed. A read may use twice the budget if no other
- * read is
- *       in flight; a larger read is always refused. A queued read waits as long as its client waits
- *       and earlier calls make progress.
+ *       restarts with twice as much memory as it last needed. A read may use twice the budget if no
+ *       other read is in flight; a larger read is always refused. A queued read waits as long as
+ *       its client waits and earlier calls make progress.
  *   <li>A response that is already complete waits in the same queue. The wait has a timeout,
- * because the response occupies memory meanwhile. After the timeout, the response is refused.
+ *       because the response occupies memory meanwhile. After the timeout, the response is refused.
  * </ul>
  *
  * <p>A call that holds memory never waits, so there is no deadlock. The queue is served in order;

@@ -31,11 +31,9 @@ import org.jspecify.annotations.Nullable;
  *       always allowed, because a stream takes more memory than that in any case.
  *   <li><b>Events</b> of messages that are partly sent. They are slices of the store's memory,
  *       which watchers of the same keys share; a shared array is counted once. When the budget is
- * exhausted,
- *       the streams that have held their events the longest drop those events. These streams reread
- * the events from the store
- *       when their clients continue to read. A stream that needs memory again waits in a queue;
- *       messages that fit into a piece never wait.
+ *       exhausted, the streams that have held their events the longest drop those events. These
+ *       streams reread the events from the store when their clients continue to read. A stream that
+ *       needs memory again waits in a queue; messages that fit into a piece never wait.
  * </ul>
  */
 @ThreadSafe
@@ -122,8 +120,10 @@ public final class WatchMemoryLimiter {
       this.bytes = sizeOf(runs);
     }
 
-    /** Returns the events, or null if they are no longer in memory. Call {@link #await} to read
-     * them again. */
+    /**
+     * Returns the events, or null if they are no longer in memory. Call {@link #await} to read them
+     * again.
+     */
     public @Nullable List<Bytes> runs() {
       synchronized (WatchMemoryLimiter.this) {
         return runs;

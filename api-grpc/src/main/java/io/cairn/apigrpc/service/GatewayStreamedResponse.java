@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends a range that does not fit into memory to a client of the gateway. Unlike {@link
  * StreamedResponse}, this class does not announce a length. It reads a part only after the previous
- * part has been
- * written.
+ * part has been written.
  */
 @OnLane("event loop of the connection")
 final class GatewayStreamedResponse {

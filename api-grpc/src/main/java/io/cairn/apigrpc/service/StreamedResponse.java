@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The length is sent first, followed by the parts. The next part is read while the current part
  * is being written. The message therefore takes the memory of two parts, however large it is and
- * however
- * slowly the client reads.
+ * however slowly the client reads.
  *
  * <p>A part may fail after the message has begun: compaction may have removed its revision, or the
  * engine is damaged. If the trailers came in the middle of a message, clients would only report a

@@ -31,8 +31,7 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
 
   /**
    * Whether the call is queued on the loop. This flag coalesces wake-ups. Set by any thread,
-   * cleared by
-   * the loop.
+   * cleared by the loop.
    */
   private final AtomicBoolean queued = new AtomicBoolean();
 

@@ -192,8 +192,10 @@ public final class MaintenanceMessages {
     };
   }
 
-  /** Formats an alarm as etcd does: in protobuf's text format, on one line, and without fields
-   * whose value is zero. */
+  /**
+   * Formats an alarm as etcd does: in protobuf's text format, on one line, and without fields whose
+   * value is zero.
+   */
   private static String text(Alarm alarm) {
     String member =
         alarm.memberId() == 0 ? "" : "memberID:" + Long.toUnsignedString(alarm.memberId()) + " ";

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A reply is written <b>backwards</b>, last field first. Protobuf puts a length before every
  * nested message. Writing backwards produces the content first, so a subtraction yields the length
- * without a separate pass. Slices are referenced, not copied;
- * only the framing goes to a small array, which is filled from its end.
+ * without a separate pass. Slices are referenced, not copied; only the framing goes to a small
+ * array, which is filled from its end.
  *
  * <p><b>Threads.</b> One at a time.
  */

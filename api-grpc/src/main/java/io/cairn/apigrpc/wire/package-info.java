@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Hand-written protobuf encoding for the messages of the request path. Requests are decoded
- * directly into the store's request types, without generated classes. Responses are the
- * store's own slices with a few bytes of framing around them.
+ * directly into the store's request types, without generated classes. Responses are the store's own
+ * slices with a few bytes of framing around them.
  *
  * <p>This package must never depend on calls, statuses or threads. It never validates requests: it
- * accepts and
- * refuses the same input as the generated classes.
+ * accepts and refuses the same input as the generated classes.
  *
  * <p>Start reading at {@link io.cairn.apigrpc.wire.ProtoReader} and {@link
  * io.cairn.apigrpc.wire.Reply}.

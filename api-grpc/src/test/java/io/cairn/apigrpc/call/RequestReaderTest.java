@@ -225,8 +225,10 @@ final class RequestReaderTest {
     assertAnswered(put);
   }
 
-  /** Otherwise, after many large requests, a client could send their combined size while its next
-   * request waits. */
+  /**
+   * Otherwise, after many large requests, a client could send their combined size while its next
+   * request waits.
+   */
   @Test
   void windowOfStreamDoesNotGrowWithEachLargeRequest() throws Exception {
     int count = 5;

@@ -101,8 +101,10 @@ final class StalledClientCheckTest {
     assertThat(isCutOff).isTrue();
   }
 
-  /** The result of a write cannot be read again, so the write is refused memory instead of being
-   * queued. */
+  /**
+   * The result of a write cannot be read again, so the write is refused memory instead of being
+   * queued.
+   */
   @Test
   void refusedWriteCountsAsWaiting() {
     var _ = begin();

@@ -22,8 +22,10 @@ public final class GrpcFixture implements TransportFixture {
         public void log(EventLog.Level level, String message, Field... fields) {}
       };
 
-  /** Silences the log for connections that the kit breaks. The reference keeps the logger and its
-   * level from being garbage collected. */
+  /**
+   * Silences the log for connections that the kit breaks. The reference keeps the logger and its
+   * level from being garbage collected.
+   */
   private static final Logger NETTY = Logger.getLogger("io.grpc.netty.NettyServerTransport");
 
   static {

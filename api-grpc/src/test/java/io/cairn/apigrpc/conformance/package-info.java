@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Tests the gRPC transport against the published transport contract, and the conformance kit
- * against
- * faulty transports.
+ * against faulty transports.
  *
  * <p>This package must not depend on the transport's internals. Start reading at {@link
  * io.cairn.apigrpc.conformance.GrpcFixture}.

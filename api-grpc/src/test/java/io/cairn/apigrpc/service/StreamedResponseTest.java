@@ -259,8 +259,10 @@ final class StreamedResponseTest {
     assertThat(answer.closed).succeedsWithin(10, TimeUnit.SECONDS);
   }
 
-  /** A client that receives a truncated message reports the truncation instead of the status that
-   * follows. */
+  /**
+   * A client that receives a truncated message reports the truncation instead of the status that
+   * follows.
+   */
   @Test
   void messageIsWholeThoughAPartOfItFails() throws Exception {
     answerWith(new Scripted(5, 4));

@@ -24,8 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** For any input, the hand-written and the generated parsers either return the same request or both
- * refuse the input. */
+/**
+ * For any input, the hand-written and the generated parsers either return the same request or both
+ * refuse the input.
+ */
 final class RequestFuzzTest {
 
   private static final int MESSAGES_PER_SEED = 2_000;

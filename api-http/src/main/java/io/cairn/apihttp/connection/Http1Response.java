@@ -27,8 +27,7 @@ import io.netty.handler.codec.http.LastHttpContent;
  *
  * <p>Each message of a stream is one chunk, because clients such as etcd3gw parse chunk by chunk.
  * Netty's encoder needs a whole chunk in one buffer, so the encoder is used only for the head and
- * the end of a
- * response.
+ * the end of a response.
  */
 @OnLane("event loop of the connection")
 final class Http1Response implements SocketSink {

@@ -57,9 +57,8 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p>Pipelined requests that arrive during a response are queued here, and reading from the socket
- * pauses. A client
- * may close its sending side after its last request, as {@code printf ... | nc} does, and still
- * gets the responses.
+ * pauses. A client may close its sending side after its last request, as {@code printf ... | nc}
+ * does, and still gets the responses.
  */
 @OnLane("event loop of the connection")
 public final class HttpConnectionHandler extends ChannelDuplexHandler {
@@ -271,7 +270,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     }
   }
 
-  /** Closes the connection if the client has half-closed it and there is no response to wait for.
+  /**
+   * Closes the connection if the client has half-closed it and there is no response to wait for.
    */
   private void closeIfAbandoned(ChannelHandlerContext context) {
     if (!isInputClosed || state == State.ENDED) {

@@ -12,8 +12,10 @@ import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.Map;
 
-/** Connects one request with the endpoint that the router selects. This class works with any
- * version of HTTP. */
+/**
+ * Connects one request with the endpoint that the router selects. This class works with any version
+ * of HTTP.
+ */
 @OnLane("event loop of the connection")
 final class ServedRequest implements Exchange {
   /** The memory for the objects of a request, its response and its call, without the headers. */

@@ -21,8 +21,7 @@ import java.util.Objects;
 
 /**
  * Reports the versions, plugins and health checks of this member to the console. The endpoint
- * requires the
- * same permission as the Status call.
+ * requires the same permission as the Status call.
  */
 record AboutEndpoint(MaintenanceService maintenance, PluginRegistry plugins) implements Endpoint {
   private static final Gson JSON = new Gson();

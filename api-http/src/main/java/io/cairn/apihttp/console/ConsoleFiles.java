@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the console. Its scripts use the JSON gateway like any other client, so the console has
- * the
- * permissions of the user who is logged in.
+ * the permissions of the user who is logged in.
  */
 final class ConsoleFiles {
   private static final String PAGE = "/console/";

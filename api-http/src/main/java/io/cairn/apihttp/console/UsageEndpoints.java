@@ -34,8 +34,10 @@ final class UsageEndpoints {
   private static final int RANKING_WRITES = 10_000;
   private static final int RANKED_MAX = 10;
 
-  /** The maximum length of a name in a ranking. Longer names are omitted to bound the size of the
-   * response. */
+  /**
+   * The maximum length of a name in a ranking. Longer names are omitted to bound the size of the
+   * response.
+   */
   private static final int NAME_BYTES_MAX = 1024;
 
   private static final Gson JSON = new Gson();

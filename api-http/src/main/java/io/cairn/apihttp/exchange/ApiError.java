@@ -134,7 +134,8 @@ public record ApiError(Status.Code code, String message) {
     };
   }
 
-  /** Thrown to refuse a request. The exception does not indicate a bug, so it has no stack trace.
+  /**
+   * Thrown to refuse a request. The exception does not indicate a bug, so it has no stack trace.
    */
   public static final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1L;

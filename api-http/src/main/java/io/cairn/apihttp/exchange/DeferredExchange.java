@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delays a request until the member has started, because the request needs the store. etcd also
- * accepts connections
- * early and lets requests wait. Scripts that wait only for the port rely on that.
+ * accepts connections early and lets requests wait. Scripts that wait only for the port rely on
+ * that.
  */
 @OnLane("event loop of the connection")
 public final class DeferredExchange implements Exchange {

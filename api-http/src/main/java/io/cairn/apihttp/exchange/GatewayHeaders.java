@@ -18,8 +18,10 @@ public final class GatewayHeaders {
 
   private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
 
-  /** The WebSocket subprotocol that introduces a token. Browsers send the token as the next entry
-   * in the subprotocol list. */
+  /**
+   * The WebSocket subprotocol that introduces a token. Browsers send the token as the next entry in
+   * the subprotocol list.
+   */
   public static final String BEARER = "Bearer";
 
   private static final String METADATA_PREFIX = "grpc-metadata-";

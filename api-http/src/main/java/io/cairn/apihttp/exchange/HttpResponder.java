@@ -82,8 +82,9 @@ public final class HttpResponder implements ResponseClient {
     this.log = log;
   }
 
-  /** Logs an exception on a connection. Exceptions that only report a client disconnect are
-   * ignored. */
+  /**
+   * Logs an exception on a connection. Exceptions that only report a client disconnect are ignored.
+   */
   public static void report(EventLog log, Throwable failure) {
     if (!Http2Handler.isOfNetwork(failure)) {
       StringWriter trace = new StringWriter();
@@ -113,8 +114,10 @@ public final class HttpResponder implements ResponseClient {
     return channel.eventLoop().ticker().nanoTime();
   }
 
-  /** Creates a charge on the connection's memory account. The charge is released when the request
-   * ends. */
+  /**
+   * Creates a charge on the connection's memory account. The charge is released when the request
+   * ends.
+   */
   public MemoryCharge newCharge() {
     MemoryCharge charge = ConnectionMemory.of(channel).newCharge();
     charges.add(charge);
@@ -256,8 +259,10 @@ public final class HttpResponder implements ResponseClient {
     }
   }
 
-  /** Announces the length of a stream's next message. That message is then written in several
-   * pieces. */
+  /**
+   * Announces the length of a stream's next message. That message is then written in several
+   * pieces.
+   */
   public void announce(long messageBytes) {
     sink.announce(messageBytes);
   }

@@ -84,8 +84,10 @@ public final class ApiDescription {
     return object("application/json", object("schema", schema));
   }
 
-  /** Returns a reference to the schema of {@code message}. The schema is added to the document on
-   * first use. */
+  /**
+   * Returns a reference to the schema of {@code message}. The schema is added to the document on
+   * first use.
+   */
   private JsonObject schema(Descriptor message) {
     String name = message.getFullName();
     if (!schemas.has(name)) {

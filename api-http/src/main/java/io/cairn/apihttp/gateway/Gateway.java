@@ -86,8 +86,10 @@ public final class Gateway {
     return Collections.unmodifiableMap(Routes.BY_PATH);
   }
 
-  /** Begins a streaming call whose single request is passed as an argument instead of being read
-   * from the body. */
+  /**
+   * Begins a streaming call whose single request is passed as an argument instead of being read
+   * from the body.
+   */
   public Exchange begin(
       String path,
       Message first,
@@ -142,8 +144,10 @@ public final class Gateway {
         services, route, method, JsonLines.FORMAT, request, timeoutNanos, response);
   }
 
-  /** Opens the WebSocket. Returns false if the client was told to use another WebSocket version
-   * instead (RFC 6455, 4.4). */
+  /**
+   * Opens the WebSocket. Returns false if the client was told to use another WebSocket version
+   * instead (RFC 6455, 4.4).
+   */
   private boolean openWebSocket(HttpRequest request, HttpResponder response) {
     String version = WebSocketVersion.V13.toHttpHeaderValue();
     if (!version.equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION))) {

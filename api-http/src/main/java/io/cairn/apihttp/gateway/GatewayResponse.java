@@ -37,8 +37,10 @@ final class GatewayResponse {
   private static final HttpHeaders HEADERS =
       new DefaultHttpHeaders().set("Grpc-Metadata-Content-Type", "application/grpc");
 
-  /** These headers disable buffering in nginx, which would otherwise hold messages back until its
-   * buffer is full. */
+  /**
+   * These headers disable buffering in nginx, which would otherwise hold messages back until its
+   * buffer is full.
+   */
   private static final HttpHeaders STREAM_HEADERS = HEADERS.copy().set("X-Accel-Buffering", "no");
 
   private final HttpResponder response;

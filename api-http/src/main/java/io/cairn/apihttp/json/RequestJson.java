@@ -39,9 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Protobuf's JSON library is not used for two reasons. The library builds a tree that takes a
  * hundred times the memory of the JSON, before any limit can be checked. In contrast, the encoded
- * message is
- * never much longer than its JSON. The library also accepts JSON that etcd's Go library refuses: a
- * number in place of bytes, names without quotation marks, a duplicate field.
+ * message is never much longer than its JSON. The library also accepts JSON that etcd's Go library
+ * refuses: a number in place of bytes, names without quotation marks, a duplicate field.
  */
 public final class RequestJson {
   /** The fields of each message type, by the names that JSON may use for them. */
@@ -233,8 +232,10 @@ public final class RequestJson {
     return text.getBytes(UTF_8);
   }
 
-  /** Reads an integer from a JSON number or string. Any notation is accepted if the value is an
-   * integer that fits into {@code bits} bits. */
+  /**
+   * Reads an integer from a JSON number or string. Any notation is accepted if the value is an
+   * integer that fits into {@code bits} bits.
+   */
   private long readInteger(FieldDescriptor field, int bits, boolean isSigned) throws IOException {
     if (json.peek() != JsonToken.STRING) {
       require(JsonToken.NUMBER, field);

@@ -56,7 +56,7 @@ public final class ResponseJson {
    * The JSON of one message.
    *
    * @param isStreamed whether the message is a line of a stream; such a message is wrapped in an
-   * object
+   *     object
    */
   public ResponseJson(Descriptor type, boolean isStreamed) {
     this.isStreamed = isStreamed;

@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The last event of a revision carries that revision as its id. A client that reconnects sends
  * the last id that it saw, and resumes after that revision. The client also gets an id before the
  * first event, so that an early reconnect misses no events. While there are no events, the client
- * gets ids
- * periodically, so that compaction does not overtake its resume point.
+ * gets ids periodically, so that compaction does not overtake its resume point.
  */
 final class KeyEvents implements StreamFormat {
   private static final String LAST_ID = "Last-Event-ID";

@@ -22,8 +22,10 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.concurrent.CompletableFuture;
 
-/** Sets a key to the body of a {@code PUT}. The key expires if the query has a {@code ttl}
- * parameter. */
+/**
+ * Sets a key to the body of a {@code PUT}. The key expires if the query has a {@code ttl}
+ * parameter.
+ */
 @OnLane("event loop of the connection")
 final class KeyWrite implements Exchange {
   private final StoreCalls calls;

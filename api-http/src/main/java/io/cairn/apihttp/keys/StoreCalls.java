@@ -89,7 +89,8 @@ final class StoreCalls {
     return call.result;
   }
 
-  /** Called when the response has been written. At that point the results are no longer in memory.
+  /**
+   * Called when the response has been written. At that point the results are no longer in memory.
    */
   void complete() {
     completed = true;

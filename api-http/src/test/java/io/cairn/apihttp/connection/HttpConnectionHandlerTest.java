@@ -213,8 +213,10 @@ final class HttpConnectionHandlerTest {
     assertThat(channel.isOpen()).isFalse();
   }
 
-  /** While the server has nothing to send, the end of input is the only sign that the client has
-   * gone. */
+  /**
+   * While the server has nothing to send, the end of input is the only sign that the client has
+   * gone.
+   */
   @Test
   void requestThatAwaitsOthersEndsWithTheSendingSideOfItsClient() {
     connection.send(get("/watch"));

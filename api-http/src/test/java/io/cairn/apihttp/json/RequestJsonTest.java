@@ -57,8 +57,10 @@ final class RequestJsonTest {
                 .build());
   }
 
-  /** The protobuf library would either accept these inputs or name a Java class in its error
-   * message. */
+  /**
+   * The protobuf library would either accept these inputs or name a Java class in its error
+   * message.
+   */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

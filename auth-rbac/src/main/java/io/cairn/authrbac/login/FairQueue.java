@@ -21,17 +21,18 @@ import java.util.function.Supplier;
  * bounded in bytes, and clients that ask for the same job share one run.
  *
  * <p>A flood of requests must not starve other clients. The lane therefore alternates between the
- * client with
- * the least {@link ClientLoad} and the client that has waited longest. When the queue is full, the
- * client with the greatest load is refused, even if that client is already queued.
+ * client with the least {@link ClientLoad} and the client that has waited longest. When the queue
+ * is full, the client with the greatest load is refused, even if that client is already queued.
  */
 @ThreadSafe
 final class FairQueue<V> {
   /** The memory of a waiter, its future, and the stages that depend on the future. */
   private static final int WAITER_BYTES = 160;
 
-  /** The maximum number of waiters. It bounds the cost of choosing the next waiter, which requires
-   * a scan of all waiters. */
+  /**
+   * The maximum number of waiters. It bounds the cost of choosing the next waiter, which requires a
+   * scan of all waiters.
+   */
   private static final int WAITERS_MAX = 4096;
 
   private static final long SWEEP_NANOS = 50_000_000;
@@ -40,7 +41,7 @@ final class FairQueue<V> {
    * Work for a client.
    *
    * @param id the deduplication key, which is equal for jobs that have the same result; its memory
-   * is charged once for all such jobs
+   *     is charged once for all such jobs
    * @param user the name that the client claims, or an empty string
    * @param bytes further memory that the client holds while it waits
    * @param work computes the result; an exception counts as a failed attempt

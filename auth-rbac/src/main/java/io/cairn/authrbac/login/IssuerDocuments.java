@@ -25,7 +25,7 @@ final class IssuerDocuments {
    * The document at {@code url}.
    *
    * @param timeout the time limit for everything from the name lookup to the last byte, redirects
-   * included
+   *     included
    */
   static String fetch(String url, SSLContext tls, Duration timeout) throws IOException {
     HttpClient client =

@@ -164,8 +164,10 @@ final class IssuerTokens {
     }
   }
 
-  /** Verifies the signature. If the token does not name a key, every key of the matching type is
-   * tried. */
+  /**
+   * Verifies the signature. If the token does not name a key, every key of the matching type is
+   * tried.
+   */
   private static void requireSignature(String token, KeySet set) throws JoseException {
     JsonWebSignature signature = new JsonWebSignature();
     signature.setAlgorithmConstraints(ALGORITHMS);

@@ -15,8 +15,10 @@ package io.cairn.authrbac.login;
  */
 record LoginMemory(
     long passwordCache, long passwordQueue, long tokens, long issuerTokens, long issuerKeyQueue) {
-  /** The memory limit, which is enough for 150,000 simple tokens. Finding the expired entries
-   * requires a scan of all entries. */
+  /**
+   * The memory limit, which is enough for 150,000 simple tokens. Finding the expired entries
+   * requires a scan of all entries.
+   */
   private static final long BYTES_MAX = 40 << 20;
 
   static LoginMemory of(LoginOptions options) {

@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Logins with the same name and password share one check while that check is queued. A
  * successful check is cached for a minute. If a thousand clients of one application log in at once,
- * only one
- * check runs.
+ * only one check runs.
  */
 @Singleton
 @ThreadSafe

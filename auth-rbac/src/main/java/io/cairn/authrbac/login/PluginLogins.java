@@ -52,7 +52,7 @@ public final class PluginLogins {
    * Finds the account. Results are not cached, so a change of the accounts takes effect at once.
    *
    * @param fingerprint the deduplication key; logins with the same name and password share one
-   * check
+   *     check
    */
   CompletableFuture<Account> check(
       Caller caller, String name, String password, String fingerprint) {

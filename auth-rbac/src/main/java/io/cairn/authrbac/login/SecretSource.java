@@ -5,8 +5,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The source of randomness for tokens and password salts. If a component binds no source, the
- * platform's
- * secure generator is used. Simulations bind a source in order to be repeatable.
+ * platform's secure generator is used. Simulations bind a source in order to be repeatable.
  *
  * @param random the generator, which all threads share
  */

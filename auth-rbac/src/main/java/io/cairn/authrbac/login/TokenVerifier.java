@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Verifies credentials in a {@link FairQueue}, and caches the valid ones until they expire.
  *
  * <p>A token may be many kilobytes long, so the cache holds the token's SHA-256 hash. A quarter of
- * the cache holds
- * the most recently used credentials unhashed, so that no hash has to be computed for each request
- * of a busy client.
+ * the cache holds the most recently used credentials unhashed, so that no hash has to be computed
+ * for each request of a busy client.
  */
 @ThreadSafe
 final class TokenVerifier<V> {
@@ -57,7 +56,8 @@ final class TokenVerifier<V> {
         new FairQueue.Job<>(credential, user, bytes, () -> put(credential, verification.get())));
   }
 
-  /** Caches {@code entry} and returns its value. Any earlier entry for the credential is replaced.
+  /**
+   * Caches {@code entry} and returns its value. Any earlier entry for the credential is replaced.
    */
   V put(String credential, Entry<V> entry) {
     byDigest.put(digest(credential), entry);

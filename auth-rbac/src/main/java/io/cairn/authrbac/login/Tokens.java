@@ -12,8 +12,10 @@ import java.util.concurrent.CompletableFuture;
 /** Issues and verifies one kind of token. */
 @ThreadSafe
 interface Tokens {
-  /** The identity that {@code token} proves. Fails with a {@link TokenRefusal} if the token is
-   * invalid. */
+  /**
+   * The identity that {@code token} proves. Fails with a {@link TokenRefusal} if the token is
+   * invalid.
+   */
   CompletableFuture<Identity> identify(Caller caller, String token, AccessDirectory users);
 
   /** Creates a token for a user that has logged in. */

@@ -4,8 +4,10 @@ package io.cairn.authrbac.state;
 import io.cairn.spi.auth.UserRecord;
 import io.cairn.spi.environment.ThreadSafe;
 
-/** A listener that is called on the apply lane when commands issue tokens. It never affects the
- * replicated state. */
+/**
+ * A listener that is called on the apply lane when commands issue tokens. It never affects the
+ * replicated state.
+ */
 @ThreadSafe
 public interface IssuedTokens {
   /**

@@ -95,16 +95,17 @@ final class Role {
 
   /**
    * Returns this role with {@code permission} added. The new permission replaces the first existing
-   * permission for
-   * the same range.
+   * permission for the same range.
    */
   Role with(Permission permission) {
     int at = positionOf(permission.range());
     return splice(at, isAt(at, permission.range()), RoleRecord.encodePermission(permission));
   }
 
-  /** Returns this role with all permissions for {@code range} removed. A role from etcd may have
-   * several such permissions. */
+  /**
+   * Returns this role with all permissions for {@code range} removed. A role from etcd may have
+   * several such permissions.
+   */
   Role without(KeyRange range) {
     Role rest = this;
     while (rest.has(range)) {

@@ -65,8 +65,10 @@ final class PasswordsTest {
     }
   }
 
-  /** The time of the refusal must not reveal which users exist: all three attempts wait for the
-   * lane. */
+  /**
+   * The time of the refusal must not reveal which users exist: all three attempts wait for the
+   * lane.
+   */
   @Test
   void unknownUserAndUserWithoutPasswordFailLikeAWrongPassword() {
     AccessFixture.Pair pair = surroundings.open(new TokenKind.Simple());

@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** A clock that the test sets, and lanes that either run tasks immediately or hold them for later.
+/**
+ * A clock that the test sets, and lanes that either run tasks immediately or hold them for later.
  */
 public final class Surroundings implements Scheduler, TimeSource {
   final List<String> logged = new ArrayList<>();

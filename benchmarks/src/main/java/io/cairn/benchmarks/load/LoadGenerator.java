@@ -130,8 +130,7 @@ public final class LoadGenerator implements AutoCloseable {
 
   /**
    * Warms up for {@code warmSeconds}, then starts an event and measures until the event completes,
-   * for at
-   * most {@code secondsMax}.
+   * for at most {@code secondsMax}.
    *
    * @throws IOException when a connection breaks
    */

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class RequestSender implements HttpConnection.Receiver, AutoCloseable {
   /** Receives the outcome of each request, and sends the next request if the load continues. */
   interface Listener {
-    /** Called when a response has arrived for {@code sender}. The latency of the request was {@code
-     * nanos}. */
+    /**
+     * Called when a response has arrived for {@code sender}. The latency of the request was {@code
+     * nanos}.
+     */
     void answered(RequestSender sender, boolean succeeded, long nanos);
   }
 

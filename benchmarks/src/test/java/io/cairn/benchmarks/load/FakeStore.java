@@ -78,7 +78,8 @@ final class FakeStore implements AutoCloseable {
     return lastValue;
   }
 
-  /** Waits until the port is closed, so that no connection is accepted after this method returns.
+  /**
+   * Waits until the port is closed, so that no connection is accepted after this method returns.
    */
   @Override
   public void close() {

@@ -12,15 +12,19 @@ public final class AccessExamination {
   private final AccessFixture fixture;
   private Consumer<String> progress = line -> {};
 
-  /** Creates an examination of the fixture's access control. The report names the implementation
-   * {@code subject}. */
+  /**
+   * Creates an examination of the fixture's access control. The report names the implementation
+   * {@code subject}.
+   */
   public AccessExamination(String subject, AccessFixture fixture) {
     this.subject = subject;
     this.fixture = fixture;
   }
 
-  /** Sets the listener that receives each failure as it happens. The listener is called on the
-   * test's thread. */
+  /**
+   * Sets the listener that receives each failure as it happens. The listener is called on the
+   * test's thread.
+   */
   public AccessExamination telling(Consumer<String> listener) {
     progress = listener;
     return this;

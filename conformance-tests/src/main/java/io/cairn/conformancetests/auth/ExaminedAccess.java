@@ -65,8 +65,10 @@ final class ExaminedAccess {
     return (AccessDirectory) pair.access().view();
   }
 
-  /** Creates the administrator {@code root} and the user {@code ann} with role {@code r}, and
-   * enables authentication. */
+  /**
+   * Creates the administrator {@code root} and the user {@code ann} with role {@code r}, and
+   * enables authentication.
+   */
   ExaminedAccess begin() {
     String hash = done(pair.authenticator().hash(Caller.LOCAL, STORED_PASSWORD));
     apply(new AuthRequest.UserAdd("root", hash, false));

@@ -12,8 +12,10 @@ public final class ConsensusExamination {
   private final ConsensusFixture fixture;
   private Consumer<String> progress = line -> {};
 
-  /** Creates an examination of the fixture's engine. {@code subject} is the engine's name in the
-   * report. */
+  /**
+   * Creates an examination of the fixture's engine. {@code subject} is the engine's name in the
+   * report.
+   */
   public ConsensusExamination(String subject, ConsensusFixture fixture) {
     this.subject = subject;
     this.fixture = fixture;

@@ -19,9 +19,8 @@ public interface ConsensusFixture {
 
   /**
    * Creates a member without starting it. The member must use only the resources in {@code
-   * surroundings}. It
-   * should keep at most a few hundred log entries for other members, so that a member that was down
-   * needs a snapshot. The tests of C13 to C15 depend on that.
+   * surroundings}. It should keep at most a few hundred log entries for other members, so that a
+   * member that was down needs a snapshot. The tests of C13 to C15 depend on that.
    */
   Consensus member(ConsensusOptions options, Surroundings surroundings);
 

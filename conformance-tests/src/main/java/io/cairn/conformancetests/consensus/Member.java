@@ -193,8 +193,7 @@ final class Member {
 
   /**
    * Stops the member gracefully. The engine is stopped from another thread, because the lanes run
-   * on the
-   * calling thread.
+   * on the calling thread.
    */
   RecordingMachine stop() throws InterruptedException {
     Running last = require();

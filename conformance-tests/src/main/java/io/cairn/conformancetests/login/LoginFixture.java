@@ -10,7 +10,7 @@ public interface LoginFixture {
    * A password check, and the credentials of one account that it accepts.
    *
    * @param password the account's password, which must have at least two characters and fewer than
-   * 64 bytes
+   *     64 bytes
    */
   record Subject(PasswordCheck check, String name, String password) {}
 

@@ -250,8 +250,10 @@ public final class PowerCuts {
     }
   }
 
-  /** Commits the next batch after recovery, as log replay would, and checks that the batch survives
-   * a reopen. */
+  /**
+   * Commits the next batch after recovery, as log replay would, and checks that the batch survives
+   * a reopen.
+   */
   private @Nullable String goOn(
       Path folder, Workload.Content found, List<Workload.Content> expected) throws IOException {
     long next = found.last() + 1;

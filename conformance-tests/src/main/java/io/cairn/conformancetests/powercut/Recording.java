@@ -132,8 +132,10 @@ final class Recording {
     this.marks = marks;
   }
 
-  /** Reads the changes to {@code directory} from {@code record}. The directory must have been empty
-   * when the recording began. */
+  /**
+   * Reads the changes to {@code directory} from {@code record}. The directory must have been empty
+   * when the recording began.
+   */
   static Recording read(Path record, Path directory, Path marks) throws IOException {
     Recording recording = new Recording(directory, marks);
     recording.lines = SystemCall.readAll(record, recording::take);
@@ -155,9 +157,7 @@ final class Recording {
     return lastBefore(commits, moment);
   }
 
-  /**
-   * The number of the last commit that a barrier had made durable before {@code moment}.
-   */
+  /** The number of the last commit that a barrier had made durable before {@code moment}. */
   int coveredCommits(long moment) {
     return lastBefore(barriers, moment);
   }

@@ -75,8 +75,10 @@ final class Workload {
     return Bytes.utf8("%016d".formatted(number));
   }
 
-  /** Returns the expected content after each of the first {@code batches} batches. Element 0 is the
-   * content of an empty engine. */
+  /**
+   * Returns the expected content after each of the first {@code batches} batches. Element 0 is the
+   * content of an empty engine.
+   */
   List<Content> contents(int batches) {
     Map<Table, NavigableMap<Bytes, Bytes>> model = new LinkedHashMap<>();
     TABLES.forEach(table -> model.put(table, new TreeMap<>()));

@@ -28,7 +28,8 @@ final class Bulk {
     };
   }
 
-  /** Puts values of {@code valueBytes} bytes, in no particular order, and waits for all responses.
+  /**
+   * Puts values of {@code valueBytes} bytes, in no particular order, and waits for all responses.
    */
   static void put(Client client, List<ByteString> keys, int valueBytes)
       throws ExecutionException, InterruptedException {

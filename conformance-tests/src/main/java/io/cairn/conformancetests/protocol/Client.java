@@ -211,8 +211,10 @@ public final class Client implements AutoCloseable {
     endpoints.forEach(Endpoint::forgetToken);
   }
 
-  /** Returns a client that sends {@code token}, or no token if it is null. The keys and the member
-   * stay the same. */
+  /**
+   * Returns a client that sends {@code token}, or no token if it is null. The keys and the member
+   * stay the same.
+   */
   Client withToken(@Nullable String token) {
     return new Client(
         List.of(endpoint().withToken(() -> token)), authenticates, 0, prefix, patience, toClose);

@@ -60,11 +60,10 @@ final class Endpoint implements AutoCloseable {
 
   /**
    * Creates an endpoint that connects on first use. As in etcdctl, an address without a scheme uses
-   * TLS if there
-   * are TLS settings.
+   * TLS if there are TLS settings.
    *
    * @param url the member's address, such as {@code https://127.0.0.1:2379}, or {@code
-   * 127.0.0.1:2379}
+   *     127.0.0.1:2379}
    */
   static Endpoint at(String url, ClientTls tls) throws CannotRunException {
     boolean hasSettings = !tls.equals(ClientTls.DEFAULT);

@@ -37,8 +37,10 @@ final class RangeOrderRules {
           SortTarget.MOD, Comparator.comparingLong(KeyValue::getModRevision),
           SortTarget.VALUE, Comparator.comparing(KeyValue::getValue, UNSIGNED));
 
-  /** Writes six keys. Sorting them by key, version, create revision, mod revision or value gives a
-   * different order each time. */
+  /**
+   * Writes six keys. Sorting them by key, version, create revision, mod revision or value gives a
+   * different order each time.
+   */
   private static List<KeyValue> scatter(Client client) {
     int[] created = {3, 0, 5, 1, 4, 2};
     int[] puts = {2, 6, 7, 5, 3, 4};

@@ -7,8 +7,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.Callable;
 
-/** Asserts that requests are refused with etcd's status codes and messages, because clients depend
- * on both. */
+/**
+ * Asserts that requests are refused with etcd's status codes and messages, because clients depend
+ * on both.
+ */
 final class Refusals {
   static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
   static final String DUPLICATE_KEY = "etcdserver: duplicate key given in txn request";

@@ -73,8 +73,10 @@ public final class StreamCall<Q, R> implements AutoCloseable {
         .orElseThrow(() -> new AssertionError("no message within " + patience.toMillis() + " ms"));
   }
 
-  /** Returns the next message, if one arrives within {@code max}. The test fails if the stream has
-   * ended. */
+  /**
+   * Returns the next message, if one arrives within {@code max}. The test fails if the stream has
+   * ended.
+   */
   public Optional<R> within(Duration max) {
     Step<R> step = step(max);
     return switch (step) {

@@ -20,9 +20,7 @@ final class Waiting {
    */
   static final long TTL_SECONDS = 600;
 
-  /**
-   * The time within which a call responds if it is not blocked and the server is not busy.
-   */
+  /** The time within which a call responds if it is not blocked and the server is not busy. */
   private static final long QUIET_MILLIS = 200;
 
   private Waiting() {}
@@ -50,8 +48,10 @@ final class Waiting {
         .isInstanceOf(TimeoutException.class);
   }
 
-  /** Returns the response of a call. If the call is refused, this method throws the same exception
-   * as a blocking stub. */
+  /**
+   * Returns the response of a call. If the call is refused, this method throws the same exception
+   * as a blocking stub.
+   */
   static <R> R responseOf(Client client, Future<R> call) throws Exception {
     try {
       return call.get(client.patience().toMillis(), TimeUnit.MILLISECONDS);

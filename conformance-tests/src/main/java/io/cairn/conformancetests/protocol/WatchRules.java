@@ -227,8 +227,7 @@ final class WatchRules {
 
   /**
    * Reads {@code count} events, and checks that each has a higher revision than every earlier
-   * progress
-   * notification.
+   * progress notification.
    *
    * @param promised the highest revision of the notifications so far
    * @return that revision, updated with the notifications read

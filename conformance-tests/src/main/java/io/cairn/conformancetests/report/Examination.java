@@ -35,8 +35,7 @@ public final class Examination {
 
   /**
    * Creates an examination. {@code subject} describes the subject in the report, for example {@code
-   * backend
-   * 'toy' in toy.jar}.
+   * backend 'toy' in toy.jar}.
    */
   public Examination(Catalogue catalogue, String subject) {
     this.catalogue = catalogue;

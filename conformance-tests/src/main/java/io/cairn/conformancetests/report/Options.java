@@ -8,8 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The options of a command, written as {@code --name value} or {@code --name=value}. Any option
- * may be repeated. */
+/**
+ * The options of a command, written as {@code --name value} or {@code --name=value}. Any option may
+ * be repeated.
+ */
 public final class Options {
   private final Map<String, List<String>> values = new LinkedHashMap<>();
 

@@ -17,13 +17,14 @@ public enum Remark {
    * that case.
    */
   DECLINED("declined"),
-  /** The test does not apply to a subject with these capabilities. The test does not count as
-   * passed. */
+  /**
+   * The test does not apply to a subject with these capabilities. The test does not count as
+   * passed.
+   */
   NOT_APPLICABLE("not applicable"),
   /**
    * The test could not examine its subject. The test does not count as passed, and the verdict
-   * mentions
-   * this remark.
+   * mentions this remark.
    */
   NOT_TRIED("not tried"),
   /**

@@ -12,8 +12,10 @@ public final class TlsExamination {
   private final TlsFixture fixture;
   private Consumer<String> progress = line -> {};
 
-  /** Creates an examination of the fixture's provider. {@code subject} is the provider's name in
-   * the report. */
+  /**
+   * Creates an examination of the fixture's provider. {@code subject} is the provider's name in the
+   * report.
+   */
   public TlsExamination(String subject, TlsFixture fixture) {
     this.subject = subject;
     this.fixture = fixture;

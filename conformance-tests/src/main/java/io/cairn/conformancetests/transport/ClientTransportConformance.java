@@ -209,8 +209,10 @@ public abstract class ClientTransportConformance extends TransportSuite {
     });
   }
 
-  /** Runs a call in the background, so that a hanging call fails its test instead of blocking the
-   * run. */
+  /**
+   * Runs a call in the background, so that a hanging call fails its test instead of blocking the
+   * run.
+   */
   private static <R> Future<R> inBackground(Callable<R> call) {
     FutureTask<R> task = new FutureTask<>(call);
     Thread.ofPlatform().daemon().start(task);

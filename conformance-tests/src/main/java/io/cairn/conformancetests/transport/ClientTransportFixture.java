@@ -6,7 +6,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/** A transport for a protocol other than etcd's gRPC API, with a client that speaks that protocol.
+/**
+ * A transport for a protocol other than etcd's gRPC API, with a client that speaks that protocol.
  */
 public interface ClientTransportFixture extends TransportFixture {
   /**

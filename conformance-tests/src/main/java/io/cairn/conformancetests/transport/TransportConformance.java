@@ -156,8 +156,10 @@ public abstract class TransportConformance extends TransportSuite {
                   4));
     }
 
-    /** All of these requests are invalid. The transport must pass them on, because only the store
-     * may reject them. */
+    /**
+     * All of these requests are invalid. The transport must pass them on, because only the store
+     * may reject them.
+     */
     @Test
     void invalidRequestsReachStore() throws Exception {
       KVGrpc.KVBlockingStub kv = served().kv();

@@ -14,8 +14,10 @@ public final class TransportExamination {
   private Duration patience = TransportSuite.PATIENCE;
   private Consumer<String> progress = line -> {};
 
-  /** Creates an examination of the fixture's transport. {@code subject} is the transport's name in
-   * the report. */
+  /**
+   * Creates an examination of the fixture's transport. {@code subject} is the transport's name in
+   * the report.
+   */
   public TransportExamination(String subject, TransportFixture fixture) {
     this.subject = subject;
     this.fixture = fixture;

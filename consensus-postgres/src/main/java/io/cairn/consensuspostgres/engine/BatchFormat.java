@@ -19,9 +19,7 @@ import java.util.zip.CRC32C;
 final class BatchFormat {
   private static final byte COMMAND = 0;
 
-  /**
-   * The kinds of membership change. The stored kind byte is the position in this list plus one.
-   */
+  /** The kinds of membership change. The stored kind byte is the position in this list plus one. */
   private static final List<Kind> KINDS =
       List.of(Kind.ADD_VOTER, Kind.ADD_LEARNER, Kind.PROMOTE, Kind.REMOVE, Kind.UPDATE);
 

@@ -33,9 +33,7 @@ final class Delivery {
     return held;
   }
 
-  /**
-   * Suspends delivery at {@link #held} until a snapshot that covers {@code start} is installed.
-   */
+  /** Suspends delivery at {@link #held} until a snapshot that covers {@code start} is installed. */
   void awaitSnapshot(long start) {
     proposals.skipThrough(start);
   }

@@ -91,7 +91,8 @@ final class Proposals {
     inDoubt = List.of();
   }
 
-  /** Removes and returns this process's batch that begins at index {@code first}, if there is one.
+  /**
+   * Removes and returns this process's batch that begins at index {@code first}, if there is one.
    */
   @Nullable Appended take(long first) {
     Appended next = appended.peekFirst();

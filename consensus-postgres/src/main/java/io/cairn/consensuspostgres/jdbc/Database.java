@@ -16,7 +16,7 @@ import java.util.Properties;
  * Where a journal is, and how to log in.
  *
  * @param passwordFile the file that holds the password. It is read for each new connection, so that
- * the password can be changed
+ *     the password can be changed
  * @param password the password to use if neither the file nor the URL contains a password
  * @param acceptsAsynchronousStandbys whether the operator accepts that a fail-over loses commits
  */

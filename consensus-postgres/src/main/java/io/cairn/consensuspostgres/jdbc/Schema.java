@@ -41,8 +41,10 @@ final class Schema {
     return true;
   }
 
-  /** Creates the journal if it does not exist, and returns the ID of the cluster that owns the
-   * journal. */
+  /**
+   * Creates the journal if it does not exist, and returns the ID of the cluster that owns the
+   * journal.
+   */
   static long create(
       Connection connection, Database database, long cluster, long index, long term, long epoch)
       throws SQLException {

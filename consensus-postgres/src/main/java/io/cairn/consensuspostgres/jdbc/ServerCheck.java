@@ -13,7 +13,8 @@ import java.sql.Statement;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Checks that a server can keep the journal's guarantees. The check runs on each new connection.
+/**
+ * Checks that a server can keep the journal's guarantees. The check runs on each new connection.
  */
 @ThreadSafe
 final class ServerCheck {

@@ -24,8 +24,10 @@ public interface Journal extends AutoCloseable {
    */
   CompletionStage<Long> create(long cluster, long index, long term, long epoch);
 
-  /** Appends the request's batch, if any, records the member's progress, and reads from the log
-   * (J2, J4). */
+  /**
+   * Appends the request's batch, if any, records the member's progress, and reads from the log (J2,
+   * J4).
+   */
   CompletionStage<Response> exchange(Request request);
 
   /** Closes the current segment of the log at the head, unless a closed segment exists. */

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param seen the highest index that the member knows to be committed
  * @param held the index after which the member wants batches
  * @param bytesMax the size limit of the response, which ends with the batch that reaches this size;
- * 0 for no batches
+ *     0 for no batches
  */
 public record Request(
     Sender sender,

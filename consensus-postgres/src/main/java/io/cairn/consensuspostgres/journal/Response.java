@@ -11,16 +11,13 @@ import java.util.List;
  * @param receipt the last append of this process, in this exchange or an earlier one
  * @param members the members that have made an exchange recently
  * @param batches the batches that end after the requested index and before the append, in log
- * order. A
- *     concurrent trim may leave a gap
+ *     order. A concurrent trim may leave a gap
  */
 public record Response(
     Verdict verdict, Head head, Receipt receipt, List<Presence> members, List<Batch> batches) {
   /** Whether the request took effect. */
   public enum Verdict {
-    /**
-     * The request took effect. Its batch was appended only if the batch's condition held.
-     */
+    /** The request took effect. Its batch was appended only if the batch's condition held. */
     ACCEPTED,
     /** The journal has recorded a later exchange or another process of the member (J4). */
     FENCED,

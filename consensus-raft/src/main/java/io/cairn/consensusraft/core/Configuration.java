@@ -122,8 +122,10 @@ public final class Configuration {
     return member == null || member.incarnation == 0 || member.incarnation == incarnation;
   }
 
-  /** The number of members that are voters in either this configuration or {@code other}, but not
-   * in both. */
+  /**
+   * The number of members that are voters in either this configuration or {@code other}, but not in
+   * both.
+   */
   int votersChanged(Configuration other) {
     int changed = 0;
     for (long voter : voters) {

@@ -5,8 +5,7 @@ package io.cairn.consensusraft.core;
  * Observes the inputs and effects of a core, so that simulations can check both against their
  * contracts. An observer must not change anything, and keeps no reference to the core's state. The
  * comment of each method says which lane calls it. If a whole process runs in one thread, the calls
- * come
- * in the order of the events.
+ * come in the order of the events.
  */
 public interface CoreObserver {
   /** Called from {@code start} when the log has been read. The core starts from this state. */

@@ -33,8 +33,7 @@ public record Effects(
    * @param token identifies this persist, and is returned to the core in {@link Input.Persisted}
    * @param hardState the state as of this step
    * @param snapshot the snapshot that replaces the whole log, or null
-   * @param truncateFrom the index from which previously persisted entries are discarded; 0 for
-   *     none
+   * @param truncateFrom the index from which previously persisted entries are discarded; 0 for none
    * @param entries the entries to append after any truncation
    */
   public record Persist(
@@ -64,7 +63,8 @@ public record Effects(
 
   /** Why a proposal, change or read was abandoned. */
   public enum DropReason {
-    /** This member is not the leader, or its term is not the expected term. Nothing was appended.
+    /**
+     * This member is not the leader, or its term is not the expected term. Nothing was appended.
      */
     NOT_LEADER,
     /** Leadership is being transferred, or a transfer is about to begin. Nothing was appended. */

@@ -30,9 +30,7 @@ public record Entry(
   /** The payload encoding that this version writes. */
   public static final byte CURRENT_FORMAT = 1;
 
-  /**
-   * The per-entry overhead in bytes, which size limits count in addition to the payload.
-   */
+  /** The per-entry overhead in bytes, which size limits count in addition to the payload. */
   public static final int OVERHEAD_BYTES = 48;
 
   /**

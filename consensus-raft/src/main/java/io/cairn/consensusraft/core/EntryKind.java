@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.core;
 
-/** The type of an entry. The codes are written to disk and sent to peers, so they must never
- * change. */
+/**
+ * The type of an entry. The codes are written to disk and sent to peers, so they must never change.
+ */
 public enum EntryKind {
   /**
    * An empty entry that a new leader appends. Committing it also commits the entries of older

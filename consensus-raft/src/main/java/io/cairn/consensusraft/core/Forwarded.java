@@ -4,8 +4,7 @@ package io.cairn.consensusraft.core;
 /**
  * Identifies a forwarded proposal by member, restart count and sequence number. Unlike other
  * origins, this origin is sent with the entry, so that the proposer recognizes the entry whichever
- * leader replicates
- * it. The origin is not stored in the log.
+ * leader replicates it. The origin is not stored in the log.
  *
  * @param member the proposer
  * @param boot the restart count of its process

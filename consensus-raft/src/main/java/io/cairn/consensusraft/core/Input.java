@@ -19,7 +19,7 @@ public sealed interface Input {
    * @param expectedTerm the only term in which the commands may be appended, or 0 for any
    * @param payloads the commands
    * @param origins one object per payload, which the core returns when the entry is applied or
-   * dropped
+   *     dropped
    */
   record Propose(long expectedTerm, List<Bytes> payloads, List<?> origins) implements Input {}
 
@@ -34,8 +34,7 @@ public sealed interface Input {
   /**
    * Binds a member to an incarnation of its data directory, if this member leads. A binding does
    * not affect the quorum, so it does not wait for a pending membership change. If the entry is
-   * lost, the code
-   * that drives the core proposes it again.
+   * lost, the code that drives the core proposes it again.
    */
   record Bind(Bytes payload) implements Input {}
 
@@ -66,8 +65,8 @@ public sealed interface Input {
   /**
    * The configuration entry at this index and all earlier entries have been applied.
    *
-   * @param configuration the configuration in force from this index on; unchanged if the change
-   *     was refused
+   * @param configuration the configuration in force from this index on; unchanged if the change was
+   *     refused
    */
   record ConfigurationApplied(long index, Configuration configuration) implements Input {}
 

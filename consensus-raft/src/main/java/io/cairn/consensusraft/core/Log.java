@@ -12,9 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Older entries, back to {@code cut}, are only in stable storage; a follower that needs even
  * older ones gets a snapshot. Entries that are not applied yet are always part of this tail: {@code
- * base <=
- * applied}. If there are many such entries, some are {@linkplain #store stored}: only their term
- * and kind are in memory, until their content is read back.
+ * base <= applied}. If there are many such entries, some are {@linkplain #store stored}: only their
+ * term and kind are in memory, until their content is read back.
  */
 final class Log {
   // A ring buffer with entry i at index i & (ring.length - 1). Its length is a power of two.
@@ -347,8 +346,8 @@ final class Log {
 
   /**
    * Advances the acknowledged index towards {@code index}. The acknowledged entries after {@code
-   * base} are limited to {@code bytesMax} bytes. The acknowledged index decreases only
-   * when the log is truncated.
+   * base} are limited to {@code bytesMax} bytes. The acknowledged index decreases only when the log
+   * is truncated.
    *
    * @return the acknowledged index, but at most {@code index}
    */

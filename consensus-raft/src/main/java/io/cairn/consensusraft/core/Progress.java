@@ -43,7 +43,8 @@ final class Progress {
   /** Whether the follower's entries are being read back from stable storage. */
   boolean paging;
 
-  /** Whether an append is due even without new entries, because earlier appends may have been lost.
+  /**
+   * Whether an append is due even without new entries, because earlier appends may have been lost.
    */
   boolean due;
 

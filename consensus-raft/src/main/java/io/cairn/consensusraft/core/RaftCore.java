@@ -263,7 +263,8 @@ public final class RaftCore {
     following.onApplied();
   }
 
-  /** Evicts applied, durable entries from memory. A limited amount is kept for lagging followers.
+  /**
+   * Evicts applied, durable entries from memory. A limited amount is kept for lagging followers.
    */
   private void forgetApplied() {
     boolean isSole = state.configuration.isSoleMember(state.self);
@@ -345,8 +346,7 @@ public final class RaftCore {
 
   /**
    * A membership change takes effect only once the log durably records that the change is
-   * committed.
-   * Otherwise the last member of a cluster of two could be started again with the old
+   * committed. Otherwise the last member of a cluster of two could be started again with the old
    * configuration, and would need the vote of the member that has left.
    */
   private boolean mayHandOut(Entry entry) {

@@ -100,7 +100,8 @@ final class ReadIndexQueue {
     waitingRemotes = remotes;
   }
 
-  /** Called when the round is confirmed. The round's reads may then proceed at the confirmed index.
+  /**
+   * Called when the round is confirmed. The round's reads may then proceed at the confirmed index.
    */
   void finish(CoreState state) {
     finish(state, roundIndex);

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader's part: appends proposals, replicates its log, and advances the commit index.
  *
- * <p>Messages are built only after all inputs of a step, so that entries that arrived together
- * are sent as one append per follower.
+ * <p>Messages are built only after all inputs of a step, so that entries that arrived together are
+ * sent as one append per follower.
  */
 final class Replication {
   /**
@@ -391,8 +391,8 @@ final class Replication {
   /**
    * Whether this member has applied nothing for {@link #STALL_TIMEOUTS} election timeouts, although
    * further entries are committed. This means that either the log's disk or the storage engine
-   * hangs. The
-   * cluster continues, but this member responds to none of its clients and expires no leases.
+   * hangs. The cluster continues, but this member responds to none of its clients and expires no
+   * leases.
    */
   private boolean isStalled(Leader leader) {
     boolean lacksCommitted = state.applied < state.commit;

@@ -77,17 +77,18 @@ sealed interface Role {
 
     /**
      * The leader refuses commands until this index is applied, because the entry there may remove
-     * this
-     * member's vote. If this member's log grew beyond that entry before the other members learned
-     * that the entry is committed, this member would refuse to vote for any of them.
+     * this member's vote. If this member's log grew beyond that entry before the other members
+     * learned that the entry is committed, this member would refuse to vote for any of them.
      */
     long quietUntil;
 
     /** The voter that leadership is transferred to, or 0. */
     long transferTo;
 
-    /** The target of the last leadership transfer, whether or not the transfer succeeded; 0 for
-     * none. */
+    /**
+     * The target of the last leadership transfer, whether or not the transfer succeeded; 0 for
+     * none.
+     */
     long triedLast;
 
     /** The ticks since the transfer began. */

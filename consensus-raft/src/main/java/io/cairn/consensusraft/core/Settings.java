@@ -19,7 +19,7 @@ package io.cairn.consensusraft.core;
  * @param backlogBytesMax the limit on entry bytes in memory; beyond it, the content of unapplied
  *     entries is kept only in stable storage until they are applied
  * @param unappliedBytesMax the limit on unapplied entry bytes; beyond it, a member delays its
- * acknowledgements
+ *     acknowledgements
  */
 public record Settings(
     int electionTicks,

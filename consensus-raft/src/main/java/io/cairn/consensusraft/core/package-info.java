@@ -6,9 +6,9 @@
  * <p>One {@link io.cairn.consensusraft.core.RaftCore} holds the state of one member. It has no
  * threads, no clock, no files, no network, no log output and no randomness of its own, and must
  * never get any. Time arrives as {@link io.cairn.consensusraft.core.Input.Tick}, a disk write is a
- * token that
- * comes back as {@link io.cairn.consensusraft.core.Input.Persisted}, and only the state machine
- * understands commands. Hence a test can step a whole cluster through every order of events.
+ * token that comes back as {@link io.cairn.consensusraft.core.Input.Persisted}, and only the state
+ * machine understands commands. Hence a test can step a whole cluster through every order of
+ * events.
  *
  * <p>The code that drives the core (the shell) has these obligations:
  *

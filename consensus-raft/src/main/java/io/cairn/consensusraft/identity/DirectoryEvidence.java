@@ -8,15 +8,14 @@ import java.util.List;
 
 /**
  * The history of a data directory, which a member sends in its handshakes. Peers use the history to
- * detect
- * an outdated copy of the directory. A run is the time from one start of the process to its exit.
- * Encoding: version (1), last index (8), count (1), runs (8 each), big endian; later versions
+ * detect an outdated copy of the directory. A run is the time from one start of the process to its
+ * exit. Encoding: version (1), last index (8), count (1), runs (8 each), big endian; later versions
  * append their fields.
  *
  * @param lastIndex the last index of the member's log when this run of the process began; -1 if
- * unknown
+ *     unknown
  * @param runs the random numbers that identify this run and earlier runs, newest first; 0 for a run
- * of a version that did not record the number
+ *     of a version that did not record the number
  */
 public record DirectoryEvidence(long lastIndex, List<Long> runs) {
   /**

@@ -29,9 +29,9 @@ public final class IncarnationGuard {
   /** The message with which a member stops after its peers refused its directory. */
   public static String refused(long self) {
     return ("this data directory cannot be used, because the cluster has seen this member run"
-        + " with another data directory or with newer data; remove the member with 'etcdctl"
-        + " member remove %1$x', then add it again, and start it with an empty directory and"
-        + " --initial-cluster-state existing; --auto-rejoin does all of this")
+            + " with another data directory or with newer data; remove the member with 'etcdctl"
+            + " member remove %1$x', then add it again, and start it with an empty directory and"
+            + " --initial-cluster-state existing; --auto-rejoin does all of this")
         .formatted(self);
   }
 
@@ -76,7 +76,7 @@ public final class IncarnationGuard {
    * Creates the guard of {@code core}.
    *
    * @param onRefusal called once when this member is refused. It may return only if this member
-   * will send no further messages
+   *     will send no further messages
    */
   public IncarnationGuard(
       RaftCore core,
@@ -147,13 +147,12 @@ public final class IncarnationGuard {
    * directory, or another directory.
    *
    * <p>One refusal by a known member stops this member. The other members may have been
-   * disconnected, and
-   * would accept this member's votes if the refusing member failed. Until this member has found its
-   * cluster, a refusal by any member is enough. The reason is that an initial member with an
-   * emptied directory knows only the other initial members, which may all have been replaced.
-   * Once the cluster is found, refusals by unknown members count only if their number exceeds half
-   * the number of known peers. A stray member of a former cluster therefore cannot stop this
-   * member.
+   * disconnected, and would accept this member's votes if the refusing member failed. Until this
+   * member has found its cluster, a refusal by any member is enough. The reason is that an initial
+   * member with an emptied directory knows only the other initial members, which may all have been
+   * replaced. Once the cluster is found, refusals by unknown members count only if their number
+   * exceeds half the number of known peers. A stray member of a former cluster therefore cannot
+   * stop this member.
    */
   public void refusedBy(long member, PeerNetwork.Refusal refusal) {
     if (refusal == PeerNetwork.Refusal.UNWELCOME) {
@@ -172,9 +171,8 @@ public final class IncarnationGuard {
 
   /**
    * Stops this member if a heartbeat shows that the data directory was replaced by an older copy.
-   * The
-   * commit index in a heartbeat never exceeds the index that this member has acknowledged, so the
-   * log must reach that index. The core would detect the loss too, but would not record it.
+   * The commit index in a heartbeat never exceeds the index that this member has acknowledged, so
+   * the log must reach that index. The core would detect the loss too, but would not record it.
    */
   public void check(Message message) {
     if (message instanceof Message.Heartbeat heartbeat
@@ -201,8 +199,10 @@ public final class IncarnationGuard {
     onRefusal.accept(new Refused(why));
   }
 
-  /** Whether the directory has been refused. If so, the caller must stop passing messages to the
-   * core. */
+  /**
+   * Whether the directory has been refused. If so, the caller must stop passing messages to the
+   * core.
+   */
   public boolean isRefused() {
     return isRefused;
   }
@@ -230,8 +230,7 @@ public final class IncarnationGuard {
 
   /**
    * Names the members that refuse this member. The message is for the operator, so there is no
-   * stack
-   * trace.
+   * stack trace.
    */
   public static final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1L;

@@ -198,7 +198,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     }
     long sameStart = evidence.run(boot - known.boot);
     if (known.run != 0 && sameStart != 0 && sameStart != known.run) {
-      return "is an older copy: another process has already reported start count %d".formatted(known.boot);
+      return "is an older copy: another process has already reported start count %d"
+          .formatted(known.boot);
     }
     if (known.acknowledgedBoot < boot
         && evidence.lastIndex() >= 0
@@ -228,10 +229,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
 
   /**
    * Marks this member's directory as permanently outdated, because a peer has seen a later state of
-   * the directory. That peer may be down
-   * when this member is started again, and repeated restarts would raise the restart count until
-   * the directory no longer looks outdated. This method therefore records a count that no directory
-   * can reach.
+   * the directory. That peer may be down when this member is started again, and repeated restarts
+   * would raise the restart count until the directory no longer looks outdated. This method
+   * therefore records a count that no directory can reach.
    */
   public void disown(long self, long incarnation) {
     met(self, incarnation, DISOWNED);
@@ -334,7 +334,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
       // write is retried after a tick. Log only once, because on a full disk every attempt fails
       // for the same reason.
       if (!isWriteFailing) {
-        events.warn("cannot write the file that tracks the data directories of other members", field("error", e.toString()));
+        events.warn(
+            "cannot write the file that tracks the data directories of other members",
+            field("error", e.toString()));
       }
       isWriteFailing = true;
       synchronized (this) {

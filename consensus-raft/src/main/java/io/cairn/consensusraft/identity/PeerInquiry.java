@@ -14,8 +14,7 @@ import io.cairn.spi.network.PeerNetwork;
  * peer knows a later state of the directory, its refusal must arrive before any message of this
  * member counts. Messages are therefore dropped until all peers are connected, or until half an
  * election timeout has passed. A peer that is still unreachable then is assumed to be down. Dropped
- * messages are
- * sent again, as after a loss on the network.
+ * messages are sent again, as after a loss on the network.
  */
 @OnLane("raft")
 public final class PeerInquiry {

@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Bound.</b> The number and the total size of proposals are bounded, and proposals beyond the
  * bound are refused. A proposal counts from its arrival until {@link #leave} is called for it. The
- * last eighth of the bound is
- * reserved for clients with few proposals in flight. Everything else is bounded by the work that
- * the member itself has in flight.
+ * last eighth of the bound is reserved for clients with few proposals in flight. Everything else is
+ * bounded by the work that the member itself has in flight.
  */
 @ThreadSafe
 public final class Inbox {
@@ -140,8 +139,10 @@ public final class Inbox {
     return true;
   }
 
-  /** Adds a report from one of the member's own lanes. Reports are accepted even after the inbox is
-   * closed. */
+  /**
+   * Adds a report from one of the member's own lanes. Reports are accepted even after the inbox is
+   * closed.
+   */
   public void report(Object item) {
     boolean wake;
     synchronized (lock) {
@@ -194,8 +195,7 @@ public final class Inbox {
 
   /**
    * Called when the lane has processed the items that it took. The lane is scheduled again if more
-   * items have
-   * arrived.
+   * items have arrived.
    *
    * @param policy the kinds of events that need not wake the lane
    */

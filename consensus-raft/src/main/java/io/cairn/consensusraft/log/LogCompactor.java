@@ -10,9 +10,9 @@ import java.util.TreeMap;
 /**
  * Decides how much of the log can be compacted. The log keeps the entries that the state machine
  * could still need (C10). It also keeps entries for members that lag slightly or are receiving a
- * snapshot. While a snapshot is checked and installed, more entries may
- * be written than the log usually keeps. These entries stay until the receiver has them; otherwise
- * the receiver would need one snapshot after another.
+ * snapshot. While a snapshot is checked and installed, more entries may be written than the log
+ * usually keeps. These entries stay until the receiver has them; otherwise the receiver would need
+ * one snapshot after another.
  */
 @OnLane("raft")
 public final class LogCompactor {

@@ -51,9 +51,7 @@ public final class LogPipeline {
     @Nullable Input run();
   }
 
-  /**
-   * Sets whether the cluster has only this member. If so, work runs on the calling thread.
-   */
+  /** Sets whether the cluster has only this member. If so, work runs on the calling thread. */
   public void soleMember(boolean sole) {
     if (sole != inline && inFlight == 0) {
       inline = sole;

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Performs the I/O on the log. An I/O error terminates the process. After such an error it is
- * unknown which part of the log is
- * durable, and a repeated sync may succeed without having written anything.
+ * unknown which part of the log is durable, and a repeated sync may succeed without having written
+ * anything.
  */
 @OnLane("log")
 public final class LogWork {

@@ -21,9 +21,8 @@ import java.util.TreeMap;
  *
  * <p>Each member numbers its proposals and sends each number once. The leader accepts only
  * increasing numbers. It ignores any other proposal without responding, because the outcome of that
- * proposal is uncertain. So
- * a proposal enters this log at most once, and only the highest number of each running member has
- * to be remembered.
+ * proposal is uncertain. So a proposal enters this log at most once, and only the highest number of
+ * each running member has to be remembered.
  */
 @OnLane("raft")
 public final class ForwardedProposals {
@@ -41,8 +40,7 @@ public final class ForwardedProposals {
    * Creates a tracker without proposals.
    *
    * @param recoveredTerm the term in which this process started. The tracker has no record of
-   * proposals that were
-   *     forwarded in that term or before
+   *     proposals that were forwarded in that term or before
    */
   public ForwardedProposals(RaftCore core, Peers peers, int payloadBytesMax, long recoveredTerm) {
     this.core = core;

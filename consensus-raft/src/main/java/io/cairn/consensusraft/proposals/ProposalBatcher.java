@@ -18,9 +18,8 @@ import java.util.List;
  * Collects proposals into batches for the core.
  *
  * <p>Even a small batch causes messages, wake-ups and a sync on every member. This overhead is most
- * of the cost
- * of a proposal under load. So while {@link #BATCHES_MAX} batches are uncommitted, the next batch
- * waits. It waits until an earlier batch is committed, until it holds {@link
+ * of the cost of a proposal under load. So while {@link #BATCHES_MAX} batches are uncommitted, the
+ * next batch waits. It waits until an earlier batch is committed, until it holds {@link
  * Inbox#BATCH_BYTES_ENOUGH} bytes, or until a tick has passed. A single caller never waits, and
  * under load a batch collects the proposals that arrive during a fraction of a round trip.
  */
@@ -30,8 +29,7 @@ public final class ProposalBatcher {
 
   /**
    * The limit on uncommitted batches while syncs overlap. This limit is higher than the normal
-   * limit, because a batch that waited
-   * for a commit would miss the next sync.
+   * limit, because a batch that waited for a commit would miss the next sync.
    */
   private static final int OVERLAPPING_BATCHES_MAX = 32;
 

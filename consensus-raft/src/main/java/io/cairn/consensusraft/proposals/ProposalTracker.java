@@ -63,8 +63,7 @@ public final class ProposalTracker {
 
   /**
    * The deadlines of the proposals that were passed to the current step of the core. The deadlines
-   * are kept
-   * because the core may refuse the proposals.
+   * are kept because the core may refuse the proposals.
    */
   private final IdentityHashMap<Object, Long> unparked = new IdentityHashMap<>();
 

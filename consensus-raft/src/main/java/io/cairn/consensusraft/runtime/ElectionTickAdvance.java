@@ -18,12 +18,11 @@ import java.util.List;
  * Shortens the first election timeout after a start.
  *
  * <p>A newly started member waits one to two election timeouts for a leader. Once it is connected
- * to a
- * majority, most of that wait is useless, because a leader in that majority would send a heartbeat
- * soon. The rest of the shortest timeout is then skipped except for two ticks, as in etcd. This
- * happens only once after each start, because in later elections, the previous leader may still be
- * alive. The
- * random part of the timeout stays, so that members that start together do not campaign together.
+ * to a majority, most of that wait is useless, because a leader in that majority would send a
+ * heartbeat soon. The rest of the shortest timeout is then skipped except for two ticks, as in
+ * etcd. This happens only once after each start, because in later elections, the previous leader
+ * may still be alive. The random part of the timeout stays, so that members that start together do
+ * not campaign together.
  */
 @OnLane("raft")
 final class ElectionTickAdvance {

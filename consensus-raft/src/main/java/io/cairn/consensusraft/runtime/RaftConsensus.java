@@ -162,8 +162,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
   /**
    * Whether the member that owns the data directory on {@code disk} may have had contact with other
    * members. If so, those members rely on the entries that this member has acknowledged. The member
-   * must not be
-   * running.
+   * must not be running.
    */
   public static boolean hasMetOthers(Disk disk) throws IOException {
     return new PeerIncarnationsFile(disk, DIRECTORY).mayKnowOthers();

@@ -45,11 +45,10 @@ import org.jspecify.annotations.Nullable;
  * Passes queued events to the core and carries out its effects.
  *
  * <p>In a single-member cluster, a put takes this path: the inbox is drained; the core appends; the
- * log is
- * written and synced; the core commits; the state machine applies, publishes and responds. All of
- * that happens in one {@link #drain} on one thread, while new arrivals form the next batch. If
- * there are other members, the messages to them are sent first. The log and the state machine then
- * work on separate lanes while the raft lane continues.
+ * log is written and synced; the core commits; the state machine applies, publishes and responds.
+ * All of that happens in one {@link #drain} on one thread, while new arrivals form the next batch.
+ * If there are other members, the messages to them are sent first. The log and the state machine
+ * then work on separate lanes while the raft lane continues.
  *
  * <p>The obligations to the core (O1-O3, O6) are met by {@code DurableOutbox}, {@code LogPipeline}
  * and {@code EarlyApply}. {@code LogPipeline} receives its work in the order of the effects.
@@ -222,8 +221,7 @@ final class RaftLoop {
   /**
    * Decides which events need not wake the lane. Results from the state machine can wait if no
    * entries are queued. Proposals can wait while a batch is forming. Reads can wait while a
-   * read-index round is
-   * in flight. While the member is stopping, every event wakes the lane.
+   * read-index round is in flight. While the member is stopping, every event wakes the lane.
    */
   private void rest() {
     boolean mayDefer = stopping == null;

@@ -13,7 +13,7 @@ import io.cairn.consensusraft.wal.WalOptions;
  * @param appendBytesMax entry bytes per append message
  * @param inflightMax unacknowledged appends per follower
  * @param backlogBytesMax the bytes of unapplied entries that stay in memory; a small heap lowers
- * this limit
+ *     this limit
  */
 public record RaftSizes(
     WalOptions wal,

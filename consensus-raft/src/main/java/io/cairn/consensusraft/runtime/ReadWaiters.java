@@ -40,8 +40,10 @@ final class ReadWaiters {
   private final Deque<Group> groups = new ArrayDeque<>();
   private @Nullable Group open;
 
-  /** The number of callers that got no read index, and the number that timed out. Any thread may
-   * read these counters. */
+  /**
+   * The number of callers that got no read index, and the number that timed out. Any thread may
+   * read these counters.
+   */
   private final LongAdder failed = new LongAdder();
 
   private final LongAdder timedOut = new LongAdder();

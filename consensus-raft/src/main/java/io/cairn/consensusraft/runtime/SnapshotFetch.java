@@ -35,8 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fetches a snapshot from the leader for a member that has lost its state ({@link
  * Consensus#fetchSnapshot}). This class runs in place of {@link RaftLoop}, so the other members
- * treat this
- * member as if it were down.
+ * treat this member as if it were down.
  *
  * <p>Without its state, the member does not know the other members. The other members connect to
  * it, and their heartbeats show which member is the leader.
@@ -65,9 +64,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
   private boolean stopped;
   private int ticksUntilRequest;
 
-  /**
-   * The header of the highest-term heartbeat received since the last snapshot request was due.
-   */
+  /** The header of the highest-term heartbeat received since the last snapshot request was due. */
   private Message.@Nullable Header leader;
 
   private long asked;
@@ -86,8 +83,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
             new SnapshotTransfers.Member(options.memberId(), options.incarnation(), 0),
             _ -> {
               throw new InvariantViolation(
-                  "a member that is fetching a snapshot must not be asked to send a"
-                      + " snapshot");
+                  "a member that is fetching a snapshot must not be asked to send a" + " snapshot");
             },
             sinks,
             this,

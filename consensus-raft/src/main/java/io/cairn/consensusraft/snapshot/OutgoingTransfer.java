@@ -28,8 +28,10 @@ final class OutgoingTransfer {
 
   private long unacknowledgedBytes;
 
-  /** The last frame that was sent. After a timeout, this frame is resent if all parts have been
-   * acknowledged. */
+  /**
+   * The last frame that was sent. After a timeout, this frame is resent if all parts have been
+   * acknowledged.
+   */
   private Bytes last;
 
   long nextSequence;

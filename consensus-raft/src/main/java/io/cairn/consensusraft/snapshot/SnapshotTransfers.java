@@ -146,7 +146,8 @@ public final class SnapshotTransfers {
     });
   }
 
-  /** Aborts all transfers. {@code then} runs on the lane, after the last call to the state machine.
+  /**
+   * Aborts all transfers. {@code then} runs on the lane, after the last call to the state machine.
    */
   public void close(Runnable then) {
     if (!lane.isCreated()) {

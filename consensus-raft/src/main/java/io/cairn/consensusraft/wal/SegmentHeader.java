@@ -25,8 +25,10 @@ record SegmentHeader(
 
   private static final int USED_BYTES = WalFormat.HEADER_BYTES;
 
-  /** Writes both copies of the header and advances the buffer's position. The position must
-   * initially be 0. */
+  /**
+   * Writes both copies of the header and advances the buffer's position. The position must
+   * initially be 0.
+   */
   void write(ByteBuffer out) {
     writeCopy(out, 0);
     writeCopy(out, WalFormat.HEADER_BYTES);

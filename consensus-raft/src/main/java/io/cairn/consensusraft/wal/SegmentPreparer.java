@@ -95,8 +95,10 @@ final class SegmentPreparer {
     }
   }
 
-  /** Prepares at least {@code count} segments before returning. The remaining segments are prepared
-   * in the background. */
+  /**
+   * Prepares at least {@code count} segments before returning. The remaining segments are prepared
+   * in the background.
+   */
   void start(int count) throws IOException {
     synchronized (making) {
       while (ready.size() < count) {

@@ -13,9 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Linux reports a failed write-back once to each handle that was open when the failure was first
  * reported. If concurrent syncs shared a handle, one sync could receive the error while another
- * reported
- * success for the lost data. All handles of a segment are therefore opened before any of them is
- * used.
+ * reported success for the lost data. All handles of a segment are therefore opened before any of
+ * them is used.
  */
 @OnLane("log")
 final class SyncHandles implements AutoCloseable {

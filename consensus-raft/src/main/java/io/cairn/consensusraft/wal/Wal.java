@@ -125,7 +125,7 @@ public final class Wal implements AutoCloseable {
    * @param background the lane that prepares segments
    * @param after the index after which entries are needed
    * @param contentBytesMax the limit on the bytes of entries that are loaded. Further commands are
-   * recovered without their content, which must be read on demand
+   *     recovered without their content, which must be read on demand
    * @throws WalDamagedException if data that had been durable is missing
    */
   public static Wal open(
@@ -404,8 +404,7 @@ public final class Wal implements AutoCloseable {
 
   /**
    * Records a snapshot. The caller must already have written the open batch, so that entries before
-   * and after the
-   * snapshot never share a batch.
+   * and after the snapshot never share a batch.
    */
   private void takeSnapshot(SnapshotPoint snapshot) throws IOException {
     cutIndex = snapshot.index();

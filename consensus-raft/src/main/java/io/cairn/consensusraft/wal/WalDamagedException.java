@@ -5,8 +5,7 @@ import java.io.IOException;
 
 /**
  * The log has lost data that was durable. Opening the log would break guarantees made to clients
- * and
- * other members.
+ * and other members.
  */
 public final class WalDamagedException extends IOException {
   private static final long serialVersionUID = 1L;

@@ -59,9 +59,7 @@ final class WalReader {
     }
   }
 
-  /**
-   * Reads the valid batches of one piece, and returns the offset of the first unread batch.
-   */
+  /** Reads the valid batches of one piece, and returns the offset of the first unread batch. */
   private static long readBatches(Segment segment, long at, EntryCollector collector)
       throws IOException {
     int length = (int) Math.min(Scale.bytes(PIECE_BYTES), segment.file().size() - at);

@@ -3,9 +3,8 @@
  * The write-ahead log: the entries and votes that a member has promised to keep, on disk.
  *
  * <p>The log is the only data that Cairn syncs before responding. The package knows entries and
- * hard state as
- * the core defines them, and files through {@code io.cairn.spi.environment.Disk}; it must never
- * learn the meaning of a command, the leader, or the time.
+ * hard state as the core defines them, and files through {@code io.cairn.spi.environment.Disk}; it
+ * must never learn the meaning of a command, the leader, or the time.
  *
  * <h2>Files</h2>
  *
@@ -36,10 +35,9 @@
  * <p>A batch records which position of the log was durable when it was written. A <em>seal</em> is
  * a batch that marks the whole log as durable. A seal is written at shutdown, and whenever the log
  * has been idle for a moment. When recovery finds an invalid record, there are two cases. If a
- * valid batch shows
- * that the record had been durable, the log is damaged: it refuses to open, naming file and offset.
- * Otherwise the record belongs to the writes that were in flight, which were never acknowledged.
- * The record and everything after it are removed.
+ * valid batch shows that the record had been durable, the log is damaged: it refuses to open,
+ * naming file and offset. Otherwise the record belongs to the writes that were in flight, which
+ * were never acknowledged. The record and everything after it are removed.
  *
  * <p>Start reading at {@link io.cairn.consensusraft.wal.Wal}, then {@code WalRecovery}.
  */

@@ -81,8 +81,9 @@ public final class FrameCodec {
       out.writeVarint(sender.recoveredIndex);
     }
 
-    /** Adds a message. The message's sender, receiver and incarnation must match those of the
-     * frame. */
+    /**
+     * Adds a message. The message's sender, receiver and incarnation must match those of the frame.
+     */
     public void add(PeerMessage message) {
       switch (message) {
         case PeerMessage.Raft raft -> write(out, raft.message());

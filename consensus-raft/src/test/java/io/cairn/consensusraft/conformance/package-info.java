@@ -4,8 +4,7 @@
  * engines.
  *
  * <p>This package must not depend on Raft's internals: members are created as distributions create
- * them. Start
- * reading at {@link io.cairn.consensusraft.conformance.RaftFixture}.
+ * them. Start reading at {@link io.cairn.consensusraft.conformance.RaftFixture}.
  */
 @NullMarked
 package io.cairn.consensusraft.conformance;

@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests a single core with inputs that no other core would send, or that scenarios reach too
- * rarely. */
+/**
+ * Tests a single core with inputs that no other core would send, or that scenarios reach too
+ * rarely.
+ */
 final class RaftCoreTest {
   private static final Configuration THREE = Configuration.ofVoters(1, 2, 3);
 
@@ -289,7 +291,8 @@ final class RaftCoreTest {
     assertThat(after.dropped()).isEmpty();
   }
 
-  /** A client that keeps retrying must not permanently fill the read queue of a leaderless member.
+  /**
+   * A client that keeps retrying must not permanently fill the read queue of a leaderless member.
    */
   @Test
   void expiredReadsMakeRoomForLaterOnes() {

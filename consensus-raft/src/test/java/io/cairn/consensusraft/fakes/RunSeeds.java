@@ -19,8 +19,10 @@ public final class RunSeeds {
     return with(Integer.getInteger("cairn.clusters", 40));
   }
 
-  /** Returns the seeds 1 to {@code repeated} plus this run's fresh seeds. In a replay, returns only
-   * the replayed seed. */
+  /**
+   * Returns the seeds 1 to {@code repeated} plus this run's fresh seeds. In a replay, returns only
+   * the replayed seed.
+   */
   public static Stream<Long> with(int repeated) {
     return System.getProperty("cairn.seed") != null
         ? Seeds.ofThisRun()

@@ -204,8 +204,10 @@ final class IdentityTest {
     }
   }
 
-  /** The copy was taken from a running member that has not restarted since. Only the shorter log
-   * reveals the copy. */
+  /**
+   * The copy was taken from a running member that has not restarted since. Only the shorter log
+   * reveals the copy.
+   */
   @Test
   void copyOfARunningMemberIsRefusedForItsShorterLog() {
     settle();
@@ -258,8 +260,10 @@ final class IdentityTest {
     startRefused(rolledBack);
   }
 
-  /** The copy must wait until the witness is connected. Otherwise an election could discard entries
-   * that only the witness has. */
+  /**
+   * The copy must wait until the witness is connected. Otherwise an election could discard entries
+   * that only the witness has.
+   */
   @Test
   void copyNeitherVotesNorAcknowledgesBeforeTheWitnessIsReached() {
     settle();

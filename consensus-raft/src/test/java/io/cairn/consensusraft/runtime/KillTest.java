@@ -92,9 +92,7 @@ final class KillTest {
     assertThat(recovered(state, last)).doesNotHaveDuplicates();
   }
 
-  /**
-   * Returns the acknowledged commands of {@code all}, in the order of the state.
-   */
+  /** Returns the acknowledged commands of {@code all}, in the order of the state. */
   private static List<String> retained(List<String> all, List<String> answered) {
     return all.stream().filter(answered::contains).toList();
   }

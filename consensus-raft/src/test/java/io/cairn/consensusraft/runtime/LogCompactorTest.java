@@ -30,7 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests log compaction on a leader. Member 2 lacks the compacted entries, and member 3 keeps up.
+/**
+ * Tests log compaction on a leader. Member 2 lacks the compacted entries, and member 3 keeps up.
  */
 final class LogCompactorTest {
   /** Retains sixteen 1 KiB entries, and many more while a member receives a snapshot. */

@@ -111,8 +111,10 @@ final class MembershipTest {
     assertThat(follower.consensus().status().configuration().learners()).containsExactly(8L);
   }
 
-  /** A learner can be promoted once it has most of the log. The log may have grown just before that
-   * check. */
+  /**
+   * A learner can be promoted once it has most of the log. The log may have grown just before that
+   * check.
+   */
   @Test
   void newestEntriesThatLearnerHoldsAreKnownWithinMilliseconds() {
     RaftCluster cluster = new RaftCluster(SEED, 3);

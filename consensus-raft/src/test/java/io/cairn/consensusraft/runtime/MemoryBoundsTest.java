@@ -27,8 +27,9 @@ final class MemoryBoundsTest {
     assertThat(bounds.pendingBytes() + 2L * bounds.inflightBytes()).isLessThan(heap / 3);
   }
 
-  /** A small heap has 2 MiB regions, and an array larger than half a region occupies a whole
-   * region. */
+  /**
+   * A small heap has 2 MiB regions, and an array larger than half a region occupies a whole region.
+   */
   @Test
   void framesAreSmallerThanHalfARegion() {
     HandPlayedNetwork network = new HandPlayedNetwork(1);

@@ -165,8 +165,10 @@ final class ProposalTrackerTest {
     assertThat(own.originOf(entry(4, 3, new Forwarded(1, BOOT, 3)))).isSameAs(early);
   }
 
-  /** Otherwise their payloads would stay in memory until this member next leads while other
-   * proposals are waiting. */
+  /**
+   * Otherwise their payloads would stay in memory until this member next leads while other
+   * proposals are waiting.
+   */
   @Test
   void proposalsThatTheLeaderHasAppendedAreForgotten() {
     Command command = taken("a");

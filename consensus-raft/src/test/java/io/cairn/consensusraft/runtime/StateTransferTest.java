@@ -71,7 +71,8 @@ final class StateTransferTest {
         .containsEntry("etcd_network_snapshot_receive_failures" + from, 0.0);
   }
 
-  /** Returns the metrics, keyed by name and labels. The value of a histogram is its sample count.
+  /**
+   * Returns the metrics, keyed by name and labels. The value of a histogram is its sample count.
    */
   private static Map<String, Double> metricsOf(Member member) {
     Map<String, Double> values = new TreeMap<>();
@@ -139,8 +140,10 @@ final class StateTransferTest {
     assertThat(catchesUp(lagging)).isTrue();
   }
 
-  /** Otherwise the bytes of the unthrottled transfer would lengthen the pauses of the throttled
-   * transfer. */
+  /**
+   * Otherwise the bytes of the unthrottled transfer would lengthen the pauses of the throttled
+   * transfer.
+   */
   @Test
   void throttledTransferDoesNotPauseForUnthrottledOne() {
     RaftCluster five = RaftCluster.withShortLogs(SEED, 5);
@@ -215,8 +218,10 @@ final class StateTransferTest {
     assertThat(votes).isTrue();
   }
 
-  /** After a power failure at any step, the member recovers its old state, or the snapshot if the
-   * log has recorded it. */
+  /**
+   * After a power failure at any step, the member recovers its old state, or the snapshot if the
+   * log has recorded it.
+   */
   @Test
   void crashBetweenArrivalAndInstallLosesNothing() {
     Member lagging = lagging();

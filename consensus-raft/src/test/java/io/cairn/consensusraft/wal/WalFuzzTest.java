@@ -33,8 +33,10 @@ final class WalFuzzTest {
     return RunSeeds.with(60);
   }
 
-  /** A batch as written: its location, the position that it declares durable, and the log content
-   * up to this batch. */
+  /**
+   * A batch as written: its location, the position that it declares durable, and the log content up
+   * to this batch.
+   */
   private record Batch(
       String path, Position begin, Position end, Position durable, List<Entry> log, long term) {}
 

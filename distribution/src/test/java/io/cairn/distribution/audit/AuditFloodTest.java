@@ -29,8 +29,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests which records are kept while the disk is stalled. The token of a caller is its user's
- * name. */
+/**
+ * Tests which records are kept while the disk is stalled. The token of a caller is its user's name.
+ */
 final class AuditFloodTest {
   private static final What PUT = What.of("Put", KeyRange.single(Bytes.utf8("key")));
 

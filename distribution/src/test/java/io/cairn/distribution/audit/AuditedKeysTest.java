@@ -79,8 +79,10 @@ final class AuditedKeysTest {
     return new PutRequest(Bytes.utf8(key), Bytes.EMPTY, 0, previous, previous, false);
   }
 
-  /** A put that returns the previous value may also leave the value unchanged, which makes it a
-   * read in effect. */
+  /**
+   * A put that returns the previous value may also leave the value unchanged, which makes it a read
+   * in effect.
+   */
   @Test
   void writesThatReturnFormerValuesAreReads() {
     KvService kv = audited();

@@ -32,9 +32,7 @@ final class PeerUrlMatchTest {
         .isFalse();
   }
 
-  /**
-   * A peer may have such a URL. This member must still start.
-   */
+  /** A peer may have such a URL. This member must still start. */
   @Test
   void urlsThatCannotBeParsedAreComparedAsTexts() throws UnknownHostException {
     assertThat(match.isSame(List.of("http://m1:2380"), List.of("unix://"))).isFalse();

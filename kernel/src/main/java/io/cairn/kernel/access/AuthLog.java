@@ -10,8 +10,10 @@ import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.KeyRange;
 import org.jspecify.annotations.Nullable;
 
-/** Logs the user and role changes that were requested through this member. The messages are the
- * same as etcd's. */
+/**
+ * Logs the user and role changes that were requested through this member. The messages are the same
+ * as etcd's.
+ */
 @ThreadSafe
 final class AuthLog {
   private final EventLog log;

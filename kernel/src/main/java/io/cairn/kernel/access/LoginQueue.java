@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class LoginQueue {
   /**
    * The maximum number of logins in flight. This many logins add little to other traffic, and the
-   * limit still
-   * permits thousands of logins a second.
+   * limit still permits thousands of logins a second.
    */
   static final int RUNNING_MAX = 16;
 

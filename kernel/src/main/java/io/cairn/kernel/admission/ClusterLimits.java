@@ -21,9 +21,8 @@ import java.util.function.ToLongFunction;
  *
  * <p>The other members are asked for their limits every five seconds while this member receives
  * writes. A member's last reported limits stay in force until the member is removed, because that
- * member
- * must be able to catch up after an outage. A member that has never responded, such as one of an
- * older release, is ignored.
+ * member must be able to catch up after an outage. A member that has never responded, such as one
+ * of an older release, is ignored.
  */
 @ThreadSafe
 final class ClusterLimits {

@@ -28,8 +28,10 @@ public final class HeapShares {
   // Written by the lane that publishes states, and read by the threads that charge clients.
   private volatile long stateBytes;
 
-  /** Takes over managing the memory limit of {@code clients}. The limit will never exceed its
-   * current value. */
+  /**
+   * Takes over managing the memory limit of {@code clients}. The limit will never exceed its
+   * current value.
+   */
   public HeapShares(ClientMemory clients, ValueCache cache) {
     this.clients = clients;
     this.cache = cache;

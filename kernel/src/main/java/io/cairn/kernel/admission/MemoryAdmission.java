@@ -31,8 +31,7 @@ import java.util.concurrent.atomic.LongAdder;
  * <p>A compaction keeps the tombstones of its own revision. After "delete everything, then compact"
  * those tombstones would fill the index until the next compaction. That compaction requires a newer
  * revision, which only a put can create. To let that put through, such tombstones are counted at
- * only a
- * quarter of their size.
+ * only a quarter of their size.
  */
 @ThreadSafe
 public final class MemoryAdmission {
@@ -66,8 +65,10 @@ public final class MemoryAdmission {
   // Written by the background lane and read by requests.
   private volatile Tombstones tombstones = new Tombstones(-1, 0);
 
-  /** Creates the admission check and subscribes to published states. Call this constructor before
-   * the first entry is applied. */
+  /**
+   * Creates the admission check and subscribes to published states. Call this constructor before
+   * the first entry is applied.
+   */
   public MemoryAdmission(ServiceContext context, PeerCalls calls) {
     this.context = context;
     this.own =
@@ -100,8 +101,10 @@ public final class MemoryAdmission {
     return own;
   }
 
-  /** Estimates the maximum number of bytes that an operation adds to the key index. Deletions are
-   * ignored. */
+  /**
+   * Estimates the maximum number of bytes that an operation adds to the key index. Deletions are
+   * ignored.
+   */
   public static long cost(Operation operation) {
     return switch (operation) {
       case PutRequest put -> KeyIndex.bytesOfKey(put.key().length()) * (put.lease() == 0 ? 1 : 2);

@@ -23,17 +23,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A piece delays applying for a fraction of a millisecond. On an idle member there is no pause
  * between pieces. While writes arrive, compaction is throttled to 125% of the write rate. Freeing a
- * record costs the engine about a tenth of what a put costs the whole member, so
- * a higher rate would slow writes. The throttled rate suffices even if every write is followed by a
- * compaction. While a client waits for a physical compaction, records are freed at least as fast as
- * in etcd, and records that stay are skipped quickly. When the engine falls behind, compaction
- * waits for it.
+ * record costs the engine about a tenth of what a put costs the whole member, so a higher rate
+ * would slow writes. The throttled rate suffices even if every write is followed by a compaction.
+ * While a client waits for a physical compaction, records are freed at least as fast as in etcd,
+ * and records that stay are skipped quickly. When the engine falls behind, compaction waits for it.
  *
  * <p>If the compact revision is raised during a pass over the index, the new value is used only by
  * the next pass; otherwise frequent compactions would keep any pass from reaching the end. Records
  * that are pinned by a response in progress are left for a later pass ({@link RevisionPins}). When
- * a
- * pass has freed anything, a durability barrier follows soon, so that the engine can return the
+ * a pass has freed anything, a durability barrier follows soon, so that the engine can return the
  * space even without further writes. The progress of compaction is local, and applying never
  * depends on it. A member that was stopped during a pass starts the compaction again after its
  * restart.
@@ -317,8 +315,7 @@ public final class Compactor {
   /**
    * Returns whether there have been no writes for several pauses. If there were recent writes, this
    * method raises the number of records that may be freed. A single pause without writes does not
-   * count as idle,
-   * because the writers may just be waiting for a CPU.
+   * count as idle, because the writers may just be waiting for a CPU.
    */
   private boolean isIdle(ReplicatedState state, long freedMin) {
     long revision = state.revision();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class Compares {
   /**
    * The maximum number of records that are read at a time. The read blocks applying on every
-   * member.
-   * One batched lookup is much faster than several single ones, but each record may be very large.
+   * member. One batched lookup is much faster than several single ones, but each record may be very
+   * large.
    */
   static final int READ_AT_ONCE = 16;
 

@@ -130,8 +130,10 @@ public final class KeySpace {
     compactRevision = atFloor;
   }
 
-  /** The revision after the last completed entry. It excludes the changes of an entry that is being
-   * applied. */
+  /**
+   * The revision after the last completed entry. It excludes the changes of an entry that is being
+   * applied.
+   */
   long revision() {
     return revision;
   }
@@ -161,7 +163,7 @@ public final class KeySpace {
    * Begins an entry.
    *
    * @param responseRoom the memory reservation for the entry's response; null if no client is
-   * waiting
+   *     waiting
    */
   void begin(@Nullable AnswerRoom responseRoom) {
     InvariantViolation.check(
@@ -354,8 +356,8 @@ public final class KeySpace {
   }
 
   /**
-   * Reads a range for the entry's response; returns an empty result if no client is waiting.
-   * Throws if the revision cannot be read.
+   * Reads a range for the entry's response; returns an empty result if no client is waiting. Throws
+   * if the revision cannot be read.
    */
   RangeResult read(RangeRequest range, ResponseHeader header) {
     AnswerRoom within = room;

@@ -73,8 +73,7 @@ public final class Recovery {
    * revision, so no records are read.
    *
    * @param lanes the lanes that load parts of the history while the caller waits. If there are
-   * none, the caller's thread loads
-   *     everything
+   *     none, the caller's thread loads everything
    */
   public Recovery(
       StorageEngine engine,
@@ -89,9 +88,9 @@ public final class Recovery {
 
   /**
    * Reads the next batch of records while later records are still being written to the engine, so
-   * that {@link #run} has
-   * less to do. The recovery must have no lanes. Records must be written in order and never
-   * removed. When writing ends, no record may be newer than the engine's stored revision.
+   * that {@link #run} has less to do. The recovery must have no lanes. Records must be written in
+   * order and never removed. When writing ends, no record may be newer than the engine's stored
+   * revision.
    *
    * @param bytesMax the size limit of the batch; at least one record is read
    * @param witness the same witness as for {@link #run(BiConsumer)}

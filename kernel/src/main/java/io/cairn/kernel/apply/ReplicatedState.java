@@ -54,8 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The apply lane owns all data that this class changes. The only other writer is physical
  * compaction, which trims the private index between batches. A lock serializes the two writers
- * ({@link
- * #trim}).
+ * ({@link #trim}).
  */
 @OnLane("apply")
 public final class ReplicatedState implements StateMachine {
@@ -294,7 +293,8 @@ public final class ReplicatedState implements StateMachine {
     return keys.revision();
   }
 
-  /** Starts to trim the index to {@code compactRevision}. This method runs outside the apply lane.
+  /**
+   * Starts to trim the index to {@code compactRevision}. This method runs outside the apply lane.
    */
   synchronized IndexCompaction beginTrim(long compactRevision) {
     IndexCompaction begun = store.index().writer().compaction(compactRevision);
@@ -312,8 +312,7 @@ public final class ReplicatedState implements StateMachine {
 
   /**
    * Trims a piece of the index and passes the deletions to the flusher. This method runs outside
-   * the
-   * apply lane.
+   * the apply lane.
    *
    * @return true if there is more to do, or if a snapshot was installed meanwhile; false if the
    *     compaction is finished and has been recorded as such

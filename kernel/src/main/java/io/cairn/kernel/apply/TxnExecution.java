@@ -79,8 +79,7 @@ final class TxnExecution {
 
   /**
    * Checks a revision. The check reproduces a quirk of etcd: here a negative revision does not mean
-   * the latest
-   * revision, and is compared like any other number.
+   * the latest revision, and is compared like any other number.
    */
   private void checkRevision(long revision) {
     if (revision > keys.revision()) {

@@ -25,7 +25,9 @@ public sealed interface Item {
   /** A part of a snapshot, in the format that members send to each other. */
   record SnapshotPart(Bytes part) implements Item {}
 
-  /** The number of a base's parts that hold records. This is the only item in the base's final
-   * object. */
+  /**
+   * The number of a base's parts that hold records. This is the only item in the base's final
+   * object.
+   */
   record RecordParts(int count) implements Item {}
 }

@@ -21,8 +21,10 @@ final class ObjectBuffer {
   private byte[] array = new byte[INITIAL_BYTES];
   private int end = START;
 
-  /** Creates a buffer. It grows beyond {@code usualBytesMax} only as much as is needed to fit an
-   * item. */
+  /**
+   * Creates a buffer. It grows beyond {@code usualBytesMax} only as much as is needed to fit an
+   * item.
+   */
   ObjectBuffer(int usualBytesMax) {
     this.usualBytesMax = usualBytesMax;
   }
@@ -55,8 +57,10 @@ final class ObjectBuffer {
     end = START;
   }
 
-  /** Clears the buffer and drops its array. The array must not be reused, because an abandoned
-   * upload may still be reading it. */
+  /**
+   * Clears the buffer and drops its array. The array must not be reused, because an abandoned
+   * upload may still be reading it.
+   */
   void release() {
     array = new byte[INITIAL_BYTES];
     clear();

@@ -8,7 +8,8 @@ package io.cairn.kernel.archive;
  * @param revision the store's revision after that entry
  */
 public record Point(long index, long revision) {
-  /** Whether both the index and the revision of this point are at or before those of {@code limit}.
+  /**
+   * Whether both the index and the revision of this point are at or before those of {@code limit}.
    */
   public boolean isWithin(Point limit) {
     return index <= limit.index && revision <= limit.revision;

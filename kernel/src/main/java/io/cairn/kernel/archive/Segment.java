@@ -113,8 +113,10 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
         + kind.name().toLowerCase(Locale.ROOT);
   }
 
-  /** The name of the part with that number. Passing {@link #parts} gives the name of the final
-   * object. */
+  /**
+   * The name of the part with that number. Passing {@link #parts} gives the name of the final
+   * object.
+   */
   public String objectName(int number) {
     return number < parts ? id.partName(number) : name();
   }

@@ -31,7 +31,8 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
     return Long.toHexString(clusterId) + "-" + HexFormat.of().toHexDigits(id);
   }
 
-  /** The names of all timelines in {@code store}. This method makes one list request per directory.
+  /**
+   * The names of all timelines in {@code store}. This method makes one list request per directory.
    */
   public static List<String> listNames(ObjectStore store) throws IOException {
     List<String> names = new ArrayList<>();

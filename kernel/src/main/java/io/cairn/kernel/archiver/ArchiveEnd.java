@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * history.
  *
  * <p>The deltas may belong to a different history if the leader's data is a copy, or if a database
- * failover has lost entries of the log. Such a cluster reuses revisions, so comparing
- * revision numbers is not enough.
+ * failover has lost entries of the log. Such a cluster reuses revisions, so comparing revision
+ * numbers is not enough.
  *
  * @param delta the newest delta, or null if there is none
  * @param record the newest record, or null if it could not be found

@@ -12,7 +12,7 @@ import io.cairn.spi.archive.ObjectStore;
  * @param objectBytes the size of an object. Each of the two lanes holds one object in memory
  * @param journalBytes the memory limit of the change journal
  * @param newTimeline whether the cluster's history may differ from the archived one, for example
- * after a new cluster was forced
+ *     after a new cluster was forced
  */
 public record ArchiveOptions(
     ObjectStore store,

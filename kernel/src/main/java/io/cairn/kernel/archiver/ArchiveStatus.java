@@ -108,8 +108,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
 
   /**
    * Records that the deltas end at {@code point}. The deltas hold everything that was applied
-   * before
-   * {@code millis}.
+   * before {@code millis}.
    */
   synchronized void shipped(Point point, long millis) {
     head = point;
@@ -141,8 +140,10 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
     }
   }
 
-  /** Records that a listing has found no base with an unbroken chain of deltas up to the newest
-   * delta. */
+  /**
+   * Records that a listing has found no base with an unbroken chain of deltas up to the newest
+   * delta.
+   */
   synchronized void unbased() {
     basedIndex = Long.MAX_VALUE;
   }

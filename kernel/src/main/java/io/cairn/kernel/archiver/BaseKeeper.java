@@ -26,11 +26,10 @@ import org.jspecify.annotations.Nullable;
  * restore, and bounded in size.
  *
  * <p>Decisions are based only on a listing of the archive, so this class also notices objects that
- * have
- * disappeared. The archive needs a complete base that uses the current encryption key and has an
- * unbroken chain of deltas up to the newest delta. A base is uploaded if there is no such base. A
- * base is also uploaded if the deltas take much longer to restore than a new base would, or if the
- * existing base is old and the store has changed.
+ * have disappeared. The archive needs a complete base that uses the current encryption key and has
+ * an unbroken chain of deltas up to the newest delta. A base is uploaded if there is no such base.
+ * A base is also uploaded if the deltas take much longer to restore than a new base would, or if
+ * the existing base is old and the store has changed.
  */
 @OnLane("archive-base")
 final class BaseKeeper {
@@ -79,8 +78,10 @@ final class BaseKeeper {
     return delta.bytes() + Scale.bytes(REQUEST_BYTES);
   }
 
-  /** Returns how often {@link #wake} should be called: whenever the restore cost of new deltas adds
-   * up to this many bytes. */
+  /**
+   * Returns how often {@link #wake} should be called: whenever the restore cost of new deltas adds
+   * up to this many bytes.
+   */
   static long costBetweenSurveys() {
     return Scale.bytes(COST_MIN) / 4;
   }
@@ -209,8 +210,7 @@ final class BaseKeeper {
 
   /**
    * Deletes a batch of expired objects, and returns whether more may remain. After a failure, the
-   * next
-   * survey tries again.
+   * next survey tries again.
    */
   private boolean expire(List<Segment> bases) {
     if (options.retentionMillis() == 0) {

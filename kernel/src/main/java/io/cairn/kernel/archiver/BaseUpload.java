@@ -93,8 +93,10 @@ final class BaseUpload implements AutoCloseable {
         && sources.context().time().nanos() - progressNanos < Scale.nanos(RETRY_NANOS_MAX);
   }
 
-  /** Abandons the base because of {@code failure}, and tries to delete the parts that were already
-   * uploaded. */
+  /**
+   * Abandons the base because of {@code failure}, and tries to delete the parts that were already
+   * uploaded.
+   */
   void abandon(Exception failure) {
     close();
     try {

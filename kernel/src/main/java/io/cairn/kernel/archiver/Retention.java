@@ -99,8 +99,10 @@ final class Retention {
     return names.size() == limit;
   }
 
-  /** Deletes a segment. The final object is deleted first, so that every segment that a reader
-   * finds is complete. */
+  /**
+   * Deletes a segment. The final object is deleted first, so that every segment that a reader finds
+   * is complete.
+   */
   private void delete(Segment segment) throws IOException {
     for (int number = segment.parts(); number >= 0; number--) {
       timeline.delete(segment.objectName(number));

@@ -9,8 +9,7 @@
  * <p>The lane {@code archive} uploads deltas, and the lane {@code archive-base} uploads bases and
  * deletes expired objects. Both only read the member's state, so no request waits for the object
  * store. Nothing is queued while the object store is unavailable. The archiver later catches up
- * from the
- * recent log, the engine and the change journal, or records a gap.
+ * from the recent log, the engine and the change journal, or records a gap.
  *
  * <p>Start at {@link io.cairn.kernel.archiver.Archiver}.
  */

@@ -4,8 +4,8 @@ package io.cairn.kernel.backup;
 import java.io.IOException;
 
 /**
- * Thrown if a file is truncated, damaged, or not a backup at all. The message is one
- * line that says what is wrong, where, and what to do.
+ * Thrown if a file is truncated, damaged, or not a backup at all. The message is one line that says
+ * what is wrong, where, and what to do.
  */
 public final class BackupException extends IOException {
   private static final long serialVersionUID = 1L;

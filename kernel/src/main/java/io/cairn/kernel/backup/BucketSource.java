@@ -10,6 +10,6 @@ import java.util.function.Supplier;
  *
  * @param name the bucket's name
  * @param entries opens a cursor over the entries; all cursors return the same entries, in ascending
- * order
+ *     order
  */
 public record BucketSource(Bytes name, Supplier<Cursor> entries) {}

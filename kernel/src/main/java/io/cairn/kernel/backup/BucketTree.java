@@ -12,9 +12,8 @@ import java.util.List;
  * they fill, children before parents. So at most one page per level is held in memory.
  *
  * <p>Every branch has at least two children, because bbolt cannot merge a single-child branch when
- * entries are
- * deleted later. So the last child of a full branch moves to the next branch, which then starts
- * with two children.
+ * entries are deleted later. So the last child of a full branch moves to the next branch, which
+ * then starts with two children.
  */
 @OnLane("owner")
 final class BucketTree {

@@ -9,8 +9,7 @@ import java.nio.ByteOrder;
 
 /**
  * A leaf or a branch of a database that is being read. The page's content is untrusted: every
- * offset and length
- * is checked against the page, and every page number against the database.
+ * offset and length is checked against the page, and every page number against the database.
  *
  * <p>The elements are held in memory, with as much of the page as fits into {@link #HELD_BYTES};
  * keys and values beyond that are read on demand. So a page that claims to be huge costs no memory.

@@ -23,9 +23,8 @@ import java.util.stream.IntStream;
  * was saved over the network.
  *
  * <p>A file of any size is read one page at a time, in ascending key order; see {@link
- * BucketEntries}.
- * <b>Failure.</b> {@link BackupException} for a file that is not such a database or is damaged;
- * another {@link IOException} if it cannot be read.
+ * BucketEntries}. <b>Failure.</b> {@link BackupException} for a file that is not such a database or
+ * is damaged; another {@link IOException} if it cannot be read.
  */
 @OnLane("caller")
 public final class DatabaseReader {

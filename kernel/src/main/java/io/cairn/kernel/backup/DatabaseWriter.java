@@ -27,8 +27,10 @@ final class DatabaseWriter implements AutoCloseable {
   private @Nullable BucketTree tree;
   private @Nullable Cursor entries;
 
-  /** Creates a writer that writes {@code sources} to {@code out}. The sources must be sorted by
-   * name. */
+  /**
+   * Creates a writer that writes {@code sources} to {@code out}. The sources must be sorted by
+   * name.
+   */
   DatabaseWriter(List<BucketSource> sources, PageOutput out) {
     this.sources = sources;
     this.out = out;

@@ -16,8 +16,7 @@ import java.util.List;
  * <p>A protobuf message with 1 the layout's version, 2 cluster id, 3 member (repeated: 1 id, 2
  * {@link MemberFormat}), 4 former member's id (repeated), 5 the version that the cluster has agreed
  * on, 6 the id of the responding member, 7 the feature level, 8 the responding member's {@link
- * JoinMode}. Unknown
- * fields are skipped.
+ * JoinMode}. Unknown fields are skipped.
  *
  * @param clusterId the cluster
  * @param memberId the responding member

@@ -23,8 +23,10 @@ record JoinChecks(
     Map<Long, JoinMode> modes,
     long stableNanos,
     int learnersMax) {
-  /** The reason to refuse {@code request} now, with advice for an operator; null if the request may
-   * be admitted. */
+  /**
+   * The reason to refuse {@code request} now, with advice for an operator; null if the request may
+   * be admitted.
+   */
   @Nullable String refusalOf(JoinRequest request) {
     Member old = membership.findMember(request.replaces()).orElse(null);
     if (membership.isRemoved(request.id())) {

@@ -7,11 +7,15 @@ import java.util.stream.Stream;
 public enum JoinMode {
   /** Only an operator changes the membership. Releases without automatic changes have this mode. */
   MANUAL(0),
-  /** The member admits other members while it is the leader. If it is a learner, it asks to be
-   * promoted. */
+  /**
+   * The member admits other members while it is the leader. If it is a learner, it asks to be
+   * promoted.
+   */
   VOTER(1),
-  /** The member admits other members while it is the leader. If it is a learner, it does not ask
-   * for promotion. */
+  /**
+   * The member admits other members while it is the leader. If it is a learner, it does not ask for
+   * promotion.
+   */
   LEARNER(2);
 
   /** The number in a {@link ClusterDescription}. */

@@ -32,8 +32,8 @@ import java.util.stream.Stream;
  *
  * <p>The new id is random and exists only in this object until the cluster lists the id. The caller
  * then creates exactly one directory for that id. So no vote or acknowledgement was ever sent under
- * that id. If
- * the process crashes first, its next run draws another id and replaces the unused learner.
+ * that id. If the process crashes first, its next run draws another id and replaces the unused
+ * learner.
  */
 @OnLane("join")
 public final class Joiner {
@@ -46,7 +46,7 @@ public final class Joiner {
    * The ids of a process.
    *
    * @param members the members of the running cluster that the process joins; empty if the process
-   * founds a cluster
+   *     founds a cluster
    */
   public record Ids(long clusterId, long memberId, List<Member> members) {}
 
@@ -58,7 +58,7 @@ public final class Joiner {
    * @param clusterId the cluster that the process's directory belongs to; 0 if that is unknown
    * @param formerId the process's previous member id; 0 if that is unknown
    * @param founder the process's ids as an initial member; empty if the process must not found a
-   * cluster
+   *     cluster
    * @param takesAddedId whether the process takes the id of an added member that has never started
    */
   public record Candidate(
@@ -115,8 +115,10 @@ public final class Joiner {
     this.id = environment.newIds().getAsLong();
   }
 
-  /** Starts joining. The returned future has no timeout, and cancelling the future stops the
-   * attempts. Any thread may call this method. */
+  /**
+   * Starts joining. The returned future has no timeout, and cancelling the future stops the
+   * attempts. Any thread may call this method.
+   */
   @OnLane("any")
   public CompletableFuture<Ids> start() {
     environment.lane().execute(this::survey);
@@ -181,7 +183,7 @@ public final class Joiner {
       if (former != null && !PeerUrls.areSame(former.peerUrls(), candidate.peerUrls())) {
         retry(
             ("member %s has the peer URLs %s; use these URLs in"
-                + " --initial-advertise-peer-urls and --initial-cluster, or remove that member")
+                    + " --initial-advertise-peer-urls and --initial-cluster, or remove that member")
                 .formatted(JoinChecks.shown(former), former.peerUrls()),
             survey);
         return;
@@ -248,8 +250,10 @@ public final class Joiner {
     }
   }
 
-  /** Sends the join request to every member that permits automatic joins. Only the leader acts on
-   * the request. */
+  /**
+   * Sends the join request to every member that permits automatic joins. Only the leader acts on
+   * the request.
+   */
   private void request(Survey survey) {
     List<CompletableFuture<JoinResponse>> responses = new ArrayList<>();
     survey

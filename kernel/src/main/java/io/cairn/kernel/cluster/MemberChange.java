@@ -25,8 +25,10 @@ public record MemberChange(Kind kind, Member member, int learnersMax) {
   private static final int TAG_MEMBER = 0x0a;
   private static final int TAG_LEARNERS_MAX = 0x10;
 
-  /** The change that adds a founding member. The log of a new cluster begins with one such change
-   * per founder. */
+  /**
+   * The change that adds a founding member. The log of a new cluster begins with one such change
+   * per founder.
+   */
   public static MemberChange ofInitialMember(long id, String name, List<String> peerUrls) {
     return new MemberChange(Kind.ADD_VOTER, new Member(id, name, peerUrls, List.of(), false), 0);
   }

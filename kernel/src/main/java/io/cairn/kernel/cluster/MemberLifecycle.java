@@ -104,7 +104,7 @@ public final class MemberLifecycle {
    * Starts the tasks. Call it after consensus has started.
    *
    * @return completes, on a lane, when this member's attributes have been published. If this member
-   * is a learner that requests promotion, the future also waits for the promotion
+   *     is a learner that requests promotion, the future also waits for the promotion
    */
   public CompletableFuture<Void> start() {
     agreement.start();

@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The apply lane owns the registry. Every method that changes the registry runs on that lane and
  * adds its mutations to the caller's list. The list is committed together with the applied index.
- * The registry's decisions depend only on the
- * entry and on earlier entries. Any thread may call {@link #membership}.
+ * The registry's decisions depend only on the entry and on earlier entries. Any thread may call
+ * {@link #membership}.
  *
  * <p>In the registry's table, the key of a member's row is a prefix followed by the member id (8
  * bytes, big endian). The prefix {@code m} holds the member. The prefix {@code r} marks a removed
  * member and has an empty value. The prefix {@code a} holds the published release: the level (4
- * bytes), then the version. The keys {@code version}, {@code downgrade} and {@code
- * level} hold the values that the cluster has agreed on.
+ * bytes), then the version. The keys {@code version}, {@code downgrade} and {@code level} hold the
+ * values that the cluster has agreed on.
  */
 @OnLane("apply")
 public final class MemberRegistry {
@@ -160,8 +160,10 @@ public final class MemberRegistry {
     return null;
   }
 
-  /** The reason why the registry would refuse {@code change} now, or null. Any thread may call this
-   * method. */
+  /**
+   * The reason why the registry would refuse {@code change} now, or null. Any thread may call this
+   * method.
+   */
   @OnLane("any")
   @Nullable Reason rejectionFor(MemberChange change) {
     Membership now = membership;

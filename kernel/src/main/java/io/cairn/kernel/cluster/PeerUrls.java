@@ -9,9 +9,8 @@ import java.util.Optional;
 /**
  * Validates the peer URLs of a member. An {@code http} or {@code https} URL must have a host and a
  * port, and no path. A {@code unix} or {@code unixs} URL may have any address. A user name, a query
- * and a fragment have no
- * meaning here, but are accepted as in etcd. Unlike in etcd, an empty {@code unix://} is refused,
- * because it is not an address.
+ * and a fragment have no meaning here, but are accepted as in etcd. Unlike in etcd, an empty {@code
+ * unix://} is refused, because it is not an address.
  */
 final class PeerUrls {
   /** The maximum total length of one member's URLs. Every member keeps these URLs in memory. */

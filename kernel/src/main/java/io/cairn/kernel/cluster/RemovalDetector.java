@@ -90,9 +90,8 @@ public final class RemovalDetector implements MemberRegistry.Listener {
 
   /**
    * Stops this member once another member has become the leader or has applied the removal. Until
-   * then this
-   * member's vote may be needed, because members that have not applied the removal still count this
-   * member as a voter.
+   * then this member's vote may be needed, because members that have not applied the removal still
+   * count this member as a voter.
    */
   private void leaveOnceReplaced() {
     if (stopped || departed.isDone()) {

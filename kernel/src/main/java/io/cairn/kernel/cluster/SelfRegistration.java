@@ -19,9 +19,8 @@ import java.util.concurrent.TimeUnit;
  * time.
  *
  * <p>A member that replaces a learner becomes a learner itself. So the operator adds a learner in
- * the same way
- * as with Raft, and that member is still a learner after it has lost its data. A silent learner is
- * not removed, because it would return as a voter.
+ * the same way as with Raft, and that member is still a learner after it has lost its data. A
+ * silent learner is not removed, because it would return as a voter.
  */
 @OnLane("background")
 final class SelfRegistration {

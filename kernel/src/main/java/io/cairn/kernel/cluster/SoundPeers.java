@@ -19,8 +19,10 @@ import java.util.concurrent.TimeUnit;
 record SoundPeers(PeerHealth health, Set<Long> damaged) implements PeerHealth {
   private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** Asks the connected voters whether their engines are sound. A voter that does not respond is
-   * judged by its connection alone. */
+  /**
+   * Asks the connected voters whether their engines are sound. A voter that does not respond is
+   * judged by its connection alone.
+   */
   static CompletableFuture<SoundPeers> ask(
       List<Member> voters, PeerHealth health, PeerCalls calls) {
     Set<Long> damaged = new ConcurrentSkipListSet<>();

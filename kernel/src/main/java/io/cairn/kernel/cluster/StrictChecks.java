@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * --strict-reconfig-check}.
  *
  * <p>A member counts as started if it has a name. A member counts as connected if its connection
- * has been up
- * for five seconds; this member counts as connected to itself. All divisions are integer divisions.
+ * has been up for five seconds; this member counts as connected to itself. All divisions are
+ * integer divisions.
  *
  * @param membership the members now
  * @param self this member

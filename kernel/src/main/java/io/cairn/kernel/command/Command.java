@@ -51,8 +51,8 @@ public sealed interface Command<R> {
    *     effect in any other term, because a new leader restarts the TTL of all leases. 0 for a
    *     client's request
    * @param grantIndex the entry that granted the expired lease. The index distinguishes that lease
-   * from a later lease with the same id. 0 for a client's request, which revokes whichever lease
-   * has the id
+   *     from a later lease with the same id. 0 for a client's request, which revokes whichever
+   *     lease has the id
    */
   record LeaseRevoke(long id, long decidedInTerm, long grantIndex)
       implements Command<HeaderResult> {
@@ -78,8 +78,7 @@ public sealed interface Command<R> {
 
   /**
    * Sets the id of the cluster's timeline in an archive. The command is encoded as a checkpoint of
-   * lease 0,
-   * which never exists. So the command is a no-op on members of older releases.
+   * lease 0, which never exists. So the command is a no-op on members of older releases.
    */
   record ArchiveTimeline(long id) implements Command<HeaderResult> {}
 

@@ -18,15 +18,13 @@ import org.jspecify.annotations.Nullable;
  * large at the same size as in etcd.
  *
  * <p>The encoding is canonical: fields ascend, zero fields are omitted, and there are no unknown
- * fields. An
- * envelope holds the command under its own field number and, as field 100, a header with request id
- * (1), user (2) and revision of access control (3). {@link CommandBodies} defines the message of
- * each command.
+ * fields. An envelope holds the command under its own field number and, as field 100, a header with
+ * request id (1), user (2) and revision of access control (3). {@link CommandBodies} defines the
+ * message of each command.
  *
  * <p>Decoding shares the array of the encoded command. The decoder accepts only what the encoder
  * produces, although the fields may come in any order. The decoder is strict because an entry that
- * is only partly understood must not
- * be applied.
+ * is only partly understood must not be applied.
  */
 public final class CommandCodec {
   private static final int HEADER = 100;
@@ -79,8 +77,7 @@ public final class CommandCodec {
    * Decodes an envelope.
    *
    * @throws IllegalArgumentException if the input is malformed, or holds a command that this member
-   * does not
-   *     know
+   *     does not know
    */
   public static Envelope decode(Bytes encoded) {
     WireCursor in = new WireCursor(encoded);

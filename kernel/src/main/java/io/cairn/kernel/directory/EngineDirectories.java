@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A file {@code member/engine-<n>.complete} next to a directory means that the directory's
  * engine holds a complete snapshot. The file contains the index of that snapshot. The file is
- * written, synced and renamed
- * after the engine's barrier and before the log records that the snapshot is installed. So at a
- * start:
+ * written, synced and renamed after the engine's barrier and before the log records that the
+ * snapshot is installed. So at a start:
  *
  * <table>
  *   <caption>An engine other than the one in use</caption>
@@ -38,9 +37,9 @@ import org.jspecify.annotations.Nullable;
  * as damaged is left to {@link DamageMarks}.
  *
  * <p><b>Threads.</b> {@link #open} is called at startup. After that, the rules of {@link
- * EngineHome} apply. The apply lane and
- * the snapshot lane never run these methods concurrently: the switch to the next engine happens
- * after that engine is complete, and the next transfer begins after the switch.
+ * EngineHome} apply. The apply lane and the snapshot lane never run these methods concurrently: the
+ * switch to the next engine happens after that engine is complete, and the next transfer begins
+ * after the switch.
  */
 public final class EngineDirectories implements EngineHome {
   private static final long NONE = 0;
@@ -69,8 +68,8 @@ public final class EngineDirectories implements EngineHome {
    * Manages the engine directories on {@code disk}. The member directory must exist already.
    *
    * @param recorded supplies the index of the last snapshot that the log has recorded as installed.
-   * The log begins after that index. The supplier is called at startup if there is a complete
-   * engine
+   *     The log begins after that index. The supplier is called at startup if there is a complete
+   *     engine
    */
   public EngineDirectories(Disk disk, Opener opener, LongSupplier recorded) {
     this.disk = disk;

@@ -9,10 +9,9 @@ import java.util.Optional;
  * The engines of a member: the one in use, and the next one while a snapshot is being received.
  *
  * <p><b>Threads.</b> Only one thread calls the methods at a time: the snapshot lane, or a lane that
- * cleans up between two
- * transfers. {@link #switchToNext} is called on the apply lane; the action that it returns may run
- * on any lane that may block. <b>Blocking.</b> Every method may wait for the disk. <b>Failure.</b>
- * {@link io.cairn.spi.storage.StorageException}.
+ * cleans up between two transfers. {@link #switchToNext} is called on the apply lane; the action
+ * that it returns may run on any lane that may block. <b>Blocking.</b> Every method may wait for
+ * the disk. <b>Failure.</b> {@link io.cairn.spi.storage.StorageException}.
  */
 @OnLane("snapshot")
 public interface EngineHome {

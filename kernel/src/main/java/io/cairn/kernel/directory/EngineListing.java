@@ -14,8 +14,10 @@ final class EngineListing {
   /** The suffix of the file that marks a received snapshot as complete. */
   static final String COMPLETE = ".complete";
 
-  /** The suffix of the file that marks an engine directory as belonging to a different backend than
-   * the member uses. */
+  /**
+   * The suffix of the file that marks an engine directory as belonging to a different backend than
+   * the member uses.
+   */
   static final String MIGRATING = ".migrating";
 
   /** The suffix of the file that marks an engine as damaged. */
@@ -39,7 +41,7 @@ final class EngineListing {
    *
    * @param number the engine in use
    * @param backend that engine's backend, if FORMAT may still name a different backend; null
-   * otherwise
+   *     otherwise
    */
   record Current(long number, @Nullable String backend) {}
 

@@ -37,8 +37,10 @@ public final class EngineSwap {
   private final Disk disk;
   private long next = NONE;
 
-  /** Prepares to replace the engine of {@code directory} on {@code disk}. The caller must have
-   * locked the data directory. */
+  /**
+   * Prepares to replace the engine of {@code directory} on {@code disk}. The caller must have
+   * locked the data directory.
+   */
   public EngineSwap(Disk disk, MemberDirectory directory) {
     this.disk = disk;
     this.directory = directory;

@@ -36,13 +36,11 @@ import java.util.zip.CRC32C;
  *
  * <p>{@code FORMAT} and {@code CURRENT} are replaced by writing a new file, syncing it, renaming it
  * and syncing the directory. So a crash leaves either the old or the new file. {@code FORMAT}
- * carries a
- * checksum.
+ * carries a checksum.
  *
  * <p><b>Failure.</b> {@link IllegalStateException} for a directory that this member must not use;
  * the message says why and what to do. {@link IOException} if the directory cannot be read or
- * written.
- * <b>Threads.</b> One thread uses this class, at startup.
+ * written. <b>Threads.</b> One thread uses this class, at startup.
  */
 public final class MemberDirectory {
   /** The subdirectory of the data directory. It exists once the member has been started. */
@@ -106,8 +104,7 @@ public final class MemberDirectory {
 
   /**
    * Creates the directory of a new member, with boot counter 0. Nothing depends on the directory
-   * until {@link
-   * #boot} has recorded the first start.
+   * until {@link #boot} has recorded the first start.
    */
   public MemberIdentity createUnstarted(
       String backend, long clusterId, long memberId, long incarnation) throws IOException {

@@ -8,8 +8,8 @@ package io.cairn.kernel.directory;
  * @param clusterId the cluster
  * @param memberId the member
  * @param incarnation a random number drawn when the directory was created. If a member loses its
- * directory, this number distinguishes the new incarnation from the earlier one, which may have
- * voted
+ *     directory, this number distinguishes the new incarnation from the earlier one, which may have
+ *     voted
  * @param boot how often the member has been started from this directory; 0 until its first start
  *     has created the log
  */

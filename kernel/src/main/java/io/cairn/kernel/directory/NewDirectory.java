@@ -10,8 +10,7 @@ import java.io.IOException;
  *
  * <p>This class writes {@code member/RESTORING} first, then the engine and the log, and finally
  * {@code FORMAT}. A member needs {@code FORMAT} to start. So either the directory is complete, or
- * the member refuses to start
- * and reports that the restore was interrupted.
+ * the member refuses to start and reports that the restore was interrupted.
  *
  * <p><b>Failure.</b> {@link IOException} if the directory cannot be written.
  */

@@ -24,14 +24,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The record is the file {@code repairs/HISTORY}, with one line for each of the latest repairs.
  * The file is outside {@code member}, so that it survives a change of the member's id. No data
- * depends on the file: a
- * damaged line is skipped, and an operator may remove the directory while the member is stopped.
+ * depends on the file: a damaged line is skipped, and an operator may remove the directory while
+ * the member is stopped.
  *
  * <p><b>Blocking.</b> Methods that declare {@link IOException} wait for the disk.
  */
 @ThreadSafe
 public final class Repairs implements MetricSource {
-  /** The largest allowed value of the limit on repairs per hour. The history keeps that many lines.
+  /**
+   * The largest allowed value of the limit on repairs per hour. The history keeps that many lines.
    */
   public static final int LIMIT_MAX = 20;
 
@@ -120,9 +121,9 @@ public final class Repairs implements MetricSource {
     if (limit > 0 && recent >= limit) {
       throw new TooMany(
           ("this member needs another repair (%s) but has already had %d within an hour,"
-              + " so it stops; its disk or memory is probably faulty. The file '%s' in the data"
-              + " directory lists the repairs. Replace the hardware, or remove that file to"
-              + " allow more repairs")
+                  + " so it stops; its disk or memory is probably faulty. The file '%s' in the data"
+                  + " directory lists the repairs. Replace the hardware, or remove that file to"
+                  + " allow more repairs")
               .formatted(cause, recent, HISTORY));
     }
     abandon();

@@ -82,9 +82,8 @@ record ImageHeader(
 
   /**
    * Whether a compaction may have removed records that are needed to bring the image up to date. In
-   * that case
-   * the tombstone of a deletion after {@code from} may be gone, and loading the image would restore
-   * the deleted key.
+   * that case the tombstone of a deletion after {@code from} may be gone, and loading the image
+   * would restore the deleted key.
    */
   boolean isOvertakenBy(long compactRevision) {
     return compactRevision > from;

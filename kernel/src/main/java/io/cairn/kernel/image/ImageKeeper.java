@@ -26,11 +26,10 @@ import org.jspecify.annotations.Nullable;
  * Keeps the image of the key index up to date, within bounds on disk space and write rate.
  *
  * <p>The decisions are based on the <em>scan cost</em> of the store, which estimates the startup
- * time without an image. Its unit is the time to read one byte of the engine, about a
- * nanosecond. A store with a low cost has no image. Otherwise an image is due if there is none, or
- * if the cost has grown by a certain fraction since the last image. An image is also due after a
- * compaction, because the next compaction may remove records that are needed to bring the old image
- * up to date.
+ * time without an image. Its unit is the time to read one byte of the engine, about a nanosecond. A
+ * store with a low cost has no image. Otherwise an image is due if there is none, or if the cost
+ * has grown by a certain fraction since the last image. An image is also due after a compaction,
+ * because the next compaction may remove records that are needed to bring the old image up to date.
  *
  * <p><b>Threads.</b> The work runs on a dedicated lane, in steps. The lock of this object lets
  * {@link #stop} take over between two steps.

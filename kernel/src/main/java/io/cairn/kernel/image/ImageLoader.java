@@ -41,8 +41,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("start")
 public final class ImageLoader {
-  /** The number of keys that are checked against their records in the engine. The sample is spread
-   * evenly over the index. */
+  /**
+   * The number of keys that are checked against their records in the engine. The sample is spread
+   * evenly over the index.
+   */
   private static final int SAMPLES = 64;
 
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
@@ -137,11 +139,12 @@ public final class ImageLoader {
 
   private void run(ImageHeader header, ImageFrames frames) throws IOException {
     StoredNumbers stored = StoredNumbers.of(view);
-    require(stored.revision() >= header.to(),
-        "the storage engine lacks the image's newest revisions");
+    require(
+        stored.revision() >= header.to(), "the storage engine lacks the image's newest revisions");
     // If the engine's compaction is behind the image's, the engine has records that the index does
     // not list, and those records would never be freed.
-    require(stored.compacted() >= header.compacted(),
+    require(
+        stored.compacted() >= header.compacted(),
         "the image is compacted further than the storage engine");
     require(
         !header.isOvertakenBy(stored.compactRevision()), "it is older than the last compaction");
@@ -178,7 +181,8 @@ public final class ImageLoader {
         KeyValue kv = KeyValueFormat.decode(RECORDS.open(key, cursor.value()));
         RevisionKey at = RevisionKey.parse(key);
         if (at.main() > header.to() || !writer.hasReached(kv.key(), at.main(), at.sub())) {
-          require(add(writer, at, kv),
+          require(
+              add(writer, at, kv),
               "the storage engine's newer records cannot be applied to the image");
           requireMemory();
         }

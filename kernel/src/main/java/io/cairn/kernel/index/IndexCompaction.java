@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The writer may write between two steps; the compaction continues after the last key it has
  * processed. The changes of a step are published with the writer's current batch, and earlier
- * states stay
- * intact for their readers.
+ * states stay intact for their readers.
  */
 @OnLane("apply")
 public final class IndexCompaction {

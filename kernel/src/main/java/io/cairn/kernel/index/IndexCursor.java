@@ -153,8 +153,10 @@ public final class IndexCursor {
     return false;
   }
 
-  /** Descends to the first child at or after {@code from}. Returns false if the page has no more
-   * children. */
+  /**
+   * Descends to the first child at or after {@code from}. Returns false if the page has no more
+   * children.
+   */
   private boolean enterChild(int from, boolean livingOnly) {
     int count = Page.count(memory, base);
     for (int child = from; child < count; child++) {

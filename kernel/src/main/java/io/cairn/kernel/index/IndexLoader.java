@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each run has its own copy of a key, so the runs of a long history can be many times as large
  * as the final index. When the runs exceed the limit of the index, {@link #isCrowded} returns true.
- * The
- * caller then fills the remaining partitions one after the other, and calls {@link
+ * The caller then fills the remaining partitions one after the other, and calls {@link
  * Partition#consolidate} whenever {@code isCrowded} returns true again.
  *
  * <p><b>Threads.</b> Each partition belongs to one thread at a time; {@link #finish} comes after
@@ -390,8 +389,7 @@ public final class IndexLoader {
 
     /**
      * Merges the runs of this partition and of all earlier partitions. The earlier partitions must
-     * be closed. No other
-     * thread may be loading.
+     * be closed. No other thread may be loading.
      */
     public void consolidate() {
       pause();
@@ -415,8 +413,10 @@ public final class IndexLoader {
       closed = true;
     }
 
-    /** Packs the records added so far, which releases their heap memory. More records may be added
-     * later. */
+    /**
+     * Packs the records added so far, which releases their heap memory. More records may be added
+     * later.
+     */
     public void pause() {
       LoadRun run = filling;
       if (run != null) {

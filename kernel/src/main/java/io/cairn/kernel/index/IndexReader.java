@@ -13,16 +13,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Every method takes the revision to read at; {@link #LATEST} reads the newest state without
  * knowing its number. Reading below the compact revision gives wrong results, so the caller must
  * check the revision first. Reading at or above the compact revision gives correct results, however
- * far a
- * compaction has progressed.
+ * far a compaction has progressed.
  */
 public sealed interface IndexReader permits IndexView, IndexWriter {
 
   /** A revision that no record exceeds. */
   long LATEST = Long.MAX_VALUE;
 
-  /** The record of {@code key} that was current at {@code revision}; null if the key did not exist
-   * then. */
+  /**
+   * The record of {@code key} that was current at {@code revision}; null if the key did not exist
+   * then.
+   */
   @Nullable KeyRecord get(Bytes key, long revision);
 
   /** A cursor over the keys of {@code range} that existed at {@code revision}. */
@@ -40,8 +41,10 @@ public sealed interface IndexReader permits IndexView, IndexWriter {
    */
   IndexCursor leasedKeys(long lease);
 
-  /** Whether {@code test} holds for every key of a lease. Keys are tested in order until the first
-   * failure. */
+  /**
+   * Whether {@code test} holds for every key of a lease. Keys are tested in order until the first
+   * failure.
+   */
   default boolean allLeasedMatch(long lease, Predicate<Bytes> test) {
     IndexCursor keys = leasedKeys(lease);
     while (keys.next()) {

@@ -63,7 +63,7 @@ public final class IndexView implements IndexReader, AutoCloseable {
    * O(log n).
    *
    * @param position the zero-based position of the key; it must be less than the {@link #count} of
-   * the range
+   *     the range
    */
   public IndexCursor at(KeyRange range, long position) {
     long rank = Tree.rank(slab, root.page(), range.key()) + position;

@@ -117,7 +117,7 @@ public final class IndexWriter implements IndexReader {
    * Records that {@code key} was deleted as change {@code sub} of revision {@code main}.
    *
    * @return the key's previous record; null if the key did not exist, in which case nothing is
-   * recorded
+   *     recorded
    */
   public @Nullable KeyRecord tombstone(Bytes key, long main, int sub) {
     byte[] array = key.array();
@@ -151,7 +151,8 @@ public final class IndexWriter implements IndexReader {
     return leased.take(lease, keysMax, bytesMax);
   }
 
-  /** Moves a row's record into the history, because the change (main, sub) supersedes that record.
+  /**
+   * Moves a row's record into the history, because the change (main, sub) supersedes that record.
    */
   private int supersede(PageMemory s, long b, long row, long main, int sub) {
     long mod = Page.mod(s, b, row);
@@ -162,8 +163,9 @@ public final class IndexWriter implements IndexReader {
         Page.create(s, b, row), mod, Page.version(s, b, row), oldSub, Page.link(s, b, row));
   }
 
-  /** Makes the batch visible to readers as the state of {@code revision}, and begins the next
-   * batch. */
+  /**
+   * Makes the batch visible to readers as the state of {@code revision}, and begins the next batch.
+   */
   public IndexRoot publish(long revision) {
     InvariantViolation.check(revision >= newest, "a batch is published at its newest revision");
     newest = revision;

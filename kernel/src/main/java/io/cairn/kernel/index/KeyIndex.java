@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * waiting. A fresh index is empty; {@link #loader} fills it in bulk.
  *
  * <p><b>Threads.</b> Any thread may call the methods. The objects that they return have their own
- * rules. <b>Ownership.</b> {@link
- * #close} frees the memory; call it after the last view was closed and after the last write.
+ * rules. <b>Ownership.</b> {@link #close} frees the memory; call it after the last view was closed
+ * and after the last write.
  */
 @ThreadSafe
 public final class KeyIndex implements AutoCloseable {
@@ -98,7 +98,7 @@ public final class KeyIndex implements AutoCloseable {
    * Pins {@code root}, a state that this index has published.
    *
    * @return null if the index is retired, or if two or more states were published after {@code
-   * root}, whose pages may then have been reused. The caller should retry with a newer root
+   *     root}, whose pages may then have been reused. The caller should retry with a newer root
    */
   public @Nullable IndexView tryView(IndexRoot root) {
     ReaderSlots.Block block = reclamation.readers().first();
@@ -118,8 +118,7 @@ public final class KeyIndex implements AutoCloseable {
 
   /**
    * Refuses new pins from now on. The apply lane calls this method once the lane has stopped
-   * writing to this
-   * index and has published a state of another index.
+   * writing to this index and has published a state of another index.
    */
   public void retire() {
     reclamation.retireAll();

@@ -49,8 +49,7 @@ public final class LeafDecoder {
   /**
    * Loads {@code index}, which must be empty. The keys are part of the writer's current batch, so
    * the caller can change them without copying pages. The caller then publishes the batch. After a
-   * failure
-   * the index can only be closed.
+   * failure the index can only be closed.
    */
   public static void decode(KeyIndex index, Pieces pieces) throws IOException {
     new LeafDecoder(index, pieces).decodeAll();

@@ -10,8 +10,7 @@ import java.util.List;
 /**
  * The keys attached to each lease: a second tree in the same page memory as the main tree. The keys
  * of the second tree begin with the id of the lease (8 bytes), so that the keys of one lease are
- * adjacent, in byte
- * order.
+ * adjacent, in byte order.
  *
  * <p>A key is in this tree if and only if its row in the main tree names a lease. A put or a
  * deletion reads that row to find the entry to remove from this tree.

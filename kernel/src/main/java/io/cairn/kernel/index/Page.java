@@ -15,8 +15,8 @@ package io.cairn.kernel.index;
  *
  * <p>A row begins with the first four bytes of the key after the prefix as a big-endian number
  * (zero padded), so that most comparisons need only the row. The offset and length of the remaining
- * bytes follow. Only the first 1000 bytes of a key, its <em>head</em>, live in pages; the rest,
- * its <em>tail</em>, is found through a link after the head ({@link OverflowKeys}).
+ * bytes follow. Only the first 1000 bytes of a key, its <em>head</em>, live in pages; the rest, its
+ * <em>tail</em>, is found through a link after the head ({@link OverflowKeys}).
  *
  * <table>
  *   <caption>Rows</caption>

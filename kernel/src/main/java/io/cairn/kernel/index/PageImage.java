@@ -15,8 +15,10 @@ import java.util.Arrays;
 final class PageImage {
   private final byte[] bytes = new byte[Page.SIZE];
 
-  /** Packs the rows from {@code from} to {@code to} and writes the page. The rows must fit into one
-   * page. */
+  /**
+   * Packs the rows from {@code from} to {@code to} and writes the page. The rows must fit into one
+   * page.
+   */
   void pack(PageRows rows, int from, int to, long epoch, PageMemory s, long b) {
     Arrays.fill(bytes, 0, Page.HEADER, (byte) 0);
     int prefix = rows.prefix(from, to);

@@ -13,9 +13,7 @@ final class PagePacker {
 
   private static final int FULL = Page.CAPACITY * 9 / 10;
 
-  /**
-   * A placeholder for a child page that has a separator but is not written yet.
-   */
+  /** A placeholder for a child page that has a separator but is not written yet. */
   private static final int UNWRITTEN = 0;
 
   private final PageSlab slab;
@@ -49,8 +47,9 @@ final class PagePacker {
     return rows;
   }
 
-  /** Writes the earlier rows to a page if the row that was just added does not fit on the same
-   * page. */
+  /**
+   * Writes the earlier rows to a page if the row that was just added does not fit on the same page.
+   */
   void added() {
     int last = rows.count - 1;
     note(last);

@@ -9,8 +9,7 @@ import java.util.Arrays;
  * <p>Some changes cannot be made in place: a wider column, a key without the page's prefix, a
  * split, a merge, a removal, and a bulk load. For these, pages are unpacked into this form,
  * changed, and packed again with the longest prefix and the narrowest columns. That happens once in
- * about a
- * hundred inserts.
+ * about a hundred inserts.
  *
  * <p>Rows of inner pages use {@link #link} for the child and {@link #version} for the number of
  * live keys below it. The key of an inner page's first row is not packed, because the parent's row

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Readers claim a slot with a compare-and-set and clear it with a release store; the writer only
  * reads the slots. If all slots of a block are taken another block is appended, so a reader never
- * waits.
- * The callers bound the number of open views.
+ * waits. The callers bound the number of open views.
  */
 final class ReaderSlots {
 

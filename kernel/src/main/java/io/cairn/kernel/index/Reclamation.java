@@ -47,8 +47,10 @@ final class Reclamation {
     return batch;
   }
 
-  /** Whether a view of {@code epoch} may be used. The reader must already have announced the epoch
-   * in a slot. */
+  /**
+   * Whether a view of {@code epoch} may be used. The reader must already have announced the epoch
+   * in a slot.
+   */
   boolean mayRead(long epoch) {
     return epoch >= pinnable;
   }

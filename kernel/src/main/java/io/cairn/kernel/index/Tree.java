@@ -10,8 +10,10 @@ final class Tree {
 
   private Tree() {}
 
-  /** The record of {@code key} that was current at {@code revision}; null if the key did not exist
-   * then. */
+  /**
+   * The record of {@code key} that was current at {@code revision}; null if the key did not exist
+   * then.
+   */
   static @Nullable KeyRecord get(PageSlab slab, int root, Bytes key, long revision) {
     byte[] array = key.array();
     int at = key.offset();

@@ -190,8 +190,7 @@ final class TreeEditor {
 
   /**
    * Writes rows into {@code page} and as many new pages as needed. The new pages are then added to
-   * the
-   * parent level.
+   * the parent level.
    */
   private void spread(PageRows rows, int from, int to, int page, int inserted, PageRows promoted) {
     if (rows.size(from, to) <= Page.CAPACITY) {

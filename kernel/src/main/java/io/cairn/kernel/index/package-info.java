@@ -5,9 +5,8 @@
  *
  * <p>A B+tree of 4 KiB pages, copied on write once per batch. Leaves hold prefix-compressed keys
  * and packed columns of the newest record of each key; older records are linked to the newest
- * record as a chain in
- * history pages until a compaction drops them. Inner pages count the live keys below them, so
- * counting a range takes O(log n). A second tree has the keys of each lease.
+ * record as a chain in history pages until a compaction drops them. Inner pages count the live keys
+ * below them, so counting a range takes O(log n). A second tree has the keys of each lease.
  *
  * <pre>{@code
  * // apply lane                                     // any thread

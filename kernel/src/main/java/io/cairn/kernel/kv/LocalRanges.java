@@ -18,7 +18,7 @@ final class LocalRanges {
    * Reads the range.
    *
    * @return null if {@code records} gave up, or if this read is long and {@code records} accepts
-   * only short reads
+   *     only short reads
    * @throws io.cairn.spi.store.StoreException if the revision cannot be read
    */
   static @Nullable RangeResult read(

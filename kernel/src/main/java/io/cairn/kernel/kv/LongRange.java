@@ -36,9 +36,8 @@ import org.jspecify.annotations.Nullable;
  * long response is held in memory if memory is free, and is read twice otherwise.
  *
  * <p>The revision stays pinned until the response is complete, so that compaction does not free its
- * records.
- * If the pin is revoked anyway ({@link RevisionPins}), a read of the newest state starts again, and
- * a response that is already being sent fails.
+ * records. If the pin is revoked anyway ({@link RevisionPins}), a read of the newest state starts
+ * again, and a response that is already being sent fails.
  */
 @OnLane("owner")
 final class LongRange implements LongRangeResult {
@@ -167,8 +166,10 @@ final class LongRange implements LongRangeResult {
     }
   }
 
-  /** Adds {@code kvs} to the buffered response, and returns all buffered records. Returns null if
-   * memory has run out. */
+  /**
+   * Adds {@code kvs} to the buffered response, and returns all buffered records. Returns null if
+   * memory has run out.
+   */
   private @Nullable List<Bytes> hold(List<Bytes> kvs) {
     List<Bytes> all = held;
     if (all == null) {

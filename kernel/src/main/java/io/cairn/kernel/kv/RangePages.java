@@ -32,7 +32,8 @@ final class RangePages implements RangeStream {
   private static final int FIRST_PART_KEYS = 10;
   static final ResponseHeader NO_HEADER = ResponseHeader.ofRevision(0);
 
-  /** The position of the stream. It is immutable, because the read of the next part may be retried.
+  /**
+   * The position of the stream. It is immutable, because the read of the next part may be retried.
    */
   private record Place(Bytes key, long partKeys, long left, long latest, long count) {
     boolean isStart() {

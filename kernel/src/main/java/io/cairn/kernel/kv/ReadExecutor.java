@@ -33,8 +33,10 @@ final class ReadExecutor {
   /** The maximum number of keys that a read on the caller's thread may visit. */
   static final int SHORT_KEYS = 256;
 
-  /** The maximum response size of a read on the caller's thread. A response with a single record is
-   * exempt. */
+  /**
+   * The maximum response size of a read on the caller's thread. A response with a single record is
+   * exempt.
+   */
   private static final int SHORT_BYTES = 64 << 10;
 
   /** The memory overhead of a record, in bytes. */

@@ -93,8 +93,7 @@ final class ReadOnlyTxn {
 
   /**
    * Checks a revision. The check reproduces a quirk of etcd: here a negative revision does not mean
-   * the latest
-   * revision, and is compared like any other number.
+   * the latest revision, and is compared like any other number.
    */
   private void check(long revision) {
     State state = view.state();

@@ -104,8 +104,10 @@ final class RequestChecks {
     return null;
   }
 
-  /** Whether both branches only read. A transaction that contains nested transactions counts as a
-   * write. */
+  /**
+   * Whether both branches only read. A transaction that contains nested transactions counts as a
+   * write.
+   */
   static boolean isReadOnly(TxnRequest txn) {
     return isReadOnly(txn.success()) && isReadOnly(txn.failure());
   }

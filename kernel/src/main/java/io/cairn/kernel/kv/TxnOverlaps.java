@@ -16,11 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Enforces the rule that a list of operations must not put a key twice, nor put a key that it
  * deletes. The rule has the same gaps as in etcd. First, the branches of one nested transaction
- * exclude
- * each other and may put the same key. Second, a put is not compared with deletes of later
+ * exclude each other and may put the same key. Second, a put is not compared with deletes of later
  * siblings. Third, an open-ended range delete is treated as covering no keys, because its range end
- * is
- * taken literally.
+ * is taken literally.
  */
 final class TxnOverlaps {
   // The keys that are put. When two sets are merged, the smaller is added to the larger, because
@@ -98,8 +96,10 @@ final class TxnOverlaps {
     return false;
   }
 
-  /** Adds the puts of {@code other}, and returns true if any of those keys was already put. This
-   * object may take over the set of {@code other}. */
+  /**
+   * Adds the puts of {@code other}, and returns true if any of those keys was already put. This
+   * object may take over the set of {@code other}.
+   */
   private boolean addPuts(TxnOverlaps other) {
     TreeSet<Bytes> fewer = other.puts;
     if (fewer.size() > puts.size()) {

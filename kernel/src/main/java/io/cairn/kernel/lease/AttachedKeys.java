@@ -12,8 +12,10 @@ import java.util.function.Predicate;
  */
 @FunctionalInterface
 public interface AttachedKeys {
-  /** Whether {@code test} holds for every key of the lease. Keys are tested in byte order until the
-   * first failure. */
+  /**
+   * Whether {@code test} holds for every key of the lease. Keys are tested in byte order until the
+   * first failure.
+   */
   boolean allMatch(long lease, Predicate<Bytes> test);
 
   /** The keys of the newest published state. Any thread. */

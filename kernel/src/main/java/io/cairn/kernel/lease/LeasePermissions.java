@@ -36,8 +36,10 @@ public final class LeasePermissions {
     this.attached = attached;
   }
 
-  /** Checks that {@code identity} may write every key of the lease. Returns the reason for refusal,
-   * or null. */
+  /**
+   * Checks that {@code identity} may write every key of the lease. Returns the reason for refusal,
+   * or null.
+   */
   public @Nullable Reason rejectionToWrite(AccessView access, Identity identity, long lease) {
     return isWriter(access, identity, lease)
         ? null
@@ -84,8 +86,10 @@ public final class LeasePermissions {
     return refusal;
   }
 
-  /** Checks that {@code identity} may read every key of the lease. Returns the reason for refusal,
-   * or null. */
+  /**
+   * Checks that {@code identity} may read every key of the lease. Returns the reason for refusal,
+   * or null.
+   */
   @Nullable Reason rejectionToRead(AccessView access, Identity identity, long lease) {
     return rejectionFor(access, identity, keysOf(lease), Access.Read::new);
   }
@@ -94,8 +98,10 @@ public final class LeasePermissions {
     return test -> attached.allMatch(lease, test);
   }
 
-  /** Checks that {@code identity} may read all of {@code keys}. Returns the reason for refusal, or
-   * null. */
+  /**
+   * Checks that {@code identity} may read all of {@code keys}. Returns the reason for refusal, or
+   * null.
+   */
   static @Nullable Reason rejectionToRead(AccessView access, Identity identity, List<Bytes> keys) {
     return rejectionFor(access, identity, test -> keys.stream().allMatch(test), Access.Read::new);
   }

@@ -38,8 +38,7 @@ public final class LeaseRegistry {
    * @param remainingSeconds the remaining time according to the last checkpoint; 0 if there was
    *     none since the last renewal
    * @param grantIndex the log entry that granted the lease. The index distinguishes the lease from
-   * other leases with
-   *     the same id
+   *     other leases with the same id
    */
   public record Lease(long id, long ttlSeconds, long remainingSeconds, long grantIndex) {}
 

@@ -169,8 +169,7 @@ final class LeaseRenewer {
 
   /**
    * Whether this member leads in {@code term}. If this is true after a read index has arrived, then
-   * the
-   * member led when it requested the index (C16).
+   * the member led when it requested the index (C16).
    */
   private boolean leadsIn(long term) {
     Leadership leadership = consensus.status().leadership();

@@ -11,10 +11,9 @@ import io.cairn.spi.environment.OnLane;
  *
  * <p>Being the leader is not enough: entries of earlier terms may still have to be applied,
  * including revokes by the former leader. Such a revoke would break the promise of a keep-alive
- * that was
- * confirmed meanwhile. Once an entry of the member's own term has been applied, all entries of
- * earlier terms have been applied too. A revoke that was decided in an earlier term and enters the
- * log later has no effect, because it carries that term.
+ * that was confirmed meanwhile. Once an entry of the member's own term has been applied, all
+ * entries of earlier terms have been applied too. A revoke that was decided in an earlier term and
+ * enters the log later has no effect, because it carries that term.
  */
 @OnLane("apply")
 final class PrimaryLessor {

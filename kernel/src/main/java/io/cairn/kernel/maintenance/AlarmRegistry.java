@@ -85,8 +85,10 @@ public final class AlarmRegistry {
     return raised.corrupt;
   }
 
-  /** The alarms of {@code kind}, or all alarms for {@link Alarm.Kind#NONE}. Any thread may call
-   * this method. */
+  /**
+   * The alarms of {@code kind}, or all alarms for {@link Alarm.Kind#NONE}. Any thread may call this
+   * method.
+   */
   @OnLane("any")
   public List<Alarm> list(Alarm.Kind kind) {
     List<Alarm> all = raised.alarms;

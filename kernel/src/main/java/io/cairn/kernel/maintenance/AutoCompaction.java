@@ -29,9 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>With a period T, the revision is sampled every six minutes, or every T/10 if that is shorter.
  * Once T has passed since the start, the store is compacted to the revision that was current T
  * earlier. The compaction is repeated every hour, or every T if that is shorter. With a revision
- * count N, every five
- * minutes the compact revision is raised to N below the current revision. A failed compaction is
- * tried again at the next sample.
+ * count N, every five minutes the compact revision is raised to N below the current revision. A
+ * failed compaction is tried again at the next sample.
  */
 @ThreadSafe
 public final class AutoCompaction {

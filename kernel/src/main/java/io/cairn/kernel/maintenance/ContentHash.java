@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The hash over the complete content of a member, independent of its engine. It is the CRC-32C of
  * each table's name, keys and values. Tables are hashed in name order. Numbers that change without
- * writes
- * are excluded: applied index and term, and the progress of freeing records.
+ * writes are excluded: applied index and term, and the progress of freeing records.
  *
  * <p>Members whose compactions have progressed differently have different hashes; compare them by
  * {@link HistoryHash}.

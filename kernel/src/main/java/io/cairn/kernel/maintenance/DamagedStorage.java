@@ -31,16 +31,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Takes a running member out of service when its engine is damaged or has diverged, if the cluster
  * can spare the member. The member stops through an exception on a lane, as after any failure of
- * the
- * engine.
+ * the engine.
  *
  * <p>A member that will be rebuilt stops only if a majority of the voters respond that their
  * engines are sound, that is, not known to be damaged. The member reports its own engine as damaged
  * before asking the voters. So two members that find damage at the same time do not count each
- * other as sound.
- * Until it is allowed to stop, the member keeps voting, transfers leadership whenever it leads, and
- * is not
- * ready.
+ * other as sound. Until it is allowed to stop, the member keeps voting, transfers leadership
+ * whenever it leads, and is not ready.
  */
 @ThreadSafe
 public final class DamagedStorage implements Consumer<StorageException.Damaged> {
@@ -146,8 +143,10 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
         "this member's data differs from the majority's at revision " + revision);
   }
 
-  /** Whether this member's engine can be rebuilt. Rebuilding must be enabled, and every voter that
-   * may become the leader must be able to send a snapshot. */
+  /**
+   * Whether this member's engine can be rebuilt. Rebuilding must be enabled, and every voter that
+   * may become the leader must be able to send a snapshot.
+   */
   public CompletionStage<Boolean> canRebuild() {
     if (distrust == null || !consensus.needsMajority()) {
       return CompletableFuture.completedFuture(distrust != null);
@@ -155,8 +154,10 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     return takeCensus().thenApply(census -> census.older().isEmpty());
   }
 
-  /** Reports whether this member's engine is sound. Another member asks for this when it has found
-   * damage. */
+  /**
+   * Reports whether this member's engine is sound. Another member asks for this when it has found
+   * damage.
+   */
   public PeerResponse soundness() {
     return found.get() == null ? new PeerResponse.Sound() : new PeerResponse.NotNow();
   }

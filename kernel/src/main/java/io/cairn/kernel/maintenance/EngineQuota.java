@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * size of each admitted write is added to the last sample.
  *
  * <p>The alarm stops writes on all members until an operator clears it. So the alarm is raised only
- * on the
- * basis of a recent sample from an engine that has not failed.
+ * on the basis of a recent sample from an engine that has not failed.
  */
 @ThreadSafe
 public final class EngineQuota implements Quota {

@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs hashes and backups, which read large parts of the engine. Each scan opens its own view, once
- * the
- * engine holds everything that was published before the request. The scans take turns on the
+ * the engine holds everything that was published before the request. The scans take turns on the
  * background lane.
  */
 @ThreadSafe
@@ -81,8 +80,7 @@ final class EngineScans {
 
   /**
    * Cancels open scans and refuses new ones. Completes when no view is open any more; the
-   * background
-   * lane must run until then.
+   * background lane must run until then.
    */
   CompletableFuture<Void> stop() {
     List<DatabaseStream> left;

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The hash over the history of keys up to a revision R. The hash is the same on all members and
- * equal
- * to etcd's hash.
+ * equal to etcd's hash.
  *
  * <p>{@link RecordHasher} decides which records are included. It needs the index. The index is
  * pinned for one step at a time, because a long-lived view would keep pages in use. The caller

@@ -9,8 +9,10 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 
-/** Measures the latency of each kind of operation. Successful and refused operations are measured
- * separately. */
+/**
+ * Measures the latency of each kind of operation. Successful and refused operations are measured
+ * separately.
+ */
 @ThreadSafe
 final class OperationTimes {
   private final Map<OperationKind, Outcomes> kinds = new EnumMap<>(OperationKind.class);

@@ -20,9 +20,8 @@ import java.util.function.LongConsumer;
  * Copies the tables of an engine that has no writer, and compares two engines.
  *
  * <p><b>Blocking.</b> The methods block until everything has been read and written. <b>Failure.</b>
- * {@link
- * StorageException}; a record that does not match its checksum is {@link StorageException.Damaged},
- * so damage is not copied.
+ * {@link StorageException}; a record that does not match its checksum is {@link
+ * StorageException.Damaged}, so damage is not copied.
  */
 @OnLane("caller")
 public final class EngineCopy {
@@ -75,8 +74,10 @@ public final class EngineCopy {
     return rows;
   }
 
-  /** Copies everything from {@code source} into the empty {@code target}, and makes the copy
-   * durable. */
+  /**
+   * Copies everything from {@code source} into the empty {@code target}, and makes the copy
+   * durable.
+   */
   public static Content copy(StorageEngine source, StorageEngine target, Progress progress) {
     return copy(source, target, BATCH_BYTES, progress);
   }

@@ -4,9 +4,8 @@
  *
  * <p>All backends hold the same tables with the same content, so nothing is converted: two engines
  * are equal if they have the same keys and values. This package does not know backends or
- * directories; {@link
- * io.cairn.kernel.directory.EngineSwap} handles the directory. Start reading at {@link
- * io.cairn.kernel.migration.EngineCopy}.
+ * directories; {@link io.cairn.kernel.directory.EngineSwap} handles the directory. Start reading at
+ * {@link io.cairn.kernel.migration.EngineCopy}.
  */
 @NullMarked
 package io.cairn.kernel.migration;

@@ -53,7 +53,7 @@ public record KernelOptions(
    * @param corruptionAlarms whether members whose history differs from the others' raise an alarm,
    *     which stops writes; otherwise the difference is only logged
    * @param joinedMembers the members that this member learned of when it joined. The list is used
-   * until the registry has those members
+   *     until the registry has those members
    * @param comparisons how often the leader compares the members' data
    */
   public record Cluster(
@@ -115,7 +115,7 @@ public record KernelOptions(
    *
    * @param freedNanos the interval for comparing the hashes of compacted history, which is cheap
    * @param contentNanos the interval for comparing all data; 0 disables the comparison. Each
-   * comparison makes every member read all its data
+   *     comparison makes every member read all its data
    */
   public record Comparisons(long freedNanos, long contentNanos) {
     /** etcd's default intervals. */
@@ -133,7 +133,7 @@ public record KernelOptions(
    *
    * @param progressMillis the interval of progress notifications
    * @param fragmentBytes the encoded size at which a response is split, if the watcher allows
-   * fragments
+   *     fragments
    */
   public record Watch(int progressMillis, int fragmentBytes) {
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;

@@ -32,8 +32,7 @@ public sealed interface PeerRequest {
   record MemoryLimits() implements PeerRequest {}
 
   /**
-   * Tells the leader that the in-flight command with {@code requestId} belongs to a
-   * traced request.
+   * Tells the leader that the in-flight command with {@code requestId} belongs to a traced request.
    *
    * @param context the trace
    */

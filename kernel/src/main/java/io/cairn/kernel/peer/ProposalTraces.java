@@ -19,10 +19,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
  *
  * <p>A command cannot carry a trace, because the command's content must not depend on tracing. So
  * the proposing member sends the trace to the leader in a separate note, under the command's
- * request
- * id. The leader's span ends when the leader applies a command with this id. The note may be lost;
- * then the
- * trace lacks the leader's span.
+ * request id. The leader's span ends when the leader applies a command with this id. The note may
+ * be lost; then the trace lacks the leader's span.
  */
 @ThreadSafe
 public final class ProposalTraces implements ProposalObserver {

@@ -5,8 +5,8 @@
  *
  * <p>The package knows the messages about leases and members, but not the leases or the member
  * registry themselves. It does not know how messages are transported. Changes of replicated state
- * go through the log, not
- * through this package. Start at {@link io.cairn.kernel.peer.LeaderForwarder}.
+ * go through the log, not through this package. Start at {@link
+ * io.cairn.kernel.peer.LeaderForwarder}.
  */
 @NullMarked
 package io.cairn.kernel.peer;

@@ -30,16 +30,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Three quirks of etcd are kept. If a request has a limit, sort order NONE and a sort target
  * other than the key, only the first keys of the range are sorted. Keys-only responses come from
- * the index and
- * so have no lease, unless the request sorts by value. The count ignores filters.
+ * the index and so have no lease, unless the request sorts by value. The count ignores filters.
  */
 @OnLane("owner")
 public final class RangeReader {
   /** The number of records fetched at a time. A source may stop the read between two chunks. */
   static final int CHUNK = 512;
 
-  /** The number of bytes that a read may collect before it reports its memory use to the record
-   * source. */
+  /**
+   * The number of bytes that a read may collect before it reports its memory use to the record
+   * source.
+   */
   private static final int UNREPORTED_BYTES_MAX = 64 << 10;
 
   /**
@@ -128,8 +129,7 @@ public final class RangeReader {
   /**
    * Reads the first keys of a range in key order, without filters. The read stops at the limit, or
    * once it has collected {@code bytesMin} bytes. It neither counts the keys of the range nor
-   * checks whether more
-   * keys follow.
+   * checks whether more keys follow.
    *
    * @return null if {@code source} gave up
    */

@@ -30,8 +30,7 @@ public interface RecordSource {
    *
    * @return false if the source refuses the memory; the read then stops without a result
    * @throws io.cairn.spi.store.StoreException if the read is refused, because it takes too much
-   * memory or
-   *     its caller is gone
+   *     memory or its caller is gone
    */
   boolean gathered(long bytes);
 }

@@ -62,8 +62,10 @@ final class CacheShard implements AutoCloseable {
     return bytes;
   }
 
-  /** Returns a copy of the record. Returns null on a cache miss, or while the shard is being
-   * changed. */
+  /**
+   * Returns a copy of the record. Returns null on a cache miss, or while the shard is being
+   * changed.
+   */
   @Nullable Bytes find(long main, int sub) {
     long stamp = bytes == 0 ? 0 : lock.tryReadLock();
     if (stamp == 0) {

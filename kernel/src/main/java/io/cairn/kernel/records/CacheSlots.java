@@ -12,9 +12,8 @@ import java.lang.invoke.VarHandle;
  *
  * <p>An entry is one word: a mark and 15 bits of the hash, the number of a chunk (24 bits), the
  * offset in that chunk (24 bits). 0 means empty. Entries are never removed. An entry that points to
- * a dropped
- * chunk is skipped, and overwritten when a new entry needs its slot. Only one thread writes at a
- * time, and readers read whole words.
+ * a dropped chunk is skipped, and overwritten when a new entry needs its slot. Only one thread
+ * writes at a time, and readers read whole words.
  *
  * <p>Eight consecutive revisions have their home slots in one CPU cache line, and probing goes from
  * line to line. So a flush or a range over consecutive records has one cache miss per eight

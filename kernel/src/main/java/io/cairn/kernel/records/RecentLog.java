@@ -16,8 +16,7 @@ import java.util.Arrays;
  * <p>Each record is kept as the watch event that it causes (rule V3 of {@link EventFormat}), so
  * that any range of the log is a run of events that a transport can copy unchanged. The stored
  * record is a slice of the event. For a put, the slice is the whole key-value. For a deletion it is
- * only
- * the first field, the key, without the modification revision that follows in the event.
+ * only the first field, the key, without the modification revision that follows in the event.
  *
  * <p>Records are stored back to back in arrays of about 2 MiB ({@link ChunkSize}; a larger record
  * gets a larger array). When the log exceeds its budget, it drops flushed arrays, oldest first.
@@ -52,7 +51,7 @@ public final class RecentLog {
    * Creates an empty log that starts at the revision after {@code revision}.
    *
    * @param budgetBytes the size above which the log drops flushed records; unflushed records are
-   * always kept
+   *     always kept
    */
   public RecentLog(long revision, long budgetBytes) {
     this(revision, budgetBytes, ChunkSize.within(budgetBytes));

@@ -48,8 +48,10 @@ public final class RecentView {
     this.lastRecords = chunks.length == 0 ? 0 : chunks[chunks.length - 1].records;
   }
 
-  /** The oldest revision that this view contains completely. It is greater than {@link
-   * #lastRevision} if the view is empty. */
+  /**
+   * The oldest revision that this view contains completely. It is greater than {@link
+   * #lastRevision} if the view is empty.
+   */
   public long firstRevision() {
     if (chunks.length == 0) {
       return lastMain + 1;

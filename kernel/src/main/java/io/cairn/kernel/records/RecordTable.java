@@ -9,11 +9,9 @@ import java.nio.ByteOrder;
  * The offsets of records and revisions, stored at the end of a {@link RecentChunk}'s array.
  *
  * <p>Records fill the array from the start, and the rows of this table fill it from the end. Row n
- * describes record n.
- * Row n also holds the number of the first record of the chunk's n-th revision. There are enough
- * rows
- * for that, because every revision has at least one record. Separate arrays would add much work for
- * the garbage collector.
+ * describes record n. Row n also holds the number of the first record of the chunk's n-th revision.
+ * There are enough rows for that, because every revision has at least one record. Separate arrays
+ * would add much work for the garbage collector.
  */
 final class RecordTable {
   /**

@@ -17,12 +17,10 @@ import org.jspecify.annotations.Nullable;
  * off-heap memory that the machine can spare.
  *
  * <p>The cache is empty until reads repeat ({@link CacheAdmission}), and writes never fill it.
- * While the
- * cache holds records or is offered records, a lane queries the memory limit once a second and
- * releases any excess memory. The lane also evicts records that have not been read for five to
- * ten minutes. So the cache is only as large as the working set, and holds compacted records for
- * ten
- * minutes at most.
+ * While the cache holds records or is offered records, a lane queries the memory limit once a
+ * second and releases any excess memory. The lane also evicts records that have not been read for
+ * five to ten minutes. So the cache is only as large as the working set, and holds compacted
+ * records for ten minutes at most.
  *
  * <p><b>Ownership.</b> Readers get copies. {@link #close} must follow the last use.
  */

@@ -108,8 +108,10 @@ final class ShardTable implements AutoCloseable {
     entries--;
   }
 
-  /** Returns a table with {@code slots} slots and the same entries. The new table replaces this
-   * table. */
+  /**
+   * Returns a table with {@code slots} slots and the same entries. The new table replaces this
+   * table.
+   */
   ShardTable resize(int slots) {
     ShardTable resized = new ShardTable(slots);
     for (int at = 0; at < words.capacity(); at += Long.BYTES) {

@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Records are copied back to back into heap arrays of about 2 MiB ({@link ChunkSize}). Eviction
  * is first in, first out, with a second chance. When the budget is reached, the oldest array is
  * dropped. A record in that array is appended again if it has been read since it was written.
- * Dropped
- * arrays are left to the garbage collector and never overwritten, so slices that were returned stay
- * valid.
+ * Dropped arrays are left to the garbage collector and never overwritten, so slices that were
+ * returned stay valid.
  *
  * <p>Writes alone fill no more than 16 MiB. Beyond that the cache grows with the bytes that reads
  * had to fetch from the engine, up to its budget. So a member takes the memory only if reads
@@ -32,15 +31,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A table outside the heap maps a revision to the location of its record ({@link CacheSlots}).
  * Its entries are single words, so readers see either the old or the new entry, never a mixture.
- * Each record
- * begins with its revision, which readers compare before use. So entries of dropped arrays may
- * stay: removing them one by one would cost more than everything else here. New entries overwrite
- * them, and a table that becomes too full is rebuilt. A reader that races with a change may miss a
- * cached record, and then reads it from the engine.
+ * Each record begins with its revision, which readers compare before use. So entries of dropped
+ * arrays may stay: removing them one by one would cost more than everything else here. New entries
+ * overwrite them, and a table that becomes too full is rebuilt. A reader that races with a change
+ * may miss a cached record, and then reads it from the engine.
  *
- * <p><b>Threads.</b> {@link #find} takes no lock; the other methods hold a lock while one record
- * is copied or the records of one array are visited. <b>Ownership.</b> {@link #close} must follow
- * the last use.
+ * <p><b>Threads.</b> {@link #find} takes no lock; the other methods hold a lock while one record is
+ * copied or the records of one array are visited. <b>Ownership.</b> {@link #close} must follow the
+ * last use.
  */
 @ThreadSafe
 public final class ValueCache implements AutoCloseable {
@@ -72,8 +70,7 @@ public final class ValueCache implements AutoCloseable {
     /**
      * The array of records. It is replaced by an empty array when the chunk is dropped, so that the
      * collector can free the records even if this object is in the old generation. Readers load the
-     * field
-     * once.
+     * field once.
      */
     byte[] data;
 
@@ -110,8 +107,10 @@ public final class ValueCache implements AutoCloseable {
   private long chunkBytesHeld;
   private int entries;
 
-  /** Creates an empty cache that uses at most {@code budgetBytes}, including its table. A budget
-   * below 64 KiB is raised to 64 KiB. */
+  /**
+   * Creates an empty cache that uses at most {@code budgetBytes}, including its table. A budget
+   * below 64 KiB is raised to 64 KiB.
+   */
   public ValueCache(long budgetBytes) {
     this.budgetBytes = Math.max(Scale.bytes(BUDGET_MIN), budgetBytes);
     this.limitBytes = this.budgetBytes;

@@ -151,8 +151,10 @@ public final class EngineRebuild {
       this.installed = consensus.fetchSnapshot(replacement::receive).toCompletableFuture();
     }
 
-    /** Completes on a lane when the new engine is in use, or fails if no member will send a
-     * snapshot. */
+    /**
+     * Completes on a lane when the new engine is in use, or fails if no member will send a
+     * snapshot.
+     */
     public CompletableFuture<Void> installed() {
       return installed;
     }

@@ -3,8 +3,10 @@ package io.cairn.kernel.replay;
 
 import java.io.IOException;
 
-/** An archive cannot provide the requested state. The message says why, and what the archive can
- * provide. */
+/**
+ * An archive cannot provide the requested state. The message says why, and what the archive can
+ * provide.
+ */
 public final class ArchiveException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -265,8 +265,10 @@ public final class ArchiveReader {
     }
   }
 
-  /** Explains why no delta continues after {@code last}. Returns nothing if the cause is a damaged
-   * object. */
+  /**
+   * Explains why no delta continues after {@code last}. Returns nothing if the cause is a damaged
+   * object.
+   */
   private Optional<String> findBreak(Optional<Point> last, Point target) throws IOException {
     if (last.isEmpty()) {
       List<Catalog.Range> ranges = listed.ranges();

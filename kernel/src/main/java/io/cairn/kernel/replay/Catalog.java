@@ -104,7 +104,7 @@ public final class Catalog {
    * base cannot get further, because it passes through the newer base's point.
    *
    * @param target the point to reach; an index of {@link Long#MAX_VALUE} selects the last state
-   * with the target's revision
+   *     with the target's revision
    * @return nothing if there is no base before the target
    */
   Optional<Chain> plan(Point target) {

@@ -206,7 +206,8 @@ final class Replay {
       return;
     }
     if (point.index() > entered.index()) {
-      require(point.revision() == revision,
+      require(
+          point.revision() == revision,
           "the last record does not have the revision that the object declares");
       pendingRows.forEach(this::apply);
       compactRevision = reached.compactRevision();
@@ -232,7 +233,8 @@ final class Replay {
    * {@code next} is used.
    */
   private void end(Item.Reached next) {
-    require(revision == chain.end().revision(),
+    require(
+        revision == chain.end().revision(),
         "the last record does not have the revision that the object declares");
     millis = millis < 0 ? next.millis() : millis;
     ended = true;

@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The status of this member in its cluster: the leader, whether this member is a learner, and the
- * fields of
- * response headers.
+ * fields of response headers.
  */
 @ThreadSafe
 public final class MemberStatus {

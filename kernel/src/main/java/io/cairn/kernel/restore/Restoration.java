@@ -33,13 +33,11 @@ import org.jspecify.annotations.Nullable;
  * nothing. The second pass writes to an engine. The digests of both passes must agree.
  *
  * <p>This class restores the leases, the alarms, and the history of keys, including each key's
- * revisions,
- * version and lease. The members are the founders of the new cluster.
+ * revisions, version and lease. The members are the founders of the new cluster.
  *
  * <p><b>Blocking.</b> A pass blocks until everything has been read and written. <b>Failure.</b>
- * {@link
- * BackupException} for invalid content; {@link io.cairn.spi.storage.StorageException} from the
- * engine.
+ * {@link BackupException} for invalid content; {@link io.cairn.spi.storage.StorageException} from
+ * the engine.
  */
 @OnLane("caller")
 public final class Restoration {
@@ -83,8 +81,8 @@ public final class Restoration {
    *
    * @param founders the entries with which the log of the new cluster begins
    * @param bump the number to add to the revision. If it is nonzero, all revisions up to the bumped
-   * revision are marked as compacted. This keeps watchers from confusing new revisions with
-   * revisions that they have already seen
+   *     revision are marked as compacted. This keeps watchers from confusing new revisions with
+   *     revisions that they have already seen
    */
   public Restoration(Backup backup, List<ConfigurationChange> founders, long bump) {
     this(new BackupSource(backup), founders, bump);

@@ -14,8 +14,10 @@ import java.util.function.Consumer;
 /** The content that a {@link Restoration} writes. Each method may be called several times. */
 @OnLane("caller")
 public interface RestoreSource {
-  /** Passes the key and the content of each record to {@code sink} in order, and returns the newest
-   * revision. */
+  /**
+   * Passes the key and the content of each record to {@code sink} in order, and returns the newest
+   * revision.
+   */
   long history(BiConsumer<Bytes, Bytes> sink) throws IOException;
 
   /** The oldest readable revision, or -1 if there never was a compaction. */

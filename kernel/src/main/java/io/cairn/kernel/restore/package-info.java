@@ -4,11 +4,9 @@
  * etcd database and converts them to the rows of an engine.
  *
  * <p>A restored member resembles a member that has received a snapshot from another member. Its
- * applied
- * index is that of the last entry that adds a founder. Its log begins after that entry, so members
- * that
- * join later receive a snapshot. All founders must have the same content, and their logs cannot
- * prove that. So the cluster's id is derived from the content ({@link
+ * applied index is that of the last entry that adds a founder. Its log begins after that entry, so
+ * members that join later receive a snapshot. All founders must have the same content, and their
+ * logs cannot prove that. So the cluster's id is derived from the content ({@link
  * io.cairn.kernel.cluster.MemberIds#ofRestoredCluster}).
  *
  * <p>This package does not know files, directories or logs. {@code io.cairn.kernel.backup} reads

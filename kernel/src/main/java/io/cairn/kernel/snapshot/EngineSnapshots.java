@@ -55,7 +55,7 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
    * @param committed the committed index that this member knows
    * @param background removes the leftover data of incoming transfers that will not be resumed
    * @param whenDamaged receives any damage that is found in this member's state while a snapshot is
-   * sent
+   *     sent
    */
   public EngineSnapshots(
       long cluster,
@@ -79,8 +79,8 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
   }
 
   /**
-   * Looks for leftover data of a transfer from the member's previous run. Call it once
-   * consensus has recovered its log.
+   * Looks for leftover data of a transfer from the member's previous run. Call it once consensus
+   * has recovered its log.
    */
   public void start() {
     next.start();
@@ -118,8 +118,10 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
         this, received -> install(machine, received), opened.engine(), opened.progress());
   }
 
-  /** Refuses to send further snapshots, because the member's state is wrong. Any thread may call
-   * this method. */
+  /**
+   * Refuses to send further snapshots, because the member's state is wrong. Any thread may call
+   * this method.
+   */
   public void distrust() {
     isDistrusted = true;
   }

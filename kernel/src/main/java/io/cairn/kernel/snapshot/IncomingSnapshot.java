@@ -366,7 +366,8 @@ final class IncomingSnapshot implements SnapshotSink {
     }
   }
 
-  /** The progress of the transfer in {@code engine}; null if the engine's content cannot be used.
+  /**
+   * The progress of the transfer in {@code engine}; null if the engine's content cannot be used.
    */
   static @Nullable ResumePoint progressOf(StorageEngine engine, long cluster) {
     try (StorageView view = engine.view()) {

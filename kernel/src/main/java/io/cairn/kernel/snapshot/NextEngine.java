@@ -104,8 +104,8 @@ final class NextEngine {
   record Opened(StorageEngine engine, ResumePoint progress) {}
 
   /**
-   * Looks for leftover data of a transfer from the member's previous run. Call it once
-   * consensus has recovered its log.
+   * Looks for leftover data of a transfer from the member's previous run. Call it once consensus
+   * has recovered its log.
    */
   void start() {
     if (home.hasNext()) {

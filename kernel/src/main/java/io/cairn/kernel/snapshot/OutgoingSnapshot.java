@@ -101,7 +101,7 @@ final class OutgoingSnapshot implements SnapshotSource {
    * @param store the store of the published state
    * @param wanted where the receiver asks to resume, null for the beginning
    * @param whenDamaged is notified of a damaged record before {@link #next} throws. A leader that
-   * cannot send a snapshot must step down
+   *     cannot send a snapshot must step down
    * @param closed called when the transfer is closed, possibly several times
    */
   OutgoingSnapshot(

@@ -8,8 +8,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/** Writes one part: numbers as varints, byte strings with a length prefix, and a checksum at the
- * end. */
+/**
+ * Writes one part: numbers as varints, byte strings with a length prefix, and a checksum at the
+ * end.
+ */
 @OnLane("snapshot")
 final class PartWriter {
   private static final int VARINT_BYTES_MAX = 10;

@@ -52,8 +52,7 @@ record ResumePoint(long cluster, long sender, long compactRevision, long revisio
 
   /**
    * Whether member {@code self}, whose engine holds {@code numbers}, can resume sending from this
-   * point. The package
-   * description explains the conditions.
+   * point. The package description explains the conditions.
    */
   boolean fits(long ownCluster, long self, StoredNumbers numbers) {
     return cluster == ownCluster

@@ -26,8 +26,10 @@ import java.util.List;
  */
 @OnLane("snapshot")
 final class SnapshotLoader implements AutoCloseable {
-  /** The number of bytes to read after each part. It exceeds the size of a part, so that the loader
-   * catches up. */
+  /**
+   * The number of bytes to read after each part. It exceeds the size of a part, so that the loader
+   * catches up.
+   */
   private static final long READ_BYTES = 1 << 20;
 
   private final StorageEngine engine;
@@ -48,8 +50,10 @@ final class SnapshotLoader implements AutoCloseable {
     this.recovery = new Recovery(engine, index, registries, List.of());
   }
 
-  /** Reads the next batch of records before {@code until}. Every record before {@code until} must
-   * already have arrived. */
+  /**
+   * Reads the next batch of records before {@code until}. Every record before {@code until} must
+   * already have arrived.
+   */
   void readAhead(Bytes until) {
     recovery.readAhead(until, Scale.bytes(READ_BYTES), check::add);
   }

@@ -38,8 +38,10 @@ public final class SnapshotReader {
   private RevisionKey at = new RevisionKey(0, 0, false);
   private Bytes record = Bytes.EMPTY;
 
-  /** A cursor over the first unread part that follows the records. It is positioned after the
-   * part's kind. */
+  /**
+   * A cursor over the first unread part that follows the records. It is positioned after the part's
+   * kind.
+   */
   private WireCursor later = new WireCursor(Bytes.EMPTY);
 
   private long laterKind;
@@ -117,8 +119,7 @@ public final class SnapshotReader {
 
   /**
    * Reads the parts that follow the last record, and compares the records with the sender's count
-   * and
-   * hash.
+   * and hash.
    *
    * @param rows receives the rows of the small tables
    */

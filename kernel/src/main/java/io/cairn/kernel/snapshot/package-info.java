@@ -11,11 +11,10 @@
  *       separate short view, so that the sender's engine can free space meanwhile. The transfer
  *       also sends the records that are written meanwhile;
  *   <li>when a view has fewer records left than fit into a part, that view becomes the
- * <em>cut</em>. The
- *       flush lane commits whole entries together with the matching small tables and numbers:
- * applied index, term and revisions (O4). So every view is the state after some
+ *       <em>cut</em>. The flush lane commits whole entries together with the matching small tables
+ *       and numbers: applied index, term and revisions (O4). So every view is the state after some
  *       entry. Everything from here on is read through the cut, starting with the remaining
- * records;
+ *       records;
  *   <li><em>survivors</em>, if they are needed: the keys of the records that still exist;
  *   <li><em>table</em>: the small tables, including {@code meta}, which holds all the numbers;
  *   <li><em>end</em>: the numbers again, and count and hash of all records of the cut.
@@ -30,8 +29,8 @@
  * altogether, the receiver would have the put and never learn of the deletion. So the sender lists
  * the keys of the surviving records. The list ends at P or at the cut's compact revision, whichever
  * comes first. The receiver removes the unlisted records in that range. Above the compact revision
- * nothing is ever removed. The list takes
- * one pass over the keys and about two bytes per key on the wire.
+ * nothing is ever removed. The list takes one pass over the keys and about two bytes per key on the
+ * wire.
  *
  * <p>The list is skipped if nothing was removed since the first view. That is certain if there
  * never was a compaction. It is also certain if three conditions hold: the transfer began with the
@@ -43,12 +42,11 @@
  * still holds. So a sender resumes another sender's transfer only if it has deleted everything
  * below the highest compact revision that the receiver has seen. The new sender then lacks all
  * records that the first sender had deleted, because a record that is unreadable at one compact
- * revision is unreadable
- * at a higher one. The new sender must also have reached the receiver's revision, or the receiver
- * would hold records newer than the snapshot. If either condition fails, the transfer starts from
- * the beginning. If the receiver lacks a listed survivor, it refuses the snapshot and discards the
- * received data. So an error in this reasoning wastes a
- * transfer but cannot corrupt a store.
+ * revision is unreadable at a higher one. The new sender must also have reached the receiver's
+ * revision, or the receiver would hold records newer than the snapshot. If either condition fails,
+ * the transfer starts from the beginning. If the receiver lacks a listed survivor, it refuses the
+ * snapshot and discards the received data. So an error in this reasoning wastes a transfer but
+ * cannot corrupt a store.
  *
  * <p>At the end the receiver counts and hashes what it has stored, and compares the result with the
  * sender's. Equal records, compact revisions and tables give equal results, and equal {@code
@@ -57,10 +55,10 @@
  * <h2>Memory</h2>
  *
  * <p>Both sides hold one part at a time. The receiver also holds the new registries and a second
- * key index
- * (outside the heap, with a run of records on the heap). That index is built from the engine by the
- * same code as at startup. It is built while the parts arrive, so little is left to read after the
- * last part. The index is rebuilt only if survivors show that records must be removed.
+ * key index (outside the heap, with a run of records on the heap). That index is built from the
+ * engine by the same code as at startup. It is built while the parts arrive, so little is left to
+ * read after the last part. The index is rebuilt only if survivors show that records must be
+ * removed.
  *
  * <p>This package must never know how parts are transported, or when a transfer is needed. Start at
  * {@link io.cairn.kernel.snapshot.EngineSnapshots}.

@@ -23,7 +23,8 @@ public final class CachePreload implements BiConsumer<Bytes, Bytes> {
   // more records.
   private volatile boolean isLoading;
 
-  /** Fills {@code cache} with the records of {@code engine} if they fit. The cache must be empty.
+  /**
+   * Fills {@code cache} with the records of {@code engine} if they fit. The cache must be empty.
    */
   public CachePreload(StorageEngine engine, ValueCache cache) {
     this.cache = cache;

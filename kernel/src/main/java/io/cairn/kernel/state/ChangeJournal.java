@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers the recent changes that leave no record in the history of keys: leases, users and
  * roles, the compact revision, and the times of entries. The archiver needs these changes to make
- * every
- * revision restorable. Followers keep the journal too, so that a new leader can continue the
+ * every revision restorable. Followers keep the journal too, so that a new leader can continue the
  * archive.
  *
  * <p>The journal records nothing until it is enabled. When it reaches its memory limit, it drops

@@ -20,8 +20,7 @@ import java.util.function.Supplier;
  * <p>A record stays in the recent log until the engine reads the record's mutation from this list.
  * Only then is the record copied and prefixed with its checksum. Copying in advance would create
  * megabytes of young objects. Every garbage collection during the commit would move them while the
- * process
- * is paused.
+ * process is paused.
  */
 @OnLane("owner")
 final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {

@@ -31,17 +31,14 @@ import org.jspecify.annotations.Nullable;
  * changes to the small tables, and the matching applied index. There are two exceptions. An entry
  * that is too large for one commit is split. An entry that is too large for the heap is partly
  * committed while it is still being applied ({@link #flushAhead}). Such records lie beyond the
- * stored revision: scans of the
- * engine end before them, and recovery removes them. A durability barrier is issued once enough
- * bytes have been written to the engine or the consensus log to justify the barrier's cost. Only
- * then may the
- * log be truncated. A start after a crash reads the entries after the last barrier into memory.
+ * stored revision: scans of the engine end before them, and recovery removes them. A durability
+ * barrier is issued once enough bytes have been written to the engine or the consensus log to
+ * justify the barrier's cost. Only then may the log be truncated. A start after a crash reads the
+ * entries after the last barrier into memory.
  *
  * <p>A state is held back until its entries are durable in the consensus log ({@link #logged}), so
- * the
- * engine is never ahead of the log. The state's records may be committed earlier, like those of a
- * large
- * entry.
+ * the engine is never ahead of the log. The state's records may be committed earlier, like those of
+ * a large entry.
  *
  * <p><b>Threads.</b> {@link #submit}, {@link #makeRoom} and {@link #flushAhead} are called by the
  * lane that publishes. Commits run on the flush lane. If the publishing lane is too far ahead it
@@ -151,8 +148,10 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Adds the size of a unit to the queue's size, or subtracts it. The caller holds the queue's
-   * lock. */
+  /**
+   * Adds the size of a unit to the queue's size, or subtracts it. The caller holds the queue's
+   * lock.
+   */
   @SuppressWarnings("NonAtomicVolatileUpdate")
   private void count(FlushUnit unit, int sign) {
     queuedOperations += sign * unit.operations();
@@ -236,8 +235,8 @@ public final class EngineFlusher implements FlushedEngine {
    * Schedules a barrier in five seconds, unless another barrier comes first. So there is at most
    * one additional barrier in that time. This method is called after a compaction, because
    * deletions are too small to reach the byte threshold for a barrier. The barrier is needed
-   * because an engine that frees space by merging files can
-   * start only after the deletions are in a file.
+   * because an engine that frees space by merging files can start only after the deletions are in a
+   * file.
    */
   public void scheduleBarrier() {
     long seen = barrierCount;
@@ -298,7 +297,7 @@ public final class EngineFlusher implements FlushedEngine {
    * there are no commits to the former engine.
    *
    * @param installed creates the new state, which must be durable in its store and have an empty
-   * recent log
+   *     recent log
    * @return the argument for {@link #installed} after the state has been published
    */
   @OnLane("apply")

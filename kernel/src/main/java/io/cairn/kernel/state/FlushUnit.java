@@ -6,8 +6,7 @@ import java.util.List;
 
 /**
  * A published state that waits to be flushed to the engine. The unit does not refer to the state's
- * records, which may
- * be flushed and dropped while the unit is held back.
+ * records, which may be flushed and dropped while the unit is held back.
  *
  * @param end the position in the recent log at which the state's records end
  * @param mutations the small changes since the previous state

@@ -24,7 +24,7 @@ public interface RecordReader {
    * @param subs the corresponding sub revisions
    * @param into receives the records; an element stays null if a compaction has removed the record
    * @throws io.cairn.spi.storage.StorageException.Damaged if a record is damaged, or is missing for
-   * a reason other than compaction
+   *     a reason other than compaction
    */
   default void read(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
     var _ = readWithin(Long.MAX_VALUE, mains, subs, count, into);

@@ -15,10 +15,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A client that reads slowly, or not at all, must not keep disk space in use forever. So once a
  * response's revision has been compacted, the response keeps its pin for {@link #HELD_MILLIS_MAX},
- * or
- * until {@code heldBytesMax} bytes have been written, whichever comes first. Then the pin is
- * revoked, and the next
- * part of the response is refused as compacted.
+ * or until {@code heldBytesMax} bytes have been written, whichever comes first. Then the pin is
+ * revoked, and the next part of the response is refused as compacted.
  */
 @ThreadSafe
 public final class RevisionPins {
@@ -102,8 +100,10 @@ public final class RevisionPins {
     return freeable(compactRevision, false);
   }
 
-  /** Like {@link #freeable(long)}; {@code awaited} is true if a client is waiting for the
-   * compaction. */
+  /**
+   * Like {@link #freeable(long)}; {@code awaited} is true if a client is waiting for the
+   * compaction.
+   */
   public synchronized long freeable(long compactRevision, boolean awaited) {
     long now = time.nanos();
     long written = statePublisher.state().recent().end();
@@ -168,8 +168,7 @@ public final class RevisionPins {
 
     /**
      * Moves the pin to a later revision. The pin's time and byte limits are reset once it no longer
-     * holds
-     * back a compaction.
+     * holds back a compaction.
      */
     public void advance(long to) {
       synchronized (RevisionPins.this) {

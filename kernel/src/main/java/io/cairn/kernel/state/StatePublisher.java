@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Publishes the state after each applied batch.
  *
  * <p>{@link #publish} is called by the apply lane alone. Listeners run on that lane after the state
- * is
- * visible and before responses are sent, so they must be short.
+ * is visible and before responses are sent, so they must be short.
  */
 @ThreadSafe
 public final class StatePublisher {

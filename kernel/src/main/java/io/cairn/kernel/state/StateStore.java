@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * after its last use.
  *
  * <p><b>Threads.</b> Any thread may call the methods other than {@link #retire}. A retired store
- * refuses new uses. A newer state
- * has been published by then, and the caller uses that state instead.
+ * refuses new uses. A newer state has been published by then, and the caller uses that state
+ * instead.
  */
 @ThreadSafe
 public final class StateStore {

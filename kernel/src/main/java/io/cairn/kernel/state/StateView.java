@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state the state
  * @param keys the state's keys, which may be read at every revision from the state's compact
- * revision on
+ *     revision on
  */
 public record StateView(State state, IndexView keys) implements AutoCloseable {
 

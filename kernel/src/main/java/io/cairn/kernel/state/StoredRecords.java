@@ -28,9 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoredRecords implements RecordReader {
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
 
-  /**
-   * A read counts as a scan if it has at least this many cache misses and almost no cache hits.
-   */
+  /** A read counts as a scan if it has at least this many cache misses and almost no cache hits. */
   private static final int SCAN_MISSES_MIN = 32;
 
   private static final int SCANS_PER_KEPT = 8;

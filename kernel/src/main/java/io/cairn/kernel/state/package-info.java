@@ -3,9 +3,8 @@
  * The published state, its flushing to the engine, and its recovery.
  *
  * <p>The apply lane publishes immutable states through one field. A dedicated lane commits them to
- * the
- * engine, many entries per batch. Recovery rebuilds the newest state that the engine holds. This
- * package knows nothing of requests. Start at {@link io.cairn.kernel.state.StatePublisher}.
+ * the engine, many entries per batch. Recovery rebuilds the newest state that the engine holds.
+ * This package knows nothing of requests. Start at {@link io.cairn.kernel.state.StatePublisher}.
  */
 @NullMarked
 package io.cairn.kernel.state;

@@ -15,19 +15,16 @@ import org.jspecify.annotations.Nullable;
  * <p>A response ends at a revision boundary: after {@link #REVISIONS_MAX} revisions, or before the
  * revision that would make the response larger than {@link #BYTES_MAX}. A single larger revision
  * gets a response of its own. If the watcher allows fragments, that revision is split as in etcd:
- * each fragment takes
- * at least one event, and takes more while its encoded size stays below the threshold. A revision
- * larger than {@link #WHOLE_BYTES_MAX} is split for every watcher: a deletion of many keys, with
- * their previous values, can be larger than the heap.
+ * each fragment takes at least one event, and takes more while its encoded size stays below the
+ * threshold. A revision larger than {@link #WHOLE_BYTES_MAX} is split for every watcher: a deletion
+ * of many keys, with their previous values, can be larger than the heap.
  */
 @OnLane("owner")
 final class BatchBuilder {
   static final int REVISIONS_MAX = 1000;
   static final int BYTES_MAX = 1 << 20;
 
-  /**
-   * The size above which a revision is split even for a watcher that does not allow fragments.
-   */
+  /** The size above which a revision is split even for a watcher that does not allow fragments. */
   static final int WHOLE_BYTES_MAX = 16 << 20;
 
   /** The result of adding a revision. */
@@ -80,8 +77,10 @@ final class BatchBuilder {
     this.fragmentBytes = fragmentBytes;
   }
 
-  /** Begins a response for {@code target}, starting at change {@code fromSub} of revision {@code
-   * from}. */
+  /**
+   * Begins a response for {@code target}, starting at change {@code fromSub} of revision {@code
+   * from}.
+   */
   void begin(Watcher target, long from, int fromSub) {
     watcher = target;
     runs = new EventRuns();

@@ -22,17 +22,15 @@ import org.jspecify.annotations.Nullable;
  * would take too long on the stream's thread.
  *
  * <p>Each stream has at most one read in progress or waiting to be taken. A stream requests the
- * next read
- * only when its client can take more, and joins the end of the queue each time. So all streams get
- * equal turns, however much they have to catch up on. Watchers that want the same events share the
- * reads ({@link SharedBatches}).
+ * next read only when its client can take more, and joins the end of the queue each time. So all
+ * streams get equal turns, however much they have to catch up on. Watchers that want the same
+ * events share the reads ({@link SharedBatches}).
  *
  * <p>The total size of the results that streams have not yet consumed is limited. When a read
  * exceeds that limit, the lane waits until streams have consumed enough results. After {@link
  * #TAKEN_WITHIN_NANOS} the lane evicts the oldest batches, whose clients have probably stopped
  * reading. Evicted batches are read again when their streams ask for them. Without the wait, many
- * streams that take
- * turns would each find their batch evicted.
+ * streams that take turns would each find their batch evicted.
  */
 @ThreadSafe
 final class CatchUp {

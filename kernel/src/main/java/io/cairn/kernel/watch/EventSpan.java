@@ -6,8 +6,7 @@ package io.cairn.kernel.watch;
  *
  * @param watcher selects the events
  * @param noted the revisions with events for the watcher, if they are known; otherwise all
- * revisions are
- *     searched
+ *     revisions are searched
  * @param from the first revision
  * @param fromSub the number of changes of that revision that earlier messages covered
  * @param next the first revision that the message does not cover completely

@@ -72,8 +72,8 @@ final class HistoryReader {
   }
 
   /**
-   * Searches a nonempty list of revisions that are known to have events for the watcher. Does
-   * not block.
+   * Searches a nonempty list of revisions that are known to have events for the watcher. Does not
+   * block.
    *
    * @return null if the catch-up lane has to read some of the revisions
    */
@@ -235,7 +235,7 @@ final class HistoryReader {
    * Returns an unfiltered range of the recent log, which all watchers of the whole key space share.
    *
    * @return null if the range is not completely in memory, or if it may have to be split into
-   * fragments
+   *     fragments
    */
   private static @Nullable WatchBatch unfiltered(
       RecentView view, long from, long upTo, long bytesMax, boolean mayFragment) {

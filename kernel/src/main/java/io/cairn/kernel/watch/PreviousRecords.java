@@ -13,8 +13,7 @@ interface PreviousRecords {
    *
    * @param mayBlock whether the engine may be read
    * @return empty if the key did not exist, or if compaction has removed that revision; null if the
-   * record is not
-   *     in memory and the call may not block
+   *     record is not in memory and the call may not block
    */
   @Nullable Bytes before(Bytes key, long revision, boolean mayBlock);
 }

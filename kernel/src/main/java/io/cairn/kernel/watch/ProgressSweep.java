@@ -7,15 +7,14 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings all watchers of a stream up to the same revision, so that a progress notification
- * can report that revision.
+ * Brings all watchers of a stream up to the same revision, so that a progress notification can
+ * report that revision.
  *
  * <p>The notification promises that all events up to its revision have been sent. In addition, a
  * client that resumes from that revision must not get an event twice. So during a sweep the stream
- * sends no events
- * above {@link #revision}: the events sent before the notification are exactly those that it
- * covers. etcd achieves the same under the lock of its store, where it queues the notification
- * after the events.
+ * sends no events above {@link #revision}: the events sent before the notification are exactly
+ * those that it covers. etcd achieves the same under the lock of its store, where it queues the
+ * notification after the events.
  */
 @OnLane("caller")
 final class ProgressSweep {
@@ -24,8 +23,10 @@ final class ProgressSweep {
   private final Iterator<Watcher> left;
   private @Nullable Watcher current;
 
-  /** Starts a sweep at the first watcher. The collection {@code watchers} must not change until the
-   * sweep ends. */
+  /**
+   * Starts a sweep at the first watcher. The collection {@code watchers} must not change until the
+   * sweep ends.
+   */
   ProgressSweep(StreamInbox inbox, Collection<Watcher> watchers, long revision) {
     this.inbox = inbox;
     this.revision = revision;

@@ -26,8 +26,10 @@ final class SharedEvents {
   /** Any thread may replace an entry. A lost entry only causes its event to be encoded again. */
   private final AtomicReferenceArray<@Nullable Encoded> entries = new AtomicReferenceArray<>(SLOTS);
 
-  /** Returns the encoded event under the cursor, including the previous key-value; null on a cache
-   * miss. */
+  /**
+   * Returns the encoded event under the cursor, including the previous key-value; null on a cache
+   * miss.
+   */
   @Nullable Bytes find(EventCursor cursor) {
     Encoded entry = entries.get(slot(cursor));
     if (entry == null || entry.main != cursor.main() || entry.sub != cursor.sub()) {

@@ -57,8 +57,7 @@ final class StreamDelivery {
 
   /**
    * The watcher that has been sent only some fragments of a revision. The remaining fragments
-   * precede all other
-   * messages.
+   * precede all other messages.
    */
   private @Nullable Watcher partlySent;
 

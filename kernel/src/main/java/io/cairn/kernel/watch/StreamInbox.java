@@ -10,13 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Connects a stream's thread with the other threads. The inbox guards the queue of watchers that
- * may have events to
- * send, and the fields of {@link Watcher} that several threads use.
+ * may have events to send, and the fields of {@link Watcher} that several threads use.
  *
  * <p>Everything is guarded by one lock, held for a few operations on arrays. Wake-ups are
  * coalesced: after an added item has woken the stream, further items do not wake it until its queue
- * has been empty. So while a client does
- * not read, its stream is not woken again, and only one revision number is stored per event.
+ * has been empty. So while a client does not read, its stream is not woken again, and only one
+ * revision number is stored per event.
  */
 @ThreadSafe
 final class StreamInbox {
@@ -206,8 +205,10 @@ final class StreamInbox {
     }
   }
 
-  /** Returns the next read for the catch-up lane. Returns null if there is none, or if the lane is
-   * already reading for this stream. */
+  /**
+   * Returns the next read for the catch-up lane. Returns null if there is none, or if the lane is
+   * already reading for this stream.
+   */
   CatchUp.@Nullable Reading nextReading(SequencedSet<Watcher> toFetch) {
     synchronized (lock) {
       if (fetching != null || toFetch.isEmpty()) {
@@ -220,8 +221,8 @@ final class StreamInbox {
   }
 
   /**
-   * Creates the catch-up read for a watcher that blocks all other messages of the stream. This
-   * read does not wait for the stream's other reads.
+   * Creates the catch-up read for a watcher that blocks all other messages of the stream. This read
+   * does not wait for the stream's other reads.
    */
   CatchUp.Reading readingFor(Watcher watcher, long limit) {
     synchronized (lock) {

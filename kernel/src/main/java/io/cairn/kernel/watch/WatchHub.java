@@ -25,8 +25,7 @@ import java.util.function.Consumer;
  * <p>The apply lane calls {@link #published} once per batch. For each watcher, that method queues
  * the revisions with matching events. It then wakes the affected streams. A stream is woken again
  * only after it has emptied its queue. A dedicated lane runs the timers for progress notifications
- * and for streams
- * that require a leader.
+ * and for streams that require a leader.
  */
 @ThreadSafe
 final class WatchHub {
@@ -117,8 +116,7 @@ final class WatchHub {
 
   /**
    * Registers and starts a watcher. The watcher is notified of every revision after the returned
-   * revision.
-   * Called on the thread of the watcher's stream.
+   * revision. Called on the thread of the watcher's stream.
    *
    * @return the revision that was published when the watcher was registered
    */

@@ -9,7 +9,7 @@ import io.cairn.kernel.options.KernelOptions;
  * @param progressMillis the interval of progress notifications
  * @param electionMillis the interval at which streams that require a leader are checked
  * @param fragmentBytes the encoded size at which a response is split, if the watcher allows
- * fragments
+ *     fragments
  * @param catchUpBytes the memory limit for events that were read from the engine and not yet
  *     consumed by their streams
  */

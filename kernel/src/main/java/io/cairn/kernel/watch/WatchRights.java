@@ -74,7 +74,7 @@ final class WatchRights {
    * Authenticates the caller of watchers that were created while authentication was disabled.
    *
    * @param whenKnown runs on any thread when authentication completes, unless it completes
-   * immediately
+   *     immediately
    * @return false if authentication is still in progress
    */
   boolean identify(Runnable whenKnown) {

@@ -7,10 +7,10 @@ package io.cairn.kernel.watch;
  * @param streams the open streams
  * @param watchers the watchers on all streams, excluding cancelled watchers
  * @param heldBytes the size of the events that were read from the engine but not yet consumed by
- * their streams
+ *     their streams
  * @param slowWatchers the watchers that are catching up on history
- * @param pendingRevisions the revisions with unsent events for live watchers. A
- *     watcher of the whole key space counts as one revision, because no revisions are queued for it
+ * @param pendingRevisions the revisions with unsent events for live watchers. A watcher of the
+ *     whole key space counts as one revision, because no revisions are queued for it
  */
 public record WatchStats(
     int streams, int watchers, long heldBytes, int slowWatchers, long pendingRevisions) {}

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
  * lane queues ("notes") the numbers of the revisions that have events for the watcher. The lane
  * notes at most {@link #NOTED_MAX}, and only as many as the client's memory account allows. Beyond
  * that limit, the numbers are dropped and the watcher catches up again. For a watcher of the whole
- * key space no
- * numbers are noted: every published revision has events for it.
+ * key space no numbers are noted: every published revision has events for it.
  *
  * <p>Fields are grouped by the lock or thread that owns them; no others are shared between threads.
  */
@@ -84,7 +83,8 @@ final class Watcher {
   /** The first revision that has not been sent completely. Set first by {@link #begin}. */
   long next;
 
-  /** If revision {@link #next} is sent in fragments, the number of its changes that have been sent.
+  /**
+   * If revision {@link #next} is sent in fragments, the number of its changes that have been sent.
    */
   int nextSub;
 
@@ -149,8 +149,8 @@ final class Watcher {
 
   /**
    * Records that {@code revision} has an event for the watcher. This method is called once per
-   * change. The
-   * revision is already published, so the stream may send the whole revision between two calls.
+   * change. The revision is already published, so the stream may send the whole revision between
+   * two calls.
    *
    * @return whether the watcher has something new to send
    */

@@ -22,8 +22,10 @@ final class WatcherRegistry {
     return size;
   }
 
-  /** Whether changed keys have to be looked up, because at least one watcher covers only part of
-   * the key space. */
+  /**
+   * Whether changed keys have to be looked up, because at least one watcher covers only part of the
+   * key space.
+   */
   boolean asksForKeys() {
     return !singles.isEmpty() || !ranges.isEmpty();
   }

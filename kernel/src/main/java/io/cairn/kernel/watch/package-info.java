@@ -4,11 +4,10 @@
  *
  * <p>A watcher is a range, filters and the next revision to send. No encoded events are queued for
  * a watcher. Instead, the apply lane queues ("notes") revision <em>numbers</em> for the watchers
- * that have events
- * ({@link io.cairn.kernel.watch.WatchHub}), and wakes their streams. Each stream runs on its own
- * thread, at its client's pace. It builds messages from slices of the recent log ({@link
- * io.cairn.kernel.watch.StreamDelivery}). Records that have left memory are read by one lane for
- * all streams ({@link io.cairn.kernel.watch.CatchUp}).
+ * that have events ({@link io.cairn.kernel.watch.WatchHub}), and wakes their streams. Each stream
+ * runs on its own thread, at its client's pace. It builds messages from slices of the recent log
+ * ({@link io.cairn.kernel.watch.StreamDelivery}). Records that have left memory are read by one
+ * lane for all streams ({@link io.cairn.kernel.watch.CatchUp}).
  *
  * <table>
  *   <caption>A watcher ({@link io.cairn.kernel.watch.Watcher})</caption>
@@ -24,15 +23,13 @@
  *
  * <p><b>Locks.</b> The hub's lock guards the registry of watchers. It is held by the apply lane
  * while the lane notes one batch, and while a watcher is added or removed. A stream's lock guards
- * the noted
- * numbers and the queue of watchers with events to send. It is held for a few array operations,
- * possibly while the hub's lock is held. Nothing is read or encoded under either lock, and the only
- * outside code that is
- * called is the client's memory account.
+ * the noted numbers and the queue of watchers with events to send. It is held for a few array
+ * operations, possibly while the hub's lock is held. Nothing is read or encoded under either lock,
+ * and the only outside code that is called is the client's memory account.
  *
  * <p>This package knows published state, the recent log and the engine's table of revisions. It
- * knows nothing of
- * requests other than watches, of how messages are encoded or how records are created.
+ * knows nothing of requests other than watches, of how messages are encoded or how records are
+ * created.
  */
 @NullMarked
 package io.cairn.kernel.watch;

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests callers whose credentials grant roles. A token is either a list of roles or a user name.
+/**
+ * Tests callers whose credentials grant roles. A token is either a list of roles or a user name.
  */
 final class CredentialRolesTest {
   private final KernelWorld world =

@@ -218,8 +218,10 @@ final class ArchivingMember implements AutoCloseable {
     return new ArchiveReader(timeline(), Runnable::run, (_, _) -> {});
   }
 
-  /** Restores {@code revision} into a new member, and compares the result with this member's state
-   * at that revision. */
+  /**
+   * Restores {@code revision} into a new member, and compares the result with this member's state
+   * at that revision.
+   */
   void assertRestores(ArchiveReader reader, long revision) throws IOException {
     Moment expected = Objects.requireNonNull(moments.get(revision));
     CrashingEngine restored = new CrashingEngine();

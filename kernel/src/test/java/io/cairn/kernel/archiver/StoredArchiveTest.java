@@ -24,8 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * An archive of format version 1 stays readable. The stored sample has all kinds of segments, with
- * and without
- * encryption. Never replace the sample: a new version of the format adds another file.
+ * and without encryption. Never replace the sample: a new version of the format adds another file.
  */
 final class StoredArchiveTest {
   private static final String KEY = "0123456789abcdef".repeat(4);

@@ -93,7 +93,8 @@ final class DatabaseReaderTest {
     assertThat(content(open(file))).isEqualTo(buckets);
   }
 
-  /** Whichever byte is corrupted, the reader must promptly return some content or refuse the file.
+  /**
+   * Whichever byte is corrupted, the reader must promptly return some content or refuse the file.
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})

@@ -33,7 +33,8 @@ final class DatabaseWriterTest {
     assertThat(file).hasSize(4 * 4096);
   }
 
-  /** The counts are near the points at which a page fills up or overflows, or a tree gains a level.
+  /**
+   * The counts are near the points at which a page fills up or overflows, or a tree gains a level.
    */
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3, 122, 123, 124, 125, 246, 247, 15_007, 15_008})
@@ -48,8 +49,10 @@ final class DatabaseWriterTest {
     assertThat(DatabaseFile.depth(file)).isEqualTo(depth(count));
   }
 
-  /** A branch holds 123 keys. When one more arrives, the last child moves to the next branch
-   * together with the new key. */
+  /**
+   * A branch holds 123 keys. When one more arrives, the last child moves to the next branch
+   * together with the new key.
+   */
   private static int depth(int leaves) {
     if (leaves == 1) {
       return 1;

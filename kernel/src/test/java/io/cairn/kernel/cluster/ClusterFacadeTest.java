@@ -46,7 +46,8 @@ final class ClusterFacadeTest {
     world.time.run();
   }
 
-  /** Must be called before any lane runs, so that the member publishes its attributes afterwards.
+  /**
+   * Must be called before any lane runs, so that the member publishes its attributes afterwards.
    */
   private static void enter(KernelWorld into) {
     into.consensus()

@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
-/** Member 1 receives the requests. A cluster is written as one letter per voter; see {@link
- * #cluster}. */
+/**
+ * Member 1 receives the requests. A cluster is written as one letter per voter; see {@link
+ * #cluster}.
+ */
 final class StrictChecksTest {
   private static final @Nullable Reason FINE = null;
   private static final Reason NOT_STARTED = new Reason.NotEnoughStarted();
@@ -100,8 +102,10 @@ final class StrictChecksTest {
     return new StrictChecks(cluster(row.cluster), 1, health(row.cluster));
   }
 
-  /** Builds a cluster from one letter per voter: c (long connected), f (just connected), d (started
-   * but down) or u (never started). */
+  /**
+   * Builds a cluster from one letter per voter: c (long connected), f (just connected), d (started
+   * but down) or u (never started).
+   */
   private static Membership cluster(String letters) {
     List<Member> members = new ArrayList<>();
     for (int i = 0; i < letters.length(); i++) {

@@ -195,10 +195,10 @@ final class ImageTest {
       member.run.compact(member.run.revision(), true);
       member.awaitImage();
 
-      assertIgnored(member.disk.files, early,
-          "the storage engine lacks the image's newest revisions");
-      assertIgnored(member.disk.files, uncompacted,
-          "the image is compacted further than the storage engine");
+      assertIgnored(
+          member.disk.files, early, "the storage engine lacks the image's newest revisions");
+      assertIgnored(
+          member.disk.files, uncompacted, "the image is compacted further than the storage engine");
     });
   }
 
@@ -381,8 +381,10 @@ final class ImageTest {
     assertThat(reasons.getLast()).isEqualTo(reason);
   }
 
-  /** Loads the image from a copy of the disk. An accepted image must yield the same index as a full
-   * scan. */
+  /**
+   * Loads the image from a copy of the disk. An accepted image must yield the same index as a full
+   * scan.
+   */
   private boolean load(VirtualDisk original, CrashingEngine engine) {
     VirtualDisk disk = original.copy();
     ImageLoader.Loaded loaded =
@@ -403,7 +405,8 @@ final class ImageTest {
     return true;
   }
 
-  /** Completes any unfinished compaction, as startup does, and returns every record of the index.
+  /**
+   * Completes any unfinished compaction, as startup does, and returns every record of the index.
    */
   private static List<Object> contentOf(KeyIndex index, Recovery.Recovered state) {
     assertThat(index.published().revision()).isEqualTo(state.revision());

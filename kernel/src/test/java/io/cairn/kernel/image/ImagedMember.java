@@ -17,11 +17,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** A single, restartable member that maintains an index image. Use it at the scale {@link #SMALL}.
+/**
+ * A single, restartable member that maintains an index image. Use it at the scale {@link #SMALL}.
  */
 final class ImagedMember implements AutoCloseable {
-  /** At this scale, a store of any size gets an image. A frame holds one page, and a pause lasts
-   * one second. */
+  /**
+   * At this scale, a store of any size gets an image. A frame holds one page, and a pause lasts one
+   * second.
+   */
   static final Scale SMALL = new Scale(4, 1 << 12, 10);
 
   static final String LOADED = "loaded the image of the key index";

@@ -167,8 +167,10 @@ final class KeyIndexStressTest {
     }
   }
 
-  /** The keys resemble those of Kubernetes events. Kubernetes attaches a thousand events to each
-   * lease. */
+  /**
+   * The keys resemble those of Kubernetes events. Kubernetes attaches a thousand events to each
+   * lease.
+   */
   @ParameterizedTest
   @CsvSource({"false, 90", "true, 180"})
   void keysOfEventsTakeTheirPlaceTwiceIfLeased(boolean leased, int bytesMax) {

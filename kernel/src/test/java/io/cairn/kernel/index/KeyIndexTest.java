@@ -24,7 +24,8 @@ final class KeyIndexTest {
 
   /** An index and its model, which get the same changes. */
   private static final class World {
-    /** Lease IDs of all widths, including adjacent IDs and the highest ID, which has no successor.
+    /**
+     * Lease IDs of all widths, including adjacent IDs and the highest ID, which has no successor.
      */
     private static final long[] LEASES = {1, 2, 0xffff, 0x0a0b0c0d0e0f1011L, -2, -1};
 
@@ -331,9 +332,7 @@ final class KeyIndexTest {
     }
   }
 
-  /**
-   * Measures this thread's CPU time, which excludes other work on the machine.
-   */
+  /** Measures this thread's CPU time, which excludes other work on the machine. */
   private static long nanosToFirstKey(IndexWriter writer, long revision, long created) {
     long began = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     IndexCursor cursor = writer.scan(KeyRange.ALL, revision);

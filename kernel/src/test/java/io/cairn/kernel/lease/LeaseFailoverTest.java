@@ -184,8 +184,10 @@ final class LeaseFailoverTest {
     assertThat(first.registry.findLease(1)).isEqualTo(new LeaseRegistry.Lease(1, 1000, 0, 1));
   }
 
-  /** Renews a lease at the second member, which forwards the request to the first. The first member
-   * is the leader and has its own lanes. */
+  /**
+   * Renews a lease at the second member, which forwards the request to the first. The first member
+   * is the leader and has its own lanes.
+   */
   private KeptAlive renewAtFollower(long id) {
     CompletableFuture<KeptAlive> renewal = second.keepAlive(id);
     first.time.run();

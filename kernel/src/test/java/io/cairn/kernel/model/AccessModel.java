@@ -31,8 +31,10 @@ final class AccessModel {
    */
   private static final List<Bytes> KEYS = keys();
 
-  /** An empty transaction. A read with an outdated credential is refused even if it touches no
-   * forbidden key. */
+  /**
+   * An empty transaction. A read with an outdated credential is refused even if it touches no
+   * forbidden key.
+   */
   private static final TxnRequest NOTHING = new TxnRequest(List.of(), List.of(), List.of());
 
   final Map<String, Set<String>> users = new TreeMap<>();

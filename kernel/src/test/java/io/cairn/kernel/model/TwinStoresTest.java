@@ -156,8 +156,10 @@ final class TwinStoresTest {
     };
   }
 
-  /** Returns a request from another user. Values that the restricted user may not read differ
-   * between the stores. */
+  /**
+   * Returns a request from another user. Values that the restricted user may not read differ
+   * between the stores.
+   */
   private static Function<Twin, CompletionStage<?>> others(RandomRequests random) {
     if (random.oneIn(4)) {
       long lease = 1L + random.below(4);

@@ -271,8 +271,10 @@ final class RecentLogTest {
     assertThat(requireNonNull(view.runs(2, 4))).as("the next one uses the rest of it").hasSize(2);
   }
 
-  /** The records and their table grow towards each other. The test covers every possible size of
-   * the final gap. */
+  /**
+   * The records and their table grow towards each other. The test covers every possible size of the
+   * final gap.
+   */
   @Test
   void recordsOfAboutAnArrayDoNotOverwriteTheirTable() {
     for (int length = 150; length < 300; length++) {

@@ -28,8 +28,10 @@ final class PendingCommandTest {
   private final RequestMetrics metrics =
       new RequestMetrics(new VirtualTime(), new NoLog(), Long.MAX_VALUE);
 
-  /** Clients often revoke leases that no longer exist. Counting these requests as failures would
-   * trigger alerts. */
+  /**
+   * Clients often revoke leases that no longer exist. Counting these requests as failures would
+   * trigger alerts.
+   */
   @Test
   void refusedCommandIsNoFailureOfTheMember() {
     PendingCommand<?> refused = revoke();

@@ -12,8 +12,10 @@ import io.cairn.virtualtime.VirtualTime;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the causes reported for timeouts. The cluster has one member, but a test can report a
- * different member as leader. */
+/**
+ * Tests the causes reported for timeouts. The cluster has one member, but a test can report a
+ * different member as leader.
+ */
 final class TimeoutClassifierTest {
   private static final int TIMEOUT_MILLIS = 7000;
 

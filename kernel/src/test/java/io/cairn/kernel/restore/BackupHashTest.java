@@ -23,8 +23,10 @@ final class BackupHashTest {
   /** Histories and their hashes, recorded from etcd 3.7.1. The file describes its own format. */
   private static final String HASHES = "/io/cairn/kernel/maintenance/etcd-hashes.txt";
 
-  /** A subset of the histories is enough here. {@code EtcdHashesTest} checks a member's hashes
-   * against all of them. */
+  /**
+   * A subset of the histories is enough here. {@code EtcdHashesTest} checks a member's hashes
+   * against all of them.
+   */
   private static final int LINES = 300;
 
   private EtcdBuckets etcd = new EtcdBuckets();

@@ -109,8 +109,10 @@ final class InstallStressTest {
     leader.done(leader.kernel.kv().txn(Caller.LOCAL, new TxnRequest(List.of(), puts, List.of())));
   }
 
-  /** Reads either the newest revision or the revision before {@code seen}. Returns the revision
-   * that was read. */
+  /**
+   * Reads either the newest revision or the revision before {@code seen}. Returns the revision that
+   * was read.
+   */
   private static long read(TestMember follower, boolean old, long seen) {
     long at = old && seen > 2 ? seen - 1 : 0;
     RangeResult result;

@@ -88,7 +88,8 @@ public final class RandomWrites {
     return leases > 0 && oneIn(3) ? 1 + (leases > 1 ? random.nextInt((int) leases) : 0) : 0;
   }
 
-  /** Writes several changes in one revision. Sometimes they exceed the size of one engine commit.
+  /**
+   * Writes several changes in one revision. Sometimes they exceed the size of one engine commit.
    */
   private void txn(TestMember leader) {
     List<Operation> puts = new ArrayList<>();
@@ -101,8 +102,10 @@ public final class RandomWrites {
     leader.done(leader.kernel.kv().txn(Caller.LOCAL, new TxnRequest(List.of(), puts, List.of())));
   }
 
-  /** Raises and clears an alarm for an arbitrary member. The test only needs changes to the
-   * registry's rows. */
+  /**
+   * Raises and clears an alarm for an arbitrary member. The test only needs changes to the
+   * registry's rows.
+   */
   private void alarm(TestMember leader) {
     Alarm alarm = new Alarm(1 + random.nextInt(5), Alarm.Kind.NOSPACE);
     commit(leader, new Command.AlarmCommand(Alarm.Action.ACTIVATE, alarm));

@@ -42,8 +42,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** One run of a member in virtual time. The member is either a sole leader or a follower to which
- * the test supplies entries. */
+/**
+ * One run of a member in virtual time. The member is either a sole leader or a follower to which
+ * the test supplies entries.
+ */
 public final class TestMember implements AutoCloseable {
   public static final long LEADER = 5;
   public static final long FOLLOWER = 6;

@@ -310,8 +310,10 @@ final class EngineFlusherTest {
     }
   }
 
-  /** Returns a transaction that keeps existing values. Its log entry is small, but its records
-   * contain the full values. */
+  /**
+   * Returns a transaction that keeps existing values. Its log entry is small, but its records
+   * contain the full values.
+   */
   private static TxnRequest keepingValues(int count) {
     List<Operation> puts = new ArrayList<>();
     for (int i = 0; i < count; i++) {

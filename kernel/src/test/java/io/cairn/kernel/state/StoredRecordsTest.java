@@ -20,8 +20,10 @@ import org.junit.jupiter.api.Test;
 final class StoredRecordsTest {
   private static final Bytes FIRST = RevisionKey.encode(2, 0, false);
 
-  /** Returns a member whose first record is in the engine only, because the store is larger than
-   * the cache. */
+  /**
+   * Returns a member whose first record is in the engine only, because the store is larger than the
+   * cache.
+   */
   private static KernelWorld worldWithOneRecordInItsEngine() {
     return restarted(1_200_000);
   }

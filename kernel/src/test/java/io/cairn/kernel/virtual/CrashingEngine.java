@@ -16,8 +16,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An in-memory engine that can lose its newest commits, as a disk engine does in a power failure
- * (S4). */
+/**
+ * An in-memory engine that can lose its newest commits, as a disk engine does in a power failure
+ * (S4).
+ */
 public final class CrashingEngine implements ForwardingEngine {
   private final StorageEngine engine;
   private final List<List<Mutation>> commits = new ArrayList<>();

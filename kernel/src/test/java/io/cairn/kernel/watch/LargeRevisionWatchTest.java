@@ -21,8 +21,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Tests watchers of very large revisions, which are partly evicted from memory before they are
- * published. */
+/**
+ * Tests watchers of very large revisions, which are partly evicted from memory before they are
+ * published.
+ */
 final class LargeRevisionWatchTest {
   private static final int KEYS = 30;
   private static final int VALUE_BYTES = 200_000;

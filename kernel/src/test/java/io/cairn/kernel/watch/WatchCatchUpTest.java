@@ -132,7 +132,8 @@ final class WatchCatchUpTest {
     assertThat(client.takeAll()).containsExactly(last + " #1 events b=2@" + last);
   }
 
-  /** A client that has received part of a message gets the rest, as long as the events still exist.
+  /**
+   * A client that has received part of a message gets the rest, as long as the events still exist.
    */
   @Test
   void messageIsReadAgainAfterCompactionUnlessItsEventsAreGone() {
@@ -275,8 +276,10 @@ final class WatchCatchUpTest {
     assertThat(lines).anyMatch(line -> line.contains("~filler=1200000 bytes@6"));
   }
 
-  /** The member keeps running, because the cluster may need it for a quorum. Another member can
-   * serve the record. */
+  /**
+   * The member keeps running, because the cluster may need it for a quorum. Another member can
+   * serve the record.
+   */
   @Test
   void damagedRecordEndsOnlyTheStreamThatNeedsIt() {
     world.putNow("a", "1");

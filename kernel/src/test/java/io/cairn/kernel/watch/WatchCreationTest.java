@@ -27,8 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests the IDs, ranges, start revisions and permissions of new watchers; each expected line is
- * one message. */
+/**
+ * Tests the IDs, ranges, start revisions and permissions of new watchers; each expected line is one
+ * message.
+ */
 final class WatchCreationTest {
   private final WatchWorld world = new WatchWorld(Integer.MAX_VALUE);
   private final WatchClient client = world.client();

@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Tests the content of events and how they are divided among messages; each expected line is one
- * message. */
+/**
+ * Tests the content of events and how they are divided among messages; each expected line is one
+ * message.
+ */
 final class WatchEventsTest {
   private final WatchWorld world = new WatchWorld(Integer.MAX_VALUE);
   private final WatchClient client = world.client();

@@ -333,8 +333,10 @@ final class WatchHistoryTest {
     assertThat(world.watch.stats()).isEqualTo(new WatchStats(0, 0, 0, 0, 0));
   }
 
-  /** Advances time until all reads are done. A client's read may wait while the results for slow
-   * clients are evicted one by one. */
+  /**
+   * Advances time until all reads are done. A client's read may wait while the results for slow
+   * clients are evicted one by one.
+   */
   private static void passUntilRead(WatchWorld world) {
     world.time.passMicros(CLIENTS * CatchUp.TAKEN_WITHIN_NANOS / 1000);
   }
@@ -413,7 +415,8 @@ final class WatchHistoryTest {
     return RARE_KEYS[random.nextInt(RARE_KEYS.length)];
   }
 
-  /** Writes one revision that changes each key at most once, as the store requires of transactions.
+  /**
+   * Writes one revision that changes each key at most once, as the store requires of transactions.
    */
   private static void change(SplittableRandom random, WatchWorld world) {
     world.revision();

@@ -44,8 +44,10 @@ final class WatchRightsTest {
       return this;
     }
 
-    /** Returns the kinds of the messages, without headers. If the stream has closed, the last
-     * element is the reason. */
+    /**
+     * Returns the kinds of the messages, without headers. If the stream has closed, the last
+     * element is the reason.
+     */
     List<String> heard() {
       world.time.run();
       List<String> heard = new ArrayList<>();

@@ -26,8 +26,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests watches on real threads: a publisher thread, a lane per stream, and the lanes of the
- * watch service. A lost wake-up shows as a stream that never reaches the end.
+ * Tests watches on real threads: a publisher thread, a lane per stream, and the lanes of the watch
+ * service. A lost wake-up shows as a stream that never reaches the end.
  */
 final class WatchStressTest {
   private static final int STREAMS = 4;

@@ -28,8 +28,10 @@ final class WatcherTest {
     assertThat(watcher.copyNoted(Long.MAX_VALUE)).containsExactly(2);
   }
 
-  /** The revision is already published, so the stream's thread can send it before its second change
-   * is noted. */
+  /**
+   * The revision is already published, so the stream's thread can send it before its second change
+   * is noted.
+   */
   @Test
   void revisionSentBetweenTwoOfItsChangesIsNotNotedAgain() {
     watcher.begin(1);

@@ -56,8 +56,10 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
         : kv.rangeStream(caller, request);
   }
 
-  /** Records the call only if its response can name keys. A plain count reveals no key, and the
-   * console polls for counts. */
+  /**
+   * Records the call only if its response can name keys. A plain count reveals no key, and the
+   * console polls for counts.
+   */
   @Override
   public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
     boolean namesKeys = request.sampleKeysMax() > 0 || request.writesMax() > 0;

@@ -167,8 +167,10 @@ final class Recorder {
   /** Derives the records of a call from its result. */
   @FunctionalInterface
   interface Told<R> {
-    /** Returns one element for each audit record. The argument {@code result} is null if the call
-     * failed. */
+    /**
+     * Returns one element for each audit record. The argument {@code result} is null if the call
+     * failed.
+     */
     List<What> of(@Nullable R result);
   }
 
@@ -183,8 +185,10 @@ final class Recorder {
       return new What(call, List.of(), keys);
     }
 
-    /** Whether the call reads or writes keys. An administrative call may also name a range, but
-     * only administrative calls have details. */
+    /**
+     * Whether the call reads or writes keys. An administrative call may also name a range, but only
+     * administrative calls have details.
+     */
     boolean isAboutData() {
       return keys != null && details.isEmpty();
     }

@@ -113,8 +113,10 @@ final class ConfigFile {
         "the configuration file '" + path + "' is not a mapping of names to values");
   }
 
-  /** Returns the value of a key, or null if the key is absent. This method can be used before all
-   * options are known. */
+  /**
+   * Returns the value of a key, or null if the key is absent. This method can be used before all
+   * options are known.
+   */
   static @Nullable String peek(Map<?, ?> entries, String key) {
     return entries.entrySet().stream()
         .filter(entry -> name(entry.getKey()).equals(key) && entry.getValue() != null)

@@ -49,8 +49,7 @@ final class ConfigText {
   /**
    * Replaces tabs with spaces where YAML permits tabs: in JSON, and after a key or a value. The
    * YAML library rejects such tabs. Tabs that indent a block are kept, because YAML does not define
-   * their
-   * width.
+   * their width.
    */
   static String withoutTabs(String text) {
     return text.stripLeading().startsWith("{")

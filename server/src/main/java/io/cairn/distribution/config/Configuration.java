@@ -133,8 +133,9 @@ public final class Configuration implements Settings {
     return new Configuration(new OptionTable(others), given, new ArrayList<>(), fromFile);
   }
 
-  /** Returns the text of {@code --help}. All arguments except the directory of drop-ins are
-   * ignored. */
+  /**
+   * Returns the text of {@code --help}. All arguments except the directory of drop-ins are ignored.
+   */
   public static String help(
       List<String> arguments,
       Map<String, String> environment,

@@ -149,8 +149,10 @@ final class FlagParser {
             + (near == null ? "" : " (did you mean --" + near + "?)"));
   }
 
-  /** Returns the last value of a flag, or null if the flag is absent. This method can be used
-   * before all options are known. */
+  /**
+   * Returns the last value of a flag, or null if the flag is absent. This method can be used before
+   * all options are known.
+   */
   static @Nullable String peek(List<String> arguments, String name) {
     String value = null;
     for (int i = 0; i < arguments.size(); i++) {

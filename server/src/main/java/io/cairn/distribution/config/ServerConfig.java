@@ -105,7 +105,7 @@ public record ServerConfig(
    * @param initial the initial members: name to peer URLs, sorted
    * @param joins whether the cluster is already running and knows this member
    * @param token the cluster token; the ids of a new cluster are derived from this token and the
-   * addresses
+   *     addresses
    * @param advertisedPeerUrls where other members reach this one
    * @param discovery where the initial members are found if the configuration does not name them
    */

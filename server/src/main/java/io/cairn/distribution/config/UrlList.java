@@ -43,8 +43,9 @@ final class UrlList {
     return List.copyOf(urls);
   }
 
-  /** The addresses of the URLs in {@code text}. A single address may accept both plain text and
-   * TLS. */
+  /**
+   * The addresses of the URLs in {@code text}. A single address may accept both plain text and TLS.
+   */
   static List<ListenAddress> addresses(String option, String text) {
     Map<ListenAddress, Security> addresses = new LinkedHashMap<>();
     for (String url : parse(option, text)) {

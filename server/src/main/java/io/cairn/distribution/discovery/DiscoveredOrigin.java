@@ -13,8 +13,7 @@ import java.util.TreeMap;
 /**
  * The founders of a cluster that a new member has discovered. The member stores the list in its
  * data directory, because the first log entries are derived from that list. A member that restarts
- * before it
- * has a log might otherwise discover different founders.
+ * before it has a log might otherwise discover different founders.
  *
  * @param self the name that this member has among the founders
  * @param origin the founders
@@ -42,8 +41,10 @@ public record DiscoveredOrigin(String self, Origin origin) {
     SmallFile.replace(disk, FILE, text.toString());
   }
 
-  /** Reads the founders that an earlier start has stored. Returns nothing if none were stored, as
-   * when the configuration lists the founders. */
+  /**
+   * Reads the founders that an earlier start has stored. Returns nothing if none were stored, as
+   * when the configuration lists the founders.
+   */
   public static Optional<DiscoveredOrigin> read(Disk disk, Origin configured) throws IOException {
     if (!disk.exists(FILE)) {
       return Optional.empty();

@@ -15,7 +15,7 @@ import java.util.List;
  *
  * @param domains the domains that are appended to a name
  * @param dotsMin the {@code ndots} threshold; a name with at least this many dots is first tried
- * unchanged
+ *     unchanged
  */
 record SearchList(List<String> domains, int dotsMin) {
   private static final String DOTS_OPTION = "ndots:";

@@ -74,8 +74,10 @@ final class ProcessMetrics implements MetricSource {
     collectTraffic(sink);
   }
 
-  /** Reads the resident size from {@code status}. The file {@code stat} is unsuitable, because it
-   * counts pages, and the page size varies on ARM. */
+  /**
+   * Reads the resident size from {@code status}. The file {@code stat} is unsuitable, because it
+   * counts pages, and the page size varies on ARM.
+   */
   static double residentBytes(List<String> status) {
     return status.stream()
         .filter(line -> line.startsWith(RESIDENT))

@@ -44,8 +44,10 @@ public record IndexLimit(long systemBytes, long budgetBytes) {
     return Math.clamp(share, BYTES_MIN, BYTES_MAX);
   }
 
-  /** Warns if the system may run out of memory and kill the member before the member reaches any of
-   * its own limits. */
+  /**
+   * Warns if the system may run out of memory and kill the member before the member reaches any of
+   * its own limits.
+   */
   public void warnIfShort(long configured, EventLog log) {
     long index = bytes(configured);
     if (systemBytes > 0 && systemBytes < budgetBytes + index) {

@@ -27,8 +27,10 @@ public final class JournalOutput extends OutputStream {
 
   private static final int INFORMATION = 6;
 
-  /** The number of leading bytes that are searched for the level marker. The marker precedes any
-   * user-supplied text. */
+  /**
+   * The number of leading bytes that are searched for the level marker. The marker precedes any
+   * user-supplied text.
+   */
   private static final int HEAD_BYTES = 80;
 
   private final String socket;

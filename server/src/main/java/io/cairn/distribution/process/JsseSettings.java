@@ -9,8 +9,10 @@ package io.cairn.distribution.process;
 public final class JsseSettings {
   private JsseSettings() {}
 
-  /** Sets the properties, except those that the operator has already set. Call this before the
-   * first use of TLS. */
+  /**
+   * Sets the properties, except those that the operator has already set. Call this before the first
+   * use of TLS.
+   */
   public static void apply() {
     // Disable SNI, because the JDK refuses a server name with an underscore. A member has only one
     // certificate, so it does not need the name to choose one.

@@ -17,10 +17,9 @@ import java.util.logging.SimpleFormatter;
  * log. The messages come from libraries, mainly gRPC and Netty.
  *
  * <p>Libraries log every broken connection at length. This handler therefore writes only their
- * warnings, unless the
- * log level is debug. Operators cannot act on a client's HTTP/2 errors, such as disconnecting
- * before a response. These errors are logged at debug level even if gRPC reports them as warnings.
- * <b>Threads.</b> Any.
+ * warnings, unless the log level is debug. Operators cannot act on a client's HTTP/2 errors, such
+ * as disconnecting before a response. These errors are logged at debug level even if gRPC reports
+ * them as warnings. <b>Threads.</b> Any.
  */
 public final class LibraryLog extends Handler {
   private final EventLog log;

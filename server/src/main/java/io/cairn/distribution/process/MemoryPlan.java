@@ -7,16 +7,15 @@ import io.cairn.kernel.options.KernelOptions;
 /**
  * Divides the memory budget. Half of the budget is heap, and the launcher sizes the heap
  * accordingly. If the JVM has a larger heap, the excess is not used. This class divides the heap,
- * and gives the storage
- * engine a quarter of the budget outside the heap.
+ * and gives the storage engine a quarter of the budget outside the heap.
  *
  * @param kernel the kernel's shares of the heap
  * @param unflushedBytes how much published state may wait for the engine
  * @param engineBytes the engine's caches and buffers
  * @param waitingBytes the limit on the total size of proposals that are waiting to be logged or
- * applied. Further proposals are refused. Each proposal takes twice its size, because its request
- * also stays in
- *     memory. Large requests wait before they are proposed, and take at most the same amount
+ *     applied. Further proposals are refused. Each proposal takes twice its size, because its
+ *     request also stays in memory. Large requests wait before they are proposed, and take at most
+ *     the same amount
  * @param waitingProposals the limit on the number of waiting proposals, which matters for small
  *     proposals: each client call takes {@link #CALL_BYTES}
  * @param clientBytes the memory that all client connections may hold, on the heap and in network
@@ -86,9 +85,9 @@ public record MemoryPlan(
 
   /**
    * The plan for a storage engine that keeps its data on the heap. Caches and clients get less
-   * memory.
-   * Writes are refused once the data fills a third of the heap, because a full heap terminates the
-   * process. The margin is wide because a value just over 1 MiB occupies a whole 2 MiB heap region.
+   * memory. Writes are refused once the data fills a third of the heap, because a full heap
+   * terminates the process. The margin is wide because a value just over 1 MiB occupies a whole 2
+   * MiB heap region.
    */
   public static MemoryPlan withDataOnHeap(long largestHeapBytes, long budgetBytes) {
     MemoryPlan plan = of(largestHeapBytes, budgetBytes);

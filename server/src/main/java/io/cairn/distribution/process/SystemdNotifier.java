@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * environment, as in sd_notify(3).
  */
 public final class SystemdNotifier {
-  /** The environment variable that names the socket. It is set only if a service manager is
-   * waiting. */
+  /**
+   * The environment variable that names the socket. It is set only if a service manager is waiting.
+   */
   public static final String VARIABLE = "NOTIFY_SOCKET";
 
   private static final byte[] READY = "READY=1".getBytes(UTF_8);

@@ -77,8 +77,10 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
   private final SdkTracerProvider provider;
   private final Tracer tracer;
 
-  /** Creates a tracer for the collector that {@code tracing} names. The tracer connects only when
-   * it has something to send. */
+  /**
+   * Creates a tracer for the collector that {@code tracing} names. The tracer connects only when it
+   * has something to send.
+   */
   public OpenTelemetryTracer(Tracing tracing) {
     this(
         tracing,

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
 /** Keeps all versions of every key, and computes the results of reads from these versions. */
 @OnLane("owner")
 final class KeyHistories {
-  /** The state of a key, starting at a revision. The value is null if that revision deleted the
-   * key. */
+  /**
+   * The state of a key, starting at a revision. The value is null if that revision deleted the key.
+   */
   private record Version(long revision, @Nullable KeyValue value) {}
 
   private final NavigableMap<Bytes, List<Version>> byKey = new TreeMap<>();

@@ -15,10 +15,9 @@ import java.util.TreeMap;
  *
  * <p>An acknowledged grant or keep-alive promises the TTL from the time of the request, because no
  * member can have begun to count earlier. A leader expires a lease only after the TTL has elapsed.
- * An
- * expiry in the log must therefore not precede the end of the last promise. An expiry is recognized
- * by the term in which it was decided. The check uses true time rather than members' clocks, and
- * allows for clock drift.
+ * An expiry in the log must therefore not precede the end of the last promise. An expiry is
+ * recognized by the term in which it was decided. The check uses true time rather than members'
+ * clocks, and allows for clock drift.
  */
 @OnLane("owner")
 public final class LeaseCheck {

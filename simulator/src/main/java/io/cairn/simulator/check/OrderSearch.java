@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Searches for an order of operations that explains all responses and respects real-time order.
- * This is the algorithm
- * of Wing and Gong with Lowe's memoization, which stores hashes of states.
+ * This is the algorithm of Wing and Gong with Lowe's memoization, which stores hashes of states.
  *
  * <p>An operation with an unknown outcome may take effect at any time after its call, or never.
  */
@@ -117,8 +116,7 @@ final class OrderSearch {
    * <p>Revisions in responses never decrease. Among the operations that certainly took effect, only
    * those with the lowest revision qualify, and writes come first. Operations with an unknown
    * outcome are tried last, latest call first. They are tried only if they affect a later operation
-   * and an
-   * unused revision is available.
+   * and an unused revision is available.
    */
   private Candidates candidates() {
     List<Node> certain = new ArrayList<>();

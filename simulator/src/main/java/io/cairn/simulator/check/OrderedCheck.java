@@ -39,10 +39,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Real-time order is checked next. If one operation returns before another is called, the second
  * has a later entry and an equal or higher revision. The revision of a linearizable read is at
- * least the
- * highest revision that any client had seen when the read was called. The read's revision is at
- * most the highest
- * revision that existed when the read returned.
+ * least the highest revision that any client had seen when the read was called. The read's revision
+ * is at most the highest revision that existed when the read returned.
  */
 @OnLane("owner")
 public final class OrderedCheck {

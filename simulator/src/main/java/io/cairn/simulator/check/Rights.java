@@ -74,7 +74,8 @@ public final class Rights {
     return new Rights(nextEnabled, nextAssignments, nextGrants);
   }
 
-  /** Whether a user may execute an operation. A transaction requires permission for both branches.
+  /**
+   * Whether a user may execute an operation. A transaction requires permission for both branches.
    */
   boolean permits(String user, Operation operation) {
     return switch (operation) {

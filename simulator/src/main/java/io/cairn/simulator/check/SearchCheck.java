@@ -53,7 +53,7 @@ public final class SearchCheck {
    * Checks every component of a history.
    *
    * @param stepsMax the number of steps after which the search gives up and reports a component as
-   * undecided
+   *     undecided
    */
   public static List<Component> run(List<Operation> history, long stepsMax) {
     List<Judged> judged =

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>the revision of an acknowledged change belongs to that change alone;
  *   <li>if an unacknowledged put wrote a unique value, a read of that value shows when the put took
- * effect;
+ *       effect;
  *   <li>if a key-value was read at a revision, it was not overwritten or deleted before that
  *       revision. Its version is then known, and its key has existed since its create revision.
  * </ul>
@@ -135,8 +135,10 @@ final class SearchPruning {
     }
   }
 
-  /** Returns the lowest free revision above {@code revision}. A revision is free if it may belong
-   * to an operation without a response. */
+  /**
+   * Returns the lowest free revision above {@code revision}. A revision is free if it may belong to
+   * an operation without a response.
+   */
   long nextFree(long revision) {
     return revision + 1 < Integer.MAX_VALUE ? taken.nextClearBit((int) revision + 1) : revision + 1;
   }

@@ -56,8 +56,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Some rules are easy to overlook. Comparisons, including those of nested transactions, see the
  * state before the outer transaction. Reads inside a transaction see its earlier writes. A
  * comparison on the value of an absent key evaluates to false. A deletion that matches nothing does
- * not raise the revision.
- * An empty store is at revision 1.
+ * not raise the revision. An empty store is at revision 1.
  */
 @OnLane("owner")
 public final class StoreModel {
@@ -74,8 +73,7 @@ public final class StoreModel {
   /**
    * The production implementation of access control. Each member's access control state must match
    * this instance, even after recovery or a snapshot. {@link OrderedCheck} compares this instance's
-   * decisions
-   * with those of {@link #rights}.
+   * decisions with those of {@link #rights}.
    */
   private final RbacAccess access = new RbacAccess(new ForgottenTokens());
 

@@ -31,7 +31,7 @@ final class ImpendingPowerCut {
    * Cuts the power in the middle of one of the next few disk operations.
    *
    * @param cutOff called when the power fails, from within the code of the process. That code must
-   * not continue
+   *     not continue
    * @param clearAway called when that code is no longer on the stack
    * @param otherwise called if there was no disk operation in time
    */

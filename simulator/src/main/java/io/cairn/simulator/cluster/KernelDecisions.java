@@ -33,8 +33,10 @@ public final class KernelDecisions {
     this.cluster = cluster;
   }
 
-  /** Returns the logical time. The value increases with each call, so it also orders moments within
-   * one event. */
+  /**
+   * Returns the logical time. The value increases with each call, so it also orders moments within
+   * one event.
+   */
   public long now() {
     return ++moments;
   }

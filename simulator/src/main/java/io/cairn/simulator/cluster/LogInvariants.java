@@ -384,8 +384,10 @@ public final class LogInvariants {
           () -> member + " sends a message that its durable state does not support: " + message);
     }
 
-    /** Whether the entry would survive a crash. The result is always true if the consensus engine
-     * does not support observers. */
+    /**
+     * Whether the entry would survive a crash. The result is always true if the consensus engine
+     * does not support observers.
+     */
     boolean keeps(long index, long term) {
       settle();
       return !seen || durable.holds(index, term);

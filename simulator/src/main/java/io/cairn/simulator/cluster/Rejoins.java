@@ -124,8 +124,10 @@ public final class Rejoins {
     }
   }
 
-  /** Whether every member that has lost its log is a voter again. This method also starts any such
-   * member that is down. */
+  /**
+   * Whether every member that has lost its log is a voter again. This method also starts any such
+   * member that is down.
+   */
   public boolean haveAllReturned() {
     boolean all = cluster.invariants().configuration().learners().isEmpty();
     for (SimulatedMember member : List.copyOf(cluster.members().values())) {

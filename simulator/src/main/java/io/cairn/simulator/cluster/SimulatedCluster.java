@@ -67,8 +67,10 @@ public final class SimulatedCluster {
     }
   }
 
-  /** Creates a member that the cluster does not know yet. The member joins once a membership change
-   * adds it. */
+  /**
+   * Creates a member that the cluster does not know yet. The member joins once a membership change
+   * adds it.
+   */
   public SimulatedMember add(long id) {
     return add(id, List.of());
   }
@@ -153,8 +155,7 @@ public final class SimulatedCluster {
   /**
    * Whether all other members can identify this member's directory, and could therefore detect the
    * loss of that directory. The result is false for a sole initial member, because it would create
-   * a new cluster without
-   * contacting any other member.
+   * a new cluster without contacting any other member.
    */
   public boolean knowsDirectoryOf(SimulatedMember member) {
     if (founders.equals(List.of(member.id()))) {

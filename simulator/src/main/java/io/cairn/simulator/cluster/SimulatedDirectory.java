@@ -85,8 +85,10 @@ final class SimulatedDirectory {
         : directory.create(storage.name(), SimulatedCluster.CLUSTER_ID, member, incarnation);
   }
 
-  /** Opens the engine of a directory. On the simulated disk, a placeholder file stands for the
-   * engine's content. */
+  /**
+   * Opens the engine of a directory. On the simulated disk, a placeholder file stands for the
+   * engine's content.
+   */
   StorageEngine openEngine(String folder) {
     String file = folder + "/ENGINE";
     try {

@@ -8,9 +8,7 @@ import io.cairn.virtualtime.EventQueue;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * The simulated environment of a shared log. The log and the members share one fault phase.
- */
+/** The simulated environment of a shared log. The log and the members share one fault phase. */
 @OnLane("simulation")
 public final class SimulatedOutside implements SharedSurroundings {
   private final EventQueue queue;

@@ -111,8 +111,10 @@ final class SimulatedRebuild {
     return records;
   }
 
-  /** Whether the member may need a rebuild. The need is not certain, because compaction may have
-   * removed the damaged record. */
+  /**
+   * Whether the member may need a rebuild. The need is not certain, because compaction may have
+   * removed the damaged record.
+   */
   boolean isSpoiled() {
     return isSpoiled;
   }
@@ -202,8 +204,10 @@ final class SimulatedRebuild {
     }
   }
 
-  /** Restarts a process that has exited because of injected damage. Returns false for any other
-   * exit. */
+  /**
+   * Restarts a process that has exited because of injected damage. Returns false for any other
+   * exit.
+   */
   boolean handles(MemberLife life, Throwable cause) {
     Optional<StorageException.Damaged> damage =
         EngineRebuild.findDamage(cause).filter(_ -> isSpoiled);
@@ -235,8 +239,7 @@ final class SimulatedRebuild {
 
   /**
    * The engines used while a snapshot is fetched. This class often cuts the power while the new
-   * engine is
-   * being activated.
+   * engine is being activated.
    */
   @ThreadSafe // A simulation has only one thread.
   private final class Interrupted implements EngineHome {

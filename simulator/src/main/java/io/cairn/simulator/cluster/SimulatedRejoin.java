@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Obtains a new id for one member whose log is lost, as a server does. This class also crashes
- * callers and
- * leaders between the steps of a join.
+ * callers and leaders between the steps of a join.
  */
 @OnLane("simulation")
 final class SimulatedRejoin {

@@ -39,8 +39,10 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   private static final int WAITING_MAX = 1000;
   private static final int CACHE_BYTES = 1 << 20;
 
-  /** The minimum size of the value cache in bytes. This is enough for the cache's table and a few
-   * records. */
+  /**
+   * The minimum size of the value cache in bytes. This is enough for the cache's table and a few
+   * records.
+   */
   private static final int CACHE_BYTES_MIN = 6 << 10;
 
   /**
@@ -59,8 +61,7 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
    *
    * @param identity the identity stored in the member's directory
    * @param joined the member list that the operator supplied when the member joined; empty for an
-   * initial
-   *     member
+   *     initial member
    * @param dice the member's random number generator
    * @param number how many times the member has been started
    */
@@ -123,8 +124,10 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
     return new SimulatedServer(kernel, observed, log);
   }
 
-  /** Returns the memory limit of the secondary cache. The limit changes each time the member reads
-   * it. */
+  /**
+   * Returns the memory limit of the secondary cache. The limit changes each time the member reads
+   * it.
+   */
   private static SpareMemory spareMemory(SimulatedCluster cluster, Rng dice) {
     return borrowedBytes -> {
       long limit = dice.below(SPARE_BYTES_MAX);

@@ -23,8 +23,8 @@ import javax.tools.ToolProvider;
  *
  * <p>A bug is a patch file in {@code simulator/src/mutants}; its first lines give the number of
  * seeds within which the simulator must find the bug. A patch that does not apply any more is a
- * failure, too. The copies are
- * compiled into a directory that comes first on the class path of a separate process.
+ * failure, too. The copies are compiled into a directory that comes first on the class path of a
+ * separate process.
  */
 final class Mutants {
   /** Bugs that need at most this many seeds are tried in normal runs. */
@@ -50,7 +50,7 @@ final class Mutants {
    * A planted bug.
    *
    * @param foundIn the number of seeds that were needed to find the bug last time; 0 if it was
-   * never found
+   *     never found
    */
   private record Mutant(String name, int seeds, int foundIn, List<String> patch) {
     boolean isQuick() {

@@ -7,8 +7,7 @@ import io.cairn.consensusraft.core.Configuration.Member;
 /**
  * Membership changes as text: {@code +n4} adds a voter or promotes a learner, {@code ~n4} adds a
  * learner, {@code -n4} removes a member, and {@code =n4#2} binds a member to an incarnation. An
- * impossible
- * change has no effect, as on a real state machine.
+ * impossible change has no effect, as on a real state machine.
  */
 final class CoreChange {
   private CoreChange() {}

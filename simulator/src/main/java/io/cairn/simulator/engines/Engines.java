@@ -14,8 +14,7 @@ import io.cairn.spi.storage.StorageException;
 public interface Engines {
   /**
    * Opens the engine of a directory for the running process. Creates a new engine if the directory
-   * is
-   * empty.
+   * is empty.
    *
    * @return the engine, which the process may close, or leave to {@link #processDied}
    * @throws StorageException if the engine's backend throws it

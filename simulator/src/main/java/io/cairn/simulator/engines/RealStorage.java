@@ -129,8 +129,10 @@ final class RealStorage implements Storage {
       }
     }
 
-    /** Returns the directory's final content. The image is taken before the engines are closed,
-     * because closing might change the files. */
+    /**
+     * Returns the directory's final content. The image is taken before the engines are closed,
+     * because closing might change the files.
+     */
     DirectoryImage end() {
       DirectoryImage image = image();
       opened.forEach(AbandonableEngine::abandon);

@@ -112,10 +112,9 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
 
   /**
    * Whether the effects of the running task are invisible until the task's simulated duration has
-   * elapsed. This is true
-   * for the lanes that run overlapping syncs. It is also true for the log lane if the consensus
-   * lane waits for the log lane in this run. On any other lane, the result may be visible at once,
-   * as if the task had taken no time.
+   * elapsed. This is true for the lanes that run overlapping syncs. It is also true for the log
+   * lane if the consensus lane waits for the log lane in this run. On any other lane, the result
+   * may be visible at once, as if the task had taken no time.
    */
   public boolean isInvisible() {
     SimulatedLane lane = running;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The endpoint of one process on a {@link SimulatedNetwork}. It holds the connections, the known
- * peers and the receivers. The endpoint reconnects as long as the process runs; the
- * network decides which messages arrive.
+ * peers and the receivers. The endpoint reconnects as long as the process runs; the network decides
+ * which messages arrive.
  */
 @OnLane("simulation")
 final class NetworkEnd implements PeerNetwork {
@@ -213,8 +213,10 @@ final class NetworkEnd implements PeerNetwork {
     return peers.containsKey(other);
   }
 
-  /** Reports a broken connection to another member. If {@code ofLife} is given, only a connection
-   * to that run of the member is affected. */
+  /**
+   * Reports a broken connection to another member. If {@code ofLife} is given, only a connection to
+   * that run of the member is affected.
+   */
   void lose(long other, @Nullable NetworkEnd ofLife) {
     Peer peer = peers.get(other);
     if (peer == null || peer.connection == null) {

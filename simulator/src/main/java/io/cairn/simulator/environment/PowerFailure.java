@@ -54,8 +54,9 @@ final class PowerFailure {
     return tornWrites;
   }
 
-  /** Returns a torn copy of the write. Either random sectors or the last sectors are left
-   * unwritten. */
+  /**
+   * Returns a torn copy of the write. Either random sectors or the last sectors are left unwritten.
+   */
   private FileContent.Write torn(FileContent.Write write, FileContent content) {
     byte[] bytes = write.bytes().toByteArray();
     long first = write.at() / SECTOR;

@@ -72,8 +72,10 @@ public final class SimulatedDisk implements Disk {
   private TreeMap<String, FileContent> durableNames = new TreeMap<>();
   private final List<NameChange> nameChanges = new ArrayList<>();
 
-  /** The slowdown factor. One disk in three is as slow as a cloud volume. On such a disk, the log
-   * overlaps its syncs. */
+  /**
+   * The slowdown factor. One disk in three is as slow as a cloud volume. On such a disk, the log
+   * overlaps its syncs.
+   */
   private final int slowness;
 
   private Health health = Health.GOOD;

@@ -115,8 +115,10 @@ public final class SimulatedNetwork {
     usual = wire;
   }
 
-  /** Sets the properties of one direction. If the direction is cut, its connections break after a
-   * delay. */
+  /**
+   * Sets the properties of one direction. If the direction is cut, its connections break after a
+   * delay.
+   */
   public void wire(long from, long to, Wire wire) {
     Wire before = wireOf(from, to);
     wires.computeIfAbsent(from, _ -> new TreeMap<>()).put(to, wire);
@@ -144,7 +146,8 @@ public final class SimulatedNetwork {
     breakNow(b, a);
   }
 
-  /** Returns the endpoint for a new run of a member, and closes the endpoint of the previous run.
+  /**
+   * Returns the endpoint for a new run of a member, and closes the endpoint of the previous run.
    */
   public PeerNetwork attach(long member, long incarnation, long boot, MemberLife life) {
     NetworkEnd end = new NetworkEnd(this, member, incarnation, boot, life);
@@ -153,8 +156,10 @@ public final class SimulatedNetwork {
     return end;
   }
 
-  /** Reports the exit of a process. Its peers notice the exit through a connection reset or a
-   * timeout. */
+  /**
+   * Reports the exit of a process. Its peers notice the exit through a connection reset or a
+   * timeout.
+   */
   public void died(long member, boolean connectionsReset) {
     for (NetworkEnd other : ends.values()) {
       if (other.knows(member)) {

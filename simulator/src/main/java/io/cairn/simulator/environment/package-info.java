@@ -6,8 +6,7 @@
  * <p>Start reading at {@link io.cairn.virtualtime.EventQueue}. Everything here implements {@code
  * io.cairn.spi.environment} or {@code io.cairn.spi.storage}, with only the guarantees that their
  * contracts require. This package depends on neither Raft nor the store. Another consensus engine
- * or another
- * kernel can therefore run in this environment.
+ * or another kernel can therefore run in this environment.
  */
 @NullMarked
 package io.cairn.simulator.environment;

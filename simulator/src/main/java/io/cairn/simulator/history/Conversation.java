@@ -30,8 +30,10 @@ public record Conversation(int client, long member, List<Said> messages) {
     FRAGMENT,
     /** Everything up to the revision has been sent. */
     PROGRESS,
-    /** Compaction has cancelled a watcher. The ID stays in use until the client cancels the watcher
-     * too. */
+    /**
+     * Compaction has cancelled a watcher. The ID stays in use until the client cancels the watcher
+     * too.
+     */
     COMPACTED,
     /** A watcher has been cancelled. */
     CANCELED,
@@ -43,10 +45,9 @@ public record Conversation(int client, long member, List<Said> messages) {
    * A message.
    *
    * @param watcher the watcher's ID on the stream, or {@link #ALL} for a notification to every
-   * watcher
+   *     watcher
    * @param revision the revision of the message's last event, or of the header for a notification;
-   * otherwise
-   *     0
+   *     otherwise 0
    */
   public record Said(long watcher, Kind kind, long revision) {}
 }

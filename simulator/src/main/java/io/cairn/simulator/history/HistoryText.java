@@ -33,9 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Messages of a watcher are separated by {@code ;}, and the events of a message by {@code ,};
  * {@code @4} is the revision in the message's header. {@code ...} means that the message's last
- * revision continues
- * in the next message. A {@code stream} line lists the messages of one stream in order. Each item
- * gives the watcher's number, the kind of message and the message's last revision.
+ * revision continues in the next message. A {@code stream} line lists the messages of one stream in
+ * order. Each item gives the watcher's number, the kind of message and the message's last revision.
  */
 public final class HistoryText {
   private HistoryText() {}

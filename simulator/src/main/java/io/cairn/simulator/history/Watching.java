@@ -14,7 +14,7 @@ import java.util.List;
  * @param startRevision the first revision to send; 0 for the next one
  * @param flags further options
  * @param createdRevision the revision in the header of the message that confirmed the watcher's
- * creation
+ *     creation
  * @param messages its messages, in order
  */
 public record Watching(

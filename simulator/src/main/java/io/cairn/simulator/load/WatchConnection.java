@@ -25,11 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A watch call between a client and a member, served in the same way as in the gRPC transport.
- * Messages are pulled
- * from the store while the client's backlog is below a limit. A client that stops reading therefore
- * applies backpressure to the stream. The next request is read only when the store has no more
- * messages. Events that a slow
- * client has not read may be dropped, and are then read from the store again.
+ * Messages are pulled from the store while the client's backlog is below a limit. A client that
+ * stops reading therefore applies backpressure to the stream. The next request is read only when
+ * the store has no more messages. Events that a slow client has not read may be dropped, and are
+ * then read from the store again.
  */
 @OnLane("simulation")
 final class WatchConnection {

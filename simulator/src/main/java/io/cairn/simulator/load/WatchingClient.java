@@ -433,8 +433,8 @@ public final class WatchingClient {
 
   /**
    * Retries a refused watcher after a delay. The retry uses a new stream if the token was refused.
-   * After
-   * the fault phase the permissions no longer change, so the client switches to root to catch up.
+   * After the fault phase the permissions no longer change, so the client switches to root to catch
+   * up.
    */
   private void retry(WatchedRange range, Reason reason, WatchConnection from) {
     credentials.note(new Outcome.No(reason));

@@ -26,8 +26,7 @@ import io.cairn.spi.environment.Rng;
  * @param recentBytes the size of the recent log, and the limit on history that was fetched for
  *     watchers
  * @param longestValueBytes the length of the occasional large values that clients write; 0 if all
- * values
- *     are small
+ *     values are small
  */
 public record Knobs(
     int heartbeatMillis,

@@ -5,9 +5,9 @@
  * <p>Start reading at {@link io.cairn.simulator.parts.Parts}. A consensus engine is provided by a
  * {@link io.cairn.conformancetests.consensus.ConsensusFixture}, the same class that the conformance
  * kit uses. The engine may implement optional interfaces ({@link
- * io.cairn.simulator.parts.KnownLog},
- * {@link io.cairn.simulator.parts.CoreInside}). A storage backend is used unchanged. Cairn's own
- * parts are provided in the same way. Nothing here knows the structure of a cluster or its faults.
+ * io.cairn.simulator.parts.KnownLog}, {@link io.cairn.simulator.parts.CoreInside}). A storage
+ * backend is used unchanged. Cairn's own parts are provided in the same way. Nothing here knows the
+ * structure of a cluster or its faults.
  */
 @NullMarked
 package io.cairn.simulator.parts;

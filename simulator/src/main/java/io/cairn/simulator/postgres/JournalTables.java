@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The tables of one database server, and the functions of {@code schema.sql} that operate on them.
+/**
+ * The tables of one database server, and the functions of {@code schema.sql} that operate on them.
  */
 @OnLane("simulation")
 final class JournalTables {

@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * A primary with a synchronous standby.
  *
  * <p>While faults are enabled, the following can happen: requests and responses are lost,
- * transactions commit after their
- * caller has given up, waits for the standby are cancelled, and the standby takes over. The deposed
- * primary continues to run the statements of connected members, but cannot confirm a commit.
+ * transactions commit after their caller has given up, waits for the standby are cancelled, and the
+ * standby takes over. The deposed primary continues to run the statements of connected members, but
+ * cannot confirm a commit.
  */
 @OnLane("simulation")
 final class SimulatedDatabase {

@@ -16,8 +16,10 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 
-/** Checks the archive of a repaired cluster. The archive must catch up (A2), and restores from it
- * must be exact (A1). */
+/**
+ * Checks the archive of a repaired cluster. The archive must catch up (A2), and restores from it
+ * must be exact (A1).
+ */
 @OnLane("simulation")
 final class ArchiveReview {
   private static final long SECOND = 1_000_000_000;

@@ -172,8 +172,9 @@ public final class Batch {
     return MUST_REACH.stream().filter(situation -> !reached.containsKey(situation)).toList();
   }
 
-  /** Whether the search gave up on more than one in fifty components. The search is then
-   * unreliable. */
+  /**
+   * Whether the search gave up on more than one in fifty components. The search is then unreliable.
+   */
   public boolean leavesTooMuchUndecided() {
     long undecided = reached.getOrDefault("search undecided", 0L);
     long asked = undecided + reached.getOrDefault("search ok", 0L);

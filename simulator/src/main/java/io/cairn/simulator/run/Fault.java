@@ -7,8 +7,7 @@ import java.util.List;
 public sealed interface Fault {
   /**
    * A placeholder for the leader at the time of the fault. In a restart, this value means any
-   * member that
-   * is down.
+   * member that is down.
    */
   long LEADER = 0;
 

@@ -225,8 +225,10 @@ final class Nemesis {
     }
   }
 
-  /** Whether a member may be damaged. Only a minority of the voters may be damaged, so clusters of
-   * one or two members are exempt. */
+  /**
+   * Whether a member may be damaged. Only a minority of the voters may be damaged, so clusters of
+   * one or two members are exempt.
+   */
   private boolean mayBeDamaged(SimulatedMember member) {
     return !member.isUp() && canLoseOne();
   }

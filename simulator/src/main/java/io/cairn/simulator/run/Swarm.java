@@ -238,7 +238,8 @@ public final class Swarm {
         swarm.faults);
   }
 
-  /** Draws a scale. Counts, sizes and periods are reduced independently, each with probability 2/3.
+  /**
+   * Draws a scale. Counts, sizes and periods are reduced independently, each with probability 2/3.
    */
   private static Scale drawScale(Rng rng) {
     return new Scale(

@@ -126,9 +126,7 @@ final class SimulatedDiskTest {
     assertThatThrownBy(file::sync).hasMessageContaining("has ended");
   }
 
-  /**
-   * The log must not treat data as durable if the data is only in the page cache.
-   */
+  /** The log must not treat data as durable if the data is only in the page cache. */
   @Test
   void logSurvivesPowerFailureAfterFailedSyncInEarlierRun() throws IOException {
     SimulatedDisk disk = disk(1);

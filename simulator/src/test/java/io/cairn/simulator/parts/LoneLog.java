@@ -13,8 +13,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in one append-only file. Each record has its length, a checksum, its term, its kind and
- * its content; a record with a wrong checksum is a torn write, and ends the log.
+ * A log in one append-only file. Each record has its length, a checksum, its term, its kind and its
+ * content; a record with a wrong checksum is a torn write, and ends the log.
  */
 final class LoneLog {
   private static final String DIRECTORY = "member/lone";

@@ -17,8 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Whole clusters on a simulated database uphold their guarantees, and planted bugs in the journal
- * are
- * found. {@code -Dcairn.postgres.seeds=n} runs more seeds.
+ * are found. {@code -Dcairn.postgres.seeds=n} runs more seeds.
  */
 final class PostgresSimulationTest {
   private static final int SEEDS_FOR_A_BUG = 40;

@@ -45,8 +45,10 @@ final class SimulationTest {
     assertThat(outcome.violations()).as("seed %s", seed).isEmpty();
   }
 
-  /** Each schedule is a regression test. Its first line describes the invariant violation that it
-   * covers. */
+  /**
+   * Each schedule is a regression test. Its first line describes the invariant violation that it
+   * covers.
+   */
   @ParameterizedTest(name = "{0}")
   @MethodSource("schedules")
   void formerFailuresStayFixed(String name) throws IOException, URISyntaxException {

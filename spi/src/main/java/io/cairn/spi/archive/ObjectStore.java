@@ -12,8 +12,7 @@ import java.util.function.Predicate;
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Every method may block on the network or a disk. A
  * member calls the store from background threads, so no request waits for the store. The member
- * abandons a call that takes too
- * long.
+ * abandons a call that takes too long.
  *
  * <p><b>Ownership.</b> Content that is passed in belongs to the caller again when the call returns.
  * Returned content belongs to the caller.
@@ -34,13 +33,12 @@ public interface ObjectStore extends AutoCloseable {
 
   /**
    * Passes names to {@code visitor} in ascending order, until the visitor returns false (B4). The
-   * store may
-   * call the visitor on another thread, but not after this method has returned.
+   * store may call the visitor on another thread, but not after this method has returned.
    *
    * @param prefix the prefix of the names to list: either empty, or a directory with a trailing
-   * {@code /}
+   *     {@code /}
    * @param after the exclusive lower bound of the names; it may be empty, and need not be a valid
-   * name
+   *     name
    */
   void list(String prefix, String after, Predicate<String> visitor) throws IOException;
 

@@ -3,11 +3,10 @@
  * The contract of the object store that holds a continuous backup.
  *
  * <p>The store sees only names and opaque bytes. The member decides what the objects contain, and
- * encrypts
- * them before the store sees them. A name consists of segments that are separated by {@code /}. A
- * segment consists of lower-case ASCII letters, digits, {@code -} and {@code .}, does not begin
- * with {@code .}, and has at most 255 characters. An object's name is never used as a directory in
- * another object's name.
+ * encrypts them before the store sees them. A name consists of segments that are separated by
+ * {@code /}. A segment consists of lower-case ASCII letters, digits, {@code -} and {@code .}, does
+ * not begin with {@code .}, and has at most 255 characters. An object's name is never used as a
+ * directory in another object's name.
  *
  * <ul>
  *   <li><b>B1</b> After {@code put} has returned, the object is durable, and {@code get} returns

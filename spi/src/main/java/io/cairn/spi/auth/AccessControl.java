@@ -12,9 +12,8 @@ import java.util.List;
  * Users, roles and permissions as replicated state (A1-A4).
  *
  * <p><b>Threads.</b> {@link #load} and {@link #apply} are called on the apply lane. Any thread may
- * call {@link #view}.
- * <b>Failure.</b> {@link #apply} throws {@link io.cairn.spi.store.StoreException} to refuse a
- * command. A refused command changes nothing.
+ * call {@link #view}. <b>Failure.</b> {@link #apply} throws {@link
+ * io.cairn.spi.store.StoreException} to refuse a command. A refused command changes nothing.
  */
 @ThreadSafe
 public interface AccessControl {

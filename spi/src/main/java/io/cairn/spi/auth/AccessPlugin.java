@@ -7,8 +7,7 @@ import io.cairn.spi.plugin.PluginContext;
 
 /**
  * A plugin of the kind {@code AUTH}. A server has at most one such plugin. If it has none,
- * everything is
- * permitted.
+ * everything is permitted.
  */
 @ThreadSafe
 public interface AccessPlugin extends Plugin {

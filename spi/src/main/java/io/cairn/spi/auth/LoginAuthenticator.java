@@ -32,11 +32,10 @@ public interface LoginAuthenticator extends Authenticator {
 
     /**
      * A token that must be replicated to every member. Once {@code command} has been applied, the
-     * token is
-     * {@code secret} followed by the result of the command.
+     * token is {@code secret} followed by the result of the command.
      *
      * @param secret the part of the token that only the client knows; {@code command} holds its
-     * fingerprint (A8)
+     *     fingerprint (A8)
      * @param command the command to replicate; its password is the fingerprint
      */
     record Command(String secret, AuthRequest.Authenticate command) implements Login {
@@ -63,10 +62,8 @@ public interface LoginAuthenticator extends Authenticator {
 
   /**
    * The log index of the command that issued the caller's token; 0 if no command issued the token.
-   * The store calls
-   * {@link #identify} once that index has been applied on this member, or once it is known that the
-   * log has
-   * no such entry.
+   * The store calls {@link #identify} once that index has been applied on this member, or once it
+   * is known that the log has no such entry.
    */
   long issuedAt(Caller caller);
 }

@@ -12,8 +12,7 @@ import java.util.Optional;
  *
  * <p>The checks of a server are called in the order of their plugins' names, until a check accepts
  * the login. Checks are never called for a user that exists in the store, and cannot log a client
- * in as such a
- * user.
+ * in as such a user.
  *
  * <ul>
  *   <li>L1 The correct name and password of an account always return that account.
@@ -47,7 +46,8 @@ public interface PasswordCheck {
           || !StandardCharsets.UTF_8.newEncoder().canEncode(all)) {
         throw new IllegalArgumentException(
             ("an account needs a user name; the user and role names must be valid Unicode"
-                + " without a zero character and have at most %d characters in total").formatted(CHARACTERS_MAX));
+                    + " without a zero character and have at most %d characters in total")
+                .formatted(CHARACTERS_MAX));
       }
     }
   }

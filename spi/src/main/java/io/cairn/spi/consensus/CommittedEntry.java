@@ -11,6 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param term the term of the leader that appended it
  * @param payload the command; empty for an entry that only marks the beginning of a term
  * @param proposal the proposal object if this process proposed the entry; null on other members
- * (C3)
+ *     (C3)
  */
 public record CommittedEntry(long index, long term, Bytes payload, @Nullable Proposal proposal) {}

@@ -12,8 +12,7 @@ import java.util.function.Supplier;
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Only {@link #start} and {@link #stop}. <b>Ownership.</b>
  * A proposal and its payload belong to the engine until they are applied or dropped.
  * <b>Failure.</b> Stages fail with {@link ConsensusException}; a storage failure terminates the
- * process
- * (C11).
+ * process (C11).
  */
 @ThreadSafe
 public interface Consensus {
@@ -23,8 +22,7 @@ public interface Consensus {
   /**
    * Returns the index after which the log begins. This is the index of the last truncated entry, or
    * of the last received snapshot that the log has recorded (C15). This method is called before
-   * {@link #start}, so that the
-   * state machine can open the state that matches the log.
+   * {@link #start}, so that the state machine can open the state that matches the log.
    *
    * <p>An engine that never receives snapshots may always return 0.
    *
@@ -40,8 +38,7 @@ public interface Consensus {
    *
    * @throws ConsensusException if the log cannot be opened; the message names the file, the offset
    *     and the remedy. If there is a gap between the state machine's applied index and the start
-   * of the log, the cause is an {@link
-   *     io.cairn.spi.storage.StorageException.Damaged}
+   *     of the log, the cause is an {@link io.cairn.spi.storage.StorageException.Damaged}
    */
   void start(StateMachine machine);
 
@@ -68,8 +65,10 @@ public interface Consensus {
    */
   long tryReadIndex();
 
-  /** Transfers leadership to {@code member}. The stage completes when that member is known to be
-   * the leader. */
+  /**
+   * Transfers leadership to {@code member}. The stage completes when that member is known to be the
+   * leader.
+   */
   CompletionStage<Void> transferLeadership(long member);
 
   /** The engine's status: a consistent snapshot, possibly slightly stale. */
@@ -84,8 +83,7 @@ public interface Consensus {
   /**
    * Whether commits need a majority of the voters. An engine returns false if its members share one
    * external log. Any single member can then serve requests, and a member's data directory is only
-   * a
-   * cache.
+   * a cache.
    */
   default boolean needsMajority() {
     return true;
@@ -101,14 +99,14 @@ public interface Consensus {
   }
 
   /**
-   * Registers a handler that is called when other members prove that this member
-   * has {@linkplain ConsensusException#isLogLost lost its log}. Without a handler, the engine
-   * terminates the process. Call this method before {@link #start}. If
-   * {@code takesOver} returns true, the engine sends no further message, and the caller stops the
-   * engine. An engine may ignore this registration.
+   * Registers a handler that is called when other members prove that this member has {@linkplain
+   * ConsensusException#isLogLost lost its log}. Without a handler, the engine terminates the
+   * process. Call this method before {@link #start}. If {@code takesOver} returns true, the engine
+   * sends no further message, and the caller stops the engine. An engine may ignore this
+   * registration.
    *
    * @param takesOver the handler. It is called on a lane or within {@link #start}, and must not
-   * block
+   *     block
    */
   default void whenLogIsLost(Predicate<ConsensusException> takesOver) {}
 
@@ -120,17 +118,15 @@ public interface Consensus {
   /**
    * Obtains a snapshot from another member. This is needed when the local state machine has lost
    * its state but the log is intact. This method is called instead of {@link #start}, and only
-   * {@link #stop} may follow.
-   * The member neither votes nor acknowledges entries meanwhile.
+   * {@link #stop} may follow. The member neither votes nor acknowledges entries meanwhile.
    *
    * <p>The engine retries until it has a snapshot that a later {@link #start} can continue from.
    * The engine records that snapshot in the log and then installs the snapshot (C15). The engine
-   * keeps the member's vote, and
-   * every entry that may have been committed after the snapshot.
+   * keeps the member's vote, and every entry that may have been committed after the snapshot.
    *
    * @param sinks opens the sink of a transfer, as {@link StateMachine#receiveSnapshot} does
    * @return a stage that completes on a lane when a snapshot is installed, or fails if no member
-   * will send one
+   *     will send one
    * @throws ConsensusException if the log cannot be opened
    */
   default CompletionStage<Void> fetchSnapshot(Supplier<SnapshotSink> sinks) {

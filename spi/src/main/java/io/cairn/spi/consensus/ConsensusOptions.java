@@ -20,15 +20,16 @@ import java.util.List;
  * @param waitingProposalsMax the maximum number of pending proposals (C6)
  * @param leaderLeaseReads whether a leader may serve reads without a round of heartbeats while it
  *     holds a lease from a quorum. This saves a round trip, but requires clocks that run at nearly
- * the same rate. The server never enables this option, and Cairn's own engine always confirms reads
+ *     the same rate. The server never enables this option, and Cairn's own engine always confirms
+ *     reads
  * @param snapshotBytesPerSecondMax the maximum rate at which a snapshot is sent to another member;
- * 0 for no limit
+ *     0 for no limit
  * @param goesOnAlone whether the member removes all others from its configuration and continues
  *     alone with everything in its log; this is {@code --force-new-cluster}, for clusters that have
  *     lost their majority permanently
  * @param hastensFirstElection whether a member shortens its first election timeout to about two
- * heartbeats if it can reach a majority. This is {@code
- *     --initial-election-tick-advance}, and must not be combined with {@code leaderLeaseReads}
+ *     heartbeats if it can reach a majority. This is {@code --initial-election-tick-advance}, and
+ *     must not be combined with {@code leaderLeaseReads}
  */
 public record ConsensusOptions(
     long clusterId,

@@ -5,7 +5,8 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 
-/** A plugin of the kind {@code CONSENSUS}. A server runs the plugin that {@code --consensus} names.
+/**
+ * A plugin of the kind {@code CONSENSUS}. A server runs the plugin that {@code --consensus} names.
  */
 @ThreadSafe
 public interface ConsensusPlugin extends Plugin {
@@ -27,7 +28,7 @@ public interface ConsensusPlugin extends Plugin {
    * @param context offers the options, the {@code EventLog} and the {@code Disk} of the data
    *     directory
    * @throws IllegalStateException if this engine cannot start from a backup. The default
-   * implementation always throws
+   *     implementation always throws
    */
   default void beginLog(PluginContext context, ConsensusOptions options, AppliedPoint point) {
     throw new IllegalStateException(

@@ -16,8 +16,7 @@ public interface Proposal {
   /**
    * Whether the proposer already has many proposals or bytes in flight. An engine may drop such a
    * proposal shortly before the limit on pending proposals is reached (C6), so that one client
-   * cannot fill the queue for
-   * all others.
+   * cannot fill the queue for all others.
    */
   default boolean isFromBusyClient() {
     return false;

@@ -18,8 +18,7 @@ public interface SharedLogPlugin extends ConsensusPlugin {
   /**
    * Returns the id of the cluster that the log belongs to, and creates the log if there is none.
    * The server calls this for a member without a data directory. The call may block until the log
-   * can be
-   * reached.
+   * can be reached.
    *
    * @param stopRequested completes when the server is asked to stop
    * @throws ConsensusException if a stop is requested first

@@ -9,9 +9,8 @@ import io.cairn.spi.store.Bytes;
  * (C13-C15).
  *
  * <p><b>Threads.</b> One lane of the engine, except {@link #install}. <b>Blocking.</b> Every method
- * may wait
- * for storage. <b>Failure.</b> An exception from {@link #install} terminates the process. Any other
- * exception only aborts the transfer.
+ * may wait for storage. <b>Failure.</b> An exception from {@link #install} terminates the process.
+ * Any other exception only aborts the transfer.
  */
 @OnLane("snapshot")
 public interface SnapshotSink extends AutoCloseable {
@@ -34,7 +33,7 @@ public interface SnapshotSink extends AutoCloseable {
    * the last part.
    *
    * @return the snapshot's position in the log, which equals the sender's {@link
-   * SnapshotSource#point}
+   *     SnapshotSource#point}
    */
   AppliedPoint complete();
 

@@ -9,22 +9,22 @@ import java.util.List;
  * Applies committed entries in order (C1, C2, C9).
  *
  * <p><b>Threads.</b> The apply lane, unless a method's documentation names another lane.
- * <b>Blocking.</b>
- * Applying may wait when unflushed state has reached its bound. <b>Failure.</b> Applying must
- * handle every entry: any exception terminates the process.
+ * <b>Blocking.</b> Applying may wait when unflushed state has reached its bound. <b>Failure.</b>
+ * Applying must handle every entry: any exception terminates the process.
  */
 @OnLane("apply")
 public interface StateMachine {
-  /** Returns the log position of the recovered state. The engine calls this once, before any other
-   * method. */
+  /**
+   * Returns the log position of the recovered state. The engine calls this once, before any other
+   * method.
+   */
   AppliedPoint appliedPoint();
 
   /**
    * Applies committed entries, publishes the outcome and then completes their proposals.
    *
    * @param entries one or more entries, in index order without gaps; the list belongs to the engine
-   * again when
-   *     the call returns
+   *     again when the call returns
    */
   void apply(List<CommittedEntry> entries);
 

@@ -9,8 +9,7 @@ import java.io.IOException;
  * Inspects the data directory of a member that is not running, on behalf of a consensus engine.
  *
  * <p>A server uses this interface before creating the engine. Without an implementation, the server
- * assumes
- * that the member has had contact with other members.
+ * assumes that the member has had contact with other members.
  */
 @ThreadSafe
 @FunctionalInterface
@@ -24,8 +23,7 @@ public interface StoppedMember {
   /**
    * Whether the data directory {@code disk} has a log, even an empty one. The server asks this only
    * about a member that has run before. Such a member must have a log to start. The default
-   * implementation leaves that
-   * check to the engine.
+   * implementation leaves that check to the engine.
    */
   default boolean hasLog(Disk disk) throws IOException {
     return true;

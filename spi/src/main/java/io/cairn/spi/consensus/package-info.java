@@ -57,7 +57,7 @@
  *       obtaining a read index and then checking the status.
  * </ul>
  *
- * <p>Each member may have its own log, as in Raft, or all may share one external log
- * ({@link io.cairn.spi.consensus.Consensus#needsMajority}).
+ * <p>Each member may have its own log, as in Raft, or all may share one external log ({@link
+ * io.cairn.spi.consensus.Consensus#needsMajority}).
  */
 package io.cairn.spi.consensus;

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Closing one connection can cancel thousands of waits at once. Without a limit, the resulting
  * deletions would overflow the store's write queue. The store would then refuse both the deletions
- * and the writes of
- * other clients.
+ * and the writes of other clients.
  */
 @ThreadSafe
 final class Departures {

@@ -30,7 +30,7 @@ public final class Locks {
    * @param key the key that exists as long as the lock is held; comparing it in a transaction makes
    *     a write depend on the lock
    * @param revision the revision at which the key was created; this revision increases with each
-   * new holder
+   *     new holder
    */
   public record Held(ResponseHeader header, Bytes key, long revision) {}
 

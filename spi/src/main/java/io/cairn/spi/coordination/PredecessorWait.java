@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Waits until a contender is the oldest. This class watches the next older key, and searches again
- * when
- * that key is deleted.
+ * when that key is deleted.
  *
  * <p>The steps are not chained into one future, so the memory of a wait does not grow with the
  * number of contenders that leave during the wait.
@@ -36,8 +35,10 @@ final class PredecessorWait {
     this.place = place;
   }
 
-  /** Begins to wait. Any thread may call this. The stage never completes if the client's call ends
-   * first. */
+  /**
+   * Begins to wait. Any thread may call this. The stage never completes if the client's call ends
+   * first.
+   */
   CompletionStage<Void> start() {
     wait.onEnd(this::stopWatching);
     search();

@@ -7,8 +7,8 @@ import java.util.List;
 /**
  * A directory tree of a member (X5, X6). Paths are relative, with {@code /} between names.
  *
- * <p><b>Threads.</b> Any thread that is never interrupted. An interrupt closes a file for all
- * its users. <b>Blocking.</b> Every method may block. <b>Failure.</b> {@link IOException}, whose
+ * <p><b>Threads.</b> Any thread that is never interrupted. An interrupt closes a file for all its
+ * users. <b>Blocking.</b> Every method may block. <b>Failure.</b> {@link IOException}, whose
  * message names the path.
  */
 @ThreadSafe

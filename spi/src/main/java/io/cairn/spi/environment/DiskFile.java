@@ -11,7 +11,7 @@ public interface DiskFile extends AutoCloseable {
    * Reads into the remaining space of {@code target} starting at file offset {@code at}.
    *
    * @return the number of bytes read, or -1 beyond the end of the file. A short read occurs only at
-   * the end of the file
+   *     the end of the file
    */
   int read(long at, ByteBuffer target) throws IOException;
 

@@ -9,7 +9,8 @@ public interface Rng {
   /** The next 64 random bits. */
   long next();
 
-  /** Returns a number from 0 (inclusive) to {@code bound} (exclusive). The bound must be positive.
+  /**
+   * Returns a number from 0 (inclusive) to {@code bound} (exclusive). The bound must be positive.
    */
   int below(int bound);
 

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  *
  * @param countMax the largest number of items in a batch
  * @param bytesDivisor the divisor of sizes. It is a power of two, so that a power-of-two size
- * remains a power of two
+ *     remains a power of two
  * @param timeDivisor the divisor of periods
  */
 public record Scale(int countMax, int bytesDivisor, int timeDivisor) {

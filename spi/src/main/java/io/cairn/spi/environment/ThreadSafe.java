@@ -7,8 +7,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Marks a type that any number of threads may use at once. The type's documentation gives the
- * details. */
+/**
+ * Marks a type that any number of threads may use at once. The type's documentation gives the
+ * details.
+ */
 @Documented
 @Retention(RetentionPolicy.CLASS)
 @Target(ElementType.TYPE)

@@ -30,8 +30,7 @@ import java.util.function.LongSupplier;
  *
  * <p>A connection is <i>small</i> if it holds at most 8 KiB, which is enough for a few small
  * requests. A small connection is never refused memory. It is evicted only if older small
- * connections fill the
- * limit.
+ * connections fill the limit.
  *
  * <table>
  * <caption>Policy</caption>
@@ -138,7 +137,7 @@ public final class ClientMemory implements MetricSource {
    * @param fixedBytes the memory of the idle connection; this memory does not count toward the
    *     connection's weight
    * @param evict closes the connection, and then the account, without waiting for the client. This
-   * action runs at most once, on any thread, and must not block
+   *     action runs at most once, on any thread, and must not block
    */
   public MemoryAccount open(String client, long fixedBytes, Runnable evict) {
     MemoryAccount account = new MemoryAccount(this, client, fixedBytes, evict);
@@ -197,8 +196,10 @@ public final class ClientMemory implements MetricSource {
     return usedBytes() + bytes <= limit;
   }
 
-  /** Changes the reservation of an account. The caller must then call {@link #settle} while holding
-   * no lock. */
+  /**
+   * Changes the reservation of an account. The caller must then call {@link #settle} while holding
+   * no lock.
+   */
   void reserve(long change, boolean isDeparting) {
     (isDeparting ? departing : staying).addAndGet(change);
   }

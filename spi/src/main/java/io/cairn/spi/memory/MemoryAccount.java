@@ -44,8 +44,10 @@ public final class MemoryAccount implements AutoCloseable {
   private long lastChargeNanos;
   private boolean isClosed;
 
-  /** This flag is written under the lock. It is read without the lock before each write to the
-   * connection. */
+  /**
+   * This flag is written under the lock. It is read without the lock before each write to the
+   * connection.
+   */
   private volatile boolean isEvicted;
 
   MemoryAccount(@Nullable ClientMemory memory, String client, long fixedBytes, Runnable evict) {

@@ -102,8 +102,10 @@ public final class Histogram {
     return bounds.clone();
   }
 
-  /** The number of values in each bucket. The counts are not cumulative: their sum is the total
-   * number of values. */
+  /**
+   * The number of values in each bucket. The counts are not cumulative: their sum is the total
+   * number of values.
+   */
   public long[] counts() {
     long[] now = new long[counts.length];
     for (int i = 0; i < now.length; i++) {

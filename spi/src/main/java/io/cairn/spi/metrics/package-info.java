@@ -4,11 +4,10 @@
  *
  * <p>A part keeps its counters in plain fields and reports the values on request. The part does not
  * know who reads the values. The reader is the server's endpoint {@code /metrics}, or the
- * OpenTelemetry SDK of a
- * program that embeds the server. A part without metrics need not implement anything. The server
- * looks for the
- * interface {@link MetricSource} on engines, consensus, networks and transports, and takes further
- * sources from the distribution's Dagger modules ({@code @IntoSet MetricSource}).
+ * OpenTelemetry SDK of a program that embeds the server. A part without metrics need not implement
+ * anything. The server looks for the interface {@link MetricSource} on engines, consensus, networks
+ * and transports, and takes further sources from the distribution's Dagger modules ({@code @IntoSet
+ * MetricSource}).
  *
  * <h2>Rules</h2>
  *

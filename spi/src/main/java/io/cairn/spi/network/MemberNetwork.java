@@ -19,7 +19,7 @@ public interface MemberNetwork extends PeerNetwork {
    *
    * @return the addresses bound, with the actual port where 0 was requested
    * @throws IOException if an address or a file cannot be used. The message names it, and no
-   * address stays bound
+   *     address stays bound
    */
   List<InetSocketAddress> bindSecured(List<ListenAddress> addresses) throws IOException;
 
@@ -35,11 +35,15 @@ public interface MemberNetwork extends PeerNetwork {
    */
   default void describeUntilStart(Bytes description) {}
 
-  /** Starts accepting connections from other members and connecting to them. The arguments identify
-   * this member. */
+  /**
+   * Starts accepting connections from other members and connecting to them. The arguments identify
+   * this member.
+   */
   void start(long clusterId, long memberId, long incarnation, long boot);
 
-  /** Closes all connections and releases the addresses. This method may be called even if the
-   * network was never started. */
+  /**
+   * Closes all connections and releases the addresses. This method may be called even if the
+   * network was never started.
+   */
   void stop();
 }

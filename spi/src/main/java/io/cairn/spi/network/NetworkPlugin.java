@@ -19,7 +19,7 @@ public interface NetworkPlugin extends Plugin {
    * @param requestBytesMax the largest request that this member accepts from a client
    * @param electionMillis the election timeout
    * @param connectionsMax the maximum number of incoming connections, given the available file
-   * descriptors
+   *     descriptors
    */
   record Options(
       List<String> advertisedUrls,

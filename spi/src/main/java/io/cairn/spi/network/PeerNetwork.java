@@ -52,7 +52,7 @@ public interface PeerNetwork {
      * Responds to one request; the stage may fail.
      *
      * @param isCertifiedFor a predicate on peer URLs. It is true if the caller has presented a
-     * verified peer certificate that is valid for the URL's host (N2)
+     *     verified peer certificate that is valid for the URL's host (N2)
      */
     CompletionStage<Bytes> respond(Predicate<String> isCertifiedFor, Bytes request);
   }

@@ -4,8 +4,10 @@ package io.cairn.spi.plugin;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.List;
 
-/** Reports the problems of a part. If a plugin's part implements this interface, the server runs
- * the check (P9). */
+/**
+ * Reports the problems of a part. If a plugin's part implements this interface, the server runs the
+ * check (P9).
+ */
 @ThreadSafe
 public interface HealthCheck {
   /** The current problems; empty if all is well. This method must not block. */

@@ -77,8 +77,10 @@ public record Option(
     return new Option(name, type, defaultValue, help, true, ignoredBecause);
   }
 
-  /** Returns a copy of this option that is accepted but has no effect. The server logs {@code
-   * reason} if the option is set. */
+  /**
+   * Returns a copy of this option that is accepted but has no effect. The server logs {@code
+   * reason} if the option is set.
+   */
   public Option ignored(String reason) {
     return new Option(name, type, defaultValue, help, secret, reason);
   }

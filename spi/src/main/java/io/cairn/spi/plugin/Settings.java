@@ -21,7 +21,8 @@ public interface Settings {
   /** Whether the operator has set this option. */
   boolean isGiven(String name);
 
-  /** Whether the values come from a configuration file. etcd validates such values more leniently.
+  /**
+   * Whether the values come from a configuration file. etcd validates such values more leniently.
    */
   boolean isFromFile();
 

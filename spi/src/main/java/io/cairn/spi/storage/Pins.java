@@ -7,10 +7,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A reference count for a native object: the last user frees the object. Using a freed native
- * object
- * would crash the process instead of throwing. Backends need this class for two reasons. Views
- * remain usable after their engine has failed (S7). Also, the process must not crash if a caller
- * violates S11 by closing the engine before its views.
+ * object would crash the process instead of throwing. Backends need this class for two reasons.
+ * Views remain usable after their engine has failed (S7). Also, the process must not crash if a
+ * caller violates S11 by closing the engine before its views.
  *
  * <p>The owner holds the first reference, called a pin, and releases that pin on close. An engine's
  * database is usually pinned by its views, and a view's snapshot by the view's reads and cursors.

@@ -37,8 +37,8 @@ public interface StorageEngine extends AutoCloseable {
   StorageSize size();
 
   /**
-   * Returns unused space to the file system, as far as the engine can do so online
-   * (S10). The call blocks until it is done, which may take a long time.
+   * Returns unused space to the file system, as far as the engine can do so online (S10). The call
+   * blocks until it is done, which may take a long time.
    */
   void reclaim();
 

@@ -14,7 +14,7 @@ import java.util.List;
  * @param nativeDirectory an existing directory where a backend may unpack native libraries, once
  * @param openFilesMax how many data files the engine may keep open, at least {@link
  *     #OPEN_FILES_MIN}. The limit excludes a few other files, such as the engine's lock file, its
- * log and the file being written
+ *     log and the file being written
  */
 public record StorageOptions(
     Path directory,
@@ -43,8 +43,10 @@ public record StorageOptions(
     }
   }
 
-  /** Creates options with a limit of 256 open files. That limit suits a process with a single
-   * engine. */
+  /**
+   * Creates options with a limit of 256 open files. That limit suits a process with a single
+   * engine.
+   */
   public StorageOptions(
       Path directory, List<Table> tables, long memoryBytesMax, Path nativeDirectory) {
     this(directory, tables, memoryBytesMax, nativeDirectory, OPEN_FILES_DEFAULT);

@@ -9,8 +9,7 @@ import java.util.List;
  * A stable view of an engine (S2).
  *
  * <p><b>Threads.</b> Any number of threads may read and open cursors concurrently. <b>Blocking.</b>
- * May block on
- * I/O. <b>Failure.</b> {@link StorageException}; for a closed view {@link
+ * May block on I/O. <b>Failure.</b> {@link StorageException}; for a closed view {@link
  * StorageException.Refused}.
  */
 @ThreadSafe

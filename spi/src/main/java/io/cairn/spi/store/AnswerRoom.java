@@ -10,13 +10,11 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>The account belongs to the transport, which knows when a response has been sent. The store
  * reserves memory from the account while collecting the data of a large response. All reservations
- * end
- * with the call.
+ * end with the call.
  *
  * <p>If memory runs out while a read collects data, the read releases its reservation. It then
- * either waits in a
- * queue ({@link #await}), or returns its result in parts ({@link #awaitTurn}, {@link
- * LongRangeResult}). A call that holds memory never waits for more, so there is no deadlock.
+ * either waits in a queue ({@link #await}), or returns its result in parts ({@link #awaitTurn},
+ * {@link LongRangeResult}). A call that holds memory never waits for more, so there is no deadlock.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Nothing blocks. <b>Failure.</b> See each method.
  */

@@ -13,10 +13,10 @@ import java.util.Objects;
  * nothing is copied between the store's memory and a response. Two slices are equal when their
  * bytes are; the order is that of unsigned bytes, as etcd orders keys.
  *
- * <p><b>Ownership.</b> The creator of a slice guarantees that the slice's bytes never change
- * again. {@link #array} gives readers the backing array so that they can copy from it in bulk; they
- * must not write to it. A slice keeps its whole backing array alive. To retain a small slice of a
- * large array, copy the slice with {@link #compact}.
+ * <p><b>Ownership.</b> The creator of a slice guarantees that the slice's bytes never change again.
+ * {@link #array} gives readers the backing array so that they can copy from it in bulk; they must
+ * not write to it. A slice keeps its whole backing array alive. To retain a small slice of a large
+ * array, copy the slice with {@link #compact}.
  *
  * <p><b>Threads.</b> Immutable; safe for publication through any happens-before edge.
  */
@@ -62,8 +62,10 @@ public final class Bytes implements Comparable<Bytes> {
     return of(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** The backing array. Callers must not modify it, and may read only the part given by {@link
-   * #offset} and {@link #length}. */
+  /**
+   * The backing array. Callers must not modify it, and may read only the part given by {@link
+   * #offset} and {@link #length}.
+   */
   public byte[] array() {
     return array;
   }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param certificateName the common name of the verified client certificate, or null
  * @param requireLeader whether the request must fail if this member has no known leader
  * @param viaGateway whether the request came through the JSON gateway, which presents no
- * certificate
+ *     certificate
  * @param call the call that carries the request. It signals its end, so that work can be cancelled.
- * It also accounts for the memory of the response
+ *     It also accounts for the memory of the response
  */
 public record Caller(
     @Nullable String token,

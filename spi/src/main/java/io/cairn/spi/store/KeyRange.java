@@ -18,7 +18,8 @@ package io.cairn.spi.store;
  */
 public record KeyRange(Bytes key, Bytes end) {
 
-  /** One zero byte. As a key, it is the smallest key. As a range end, it means "to the last key".
+  /**
+   * One zero byte. As a key, it is the smallest key. As a range end, it means "to the last key".
    */
   public static final Bytes ZERO = Bytes.of(new byte[] {0});
 

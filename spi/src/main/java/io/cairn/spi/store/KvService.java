@@ -47,8 +47,7 @@ public interface KvService {
   /**
    * The maximum total number of comparisons and operations in a transaction, including nested ones.
    * Each element takes two bytes on the wire and more than a hundred in memory, so a transport
-   * stops
-   * decoding at this number and responds with {@link Reason.TooManyOperations}.
+   * stops decoding at this number and responds with {@link Reason.TooManyOperations}.
    */
   default int txnElementsMax() {
     return TXN_ELEMENTS_MAX;

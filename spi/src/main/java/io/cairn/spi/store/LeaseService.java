@@ -55,11 +55,10 @@ public interface LeaseService {
 
   /**
    * Opens a stream of renewals. A caller that requires a leader is refused if there is no leader.
-   * Later
-   * renewals wait for a leader. The stream is closed only after a long time without a leader.
+   * Later renewals wait for a leader. The stream is closed only after a long time without a leader.
    *
    * @param end a callback that receives the reason when the stream must close. It is called at
-   * least once, on any thread
+   *     least once, on any thread
    * @throws StoreException if the caller requires a leader and there is none, or the member is a
    *     learner
    */

@@ -26,8 +26,7 @@ public non-sealed interface LongRangeResult extends RangeAnswer, AutoCloseable {
   /**
    * Returns the next part, which has at least one key-value. Call this method until the parts add
    * up to {@link #fieldBytes}. The stage fails for the same reasons as a range request, in
-   * particular if a compaction removes the revision
-   * meanwhile.
+   * particular if a compaction removes the revision meanwhile.
    */
   CompletionStage<List<Bytes>> next();
 

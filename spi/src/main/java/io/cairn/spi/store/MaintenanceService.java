@@ -77,8 +77,10 @@ public interface MaintenanceService {
   /** Hashes this member's database. */
   CompletionStage<Hash> hash(Caller caller);
 
-  /** Hashes this member's key history up to {@code revision}. A value of 0 means the current
-   * revision. */
+  /**
+   * Hashes this member's key history up to {@code revision}. A value of 0 means the current
+   * revision.
+   */
   CompletionStage<KvHash> hashKv(Caller caller, long revision);
 
   /** Opens a backup of this member. */

@@ -12,7 +12,8 @@ public sealed interface RangeAnswer permits RangeResult, LongRangeResult {
   /** Whether the limit truncated the result. */
   boolean more();
 
-  /** The number of keys in the range at the revision read, before the limit and filters are
-   * applied. */
+  /**
+   * The number of keys in the range at the revision read, before the limit and filters are applied.
+   */
   long count();
 }

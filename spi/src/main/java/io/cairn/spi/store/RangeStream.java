@@ -15,7 +15,7 @@ public interface RangeStream extends AutoCloseable {
    * One part.
    *
    * @param result its key-values; the fields {@code header}, {@code more} and {@code count} are set
-   * in the last part only
+   *     in the last part only
    * @param last whether this is the last part
    */
   record Part(RangeResult result, boolean last) {}

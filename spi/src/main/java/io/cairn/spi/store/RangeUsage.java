@@ -23,7 +23,7 @@ public record RangeUsage(long keys, List<SizedKey> sample, List<Bytes> recentWri
    *
    * @param sampleKeysMax the maximum size of the sample
    * @param writesMax the maximum number of recent writes to examine, including writes outside the
-   * range
+   *     range
    */
   public record Request(KeyRange range, int sampleKeysMax, int writesMax) {}
 

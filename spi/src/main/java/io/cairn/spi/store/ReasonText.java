@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.store;
 
-/** The error messages that Java callers get for refused requests. Each protocol has its own table
- * of messages. */
+/**
+ * The error messages that Java callers get for refused requests. Each protocol has its own table of
+ * messages.
+ */
 final class ReasonText {
   private ReasonText() {}
 
-  /** Describes {@code reason} in a sentence, followed by the reason's name and details in
-   * parentheses. */
+  /**
+   * Describes {@code reason} in a sentence, followed by the reason's name and details in
+   * parentheses.
+   */
   static String of(Reason reason) {
     String name = reason.toString();
     return sentence(reason)

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.store;
 
-/** A refused request (V7). The exception has no stack trace, because a refusal is a normal
- * response. */
+/**
+ * A refused request (V7). The exception has no stack trace, because a refusal is a normal response.
+ */
 public final class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

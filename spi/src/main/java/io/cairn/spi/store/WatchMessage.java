@@ -33,7 +33,7 @@ public sealed interface WatchMessage {
    * The watcher was cancelled.
    *
    * @param compactRevision the compact revision if a compaction removed revisions that the watcher
-   * still needed; otherwise 0
+   *     still needed; otherwise 0
    * @param reason the reason, unless a compaction or the client cancelled the watcher
    */
   record Canceled(

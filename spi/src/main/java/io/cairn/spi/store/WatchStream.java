@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The transport calls {@link #next} and sends the messages as long as the client reads them.
  * When {@code next} returns null, the transport pauses until the store wakes it. The store buffers
- * no encoded messages:
- * a slow client costs a bounded number of revision numbers per watcher.
+ * no encoded messages: a slow client costs a bounded number of revision numbers per watcher.
  *
  * <p><b>Threads.</b> One at a time. <b>Blocking.</b> Never: the store reads from the engine on a
  * separate lane and then wakes the stream.
@@ -23,8 +22,10 @@ public interface WatchStream extends AutoCloseable {
   /** Adds a watcher. The result is delivered as a message, and results arrive in request order. */
   void create(WatchRequest request);
 
-  /** Cancels a watcher. The watcher's last message confirms the cancellation. Unknown ids are
-   * ignored. */
+  /**
+   * Cancels a watcher. The watcher's last message confirms the cancellation. Unknown ids are
+   * ignored.
+   */
   void cancel(long watchId);
 
   /** Requests a progress message for the whole stream, as etcd's manual progress requests do. */
@@ -40,13 +41,11 @@ public interface WatchStream extends AutoCloseable {
   /**
    * Rereads the events of the last message that {@link #next} returned. Under memory pressure, a
    * transport drops these events before a slow client has received all of them. The transport does
-   * not
-   * call {@link #next} until the client has received the whole message.
+   * not call {@link #next} until the client has received the whole message.
    *
    * @return a stage that completes on any thread with the same events. The stage fails if the
-   * events are no
-   *     longer available or the store cannot read them again. After a failure, the transport ends
-   *     the stream with an error that makes clients resume their watches
+   *     events are no longer available or the store cannot read them again. After a failure, the
+   *     transport ends the stream with an error that makes clients resume their watches
    */
   default CompletionStage<List<Bytes>> readAgain() {
     return CompletableFuture.failedStage(new StoreException(new Reason.Stopped()));

@@ -59,8 +59,10 @@ public final class WireCursor {
     throw malformed("a varint is longer than ten bytes");
   }
 
-  /** Converts a number from this message to an {@code int}. The message is reported as malformed if
-   * the number does not fit. */
+  /**
+   * Converts a number from this message to an {@code int}. The message is reported as malformed if
+   * the number does not fit.
+   */
   public int toInt(long number) {
     if (number != (int) number) {
       throw malformed("a number is out of range");

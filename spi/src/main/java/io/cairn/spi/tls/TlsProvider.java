@@ -81,7 +81,7 @@ public interface TlsProvider {
    * A context for connections to a service outside the cluster, from PEM files.
    *
    * @throws IOException naming the file that cannot be used. A provider that does not read files
-   * always throws, as the default implementation does
+   *     always throws, as the default implementation does
    */
   default SSLContext clientContext(ClientFiles files) throws IOException {
     throw new IOException("this server has no TLS plugin that reads PEM files");

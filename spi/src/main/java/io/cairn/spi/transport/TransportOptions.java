@@ -11,7 +11,7 @@ package io.cairn.spi.transport;
  * @param keepAliveIntervalMillis the idle time after which the server pings, 0 for never
  * @param keepAliveTimeoutMillis how long the server waits for the response to a ping
  * @param connectionsMax the maximum number of client connections, at least one. The limit reflects
- * the available file descriptors. Further connections are accepted when others have closed
+ *     the available file descriptors. Further connections are accepted when others have closed
  * @param measuresDurations whether the transport measures how long calls take, which costs more
  *     than counting them
  */

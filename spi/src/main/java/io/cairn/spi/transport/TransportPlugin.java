@@ -19,8 +19,10 @@ public interface TransportPlugin extends Plugin {
   /** The capability of serving etcd's API on the addresses of {@code --listen-client-urls}. */
   String CLIENT_URLS = "client-urls";
 
-  /** The addresses configured in this plugin's options. If the list is empty, the transport is not
-   * started. */
+  /**
+   * The addresses configured in this plugin's options. If the list is empty, the transport is not
+   * started.
+   */
   default List<ListenAddress> addresses(Settings settings) {
     return List.of();
   }

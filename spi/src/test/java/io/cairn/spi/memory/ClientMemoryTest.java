@@ -103,8 +103,10 @@ final class ClientMemoryTest {
     assertThat(evicted).containsOnly("stalled");
   }
 
-  /** Other threads keep charging memory while one thread evicts. The callback simulates those
-   * threads. */
+  /**
+   * Other threads keep charging memory while one thread evicts. The callback simulates those
+   * threads.
+   */
   @Test
   void growthDuringAnEvictionIsNotPaidForByLighterConnections() {
     open("busy").newCharge().add(100 * KIB);

@@ -15,7 +15,7 @@ final class ArchiveCommands {
    * The parent command.
    *
    * @param arguments the command line. This method declares any archive plugin options found there,
-   * and the plugins validate them later. This way, other commands need not load any plugin
+   *     and the plugins validate them later. This way, other commands need not load any plugin
    */
   static CommandSpec specification(
       BackendSource backends,

@@ -79,8 +79,7 @@ final class ArchiveVerifyCommand implements Cairnutl.Command {
 
   /**
    * Records the verification. If recording fails, this logs only a warning, because the command may
-   * run
-   * with read-only credentials.
+   * run with read-only credentials.
    */
   private static void record(Timeline timeline, Point point, EventLog log) {
     log.info(

@@ -14,8 +14,10 @@ import picocli.CommandLine.Model.OptionSpec;
 final class ArgumentOrder {
   private ArgumentOrder() {}
 
-  /** Returns the names of the subcommands of {@code root} first, then all other arguments in their
-   * original order. */
+  /**
+   * Returns the names of the subcommands of {@code root} first, then all other arguments in their
+   * original order.
+   */
   static List<String> commandsFirst(CommandSpec root, List<String> arguments) {
     List<String> ordered = new ArrayList<>(arguments);
     CommandSpec group = root;

@@ -18,7 +18,7 @@ public interface BackendSource {
    *
    * @param pluginsDir the directory of drop-in jars; if empty, the server's default
    * @throws ToolException if there is no such backend, or if a drop-in is invalid. For an unknown
-   * backend, the message lists the available names
+   *     backend, the message lists the available names
    */
   StorageBackend require(String name, Optional<Path> pluginsDir) throws ToolException;
 

@@ -38,7 +38,7 @@ public interface ClusterFounding {
    * The founding members that a server derives from these options.
    *
    * @throws ToolException if the options contradict each other. The message is the same as the
-   * server's
+   *     server's
    */
   Founders decide(Origin origin) throws ToolException;
 

@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Writes events in the console format of etcd's tools: time, level, message and fields, separated
- * by tabs. */
+/**
+ * Writes events in the console format of etcd's tools: time, level, message and fields, separated
+ * by tabs.
+ */
 record ConsoleLog(PrintStream out) implements EventLog {
   @Override
   public boolean writes(Level level) {

@@ -6,8 +6,10 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** The examples at the end of the help. A command shows its own examples and those of its
- * subcommands. */
+/**
+ * The examples at the end of the help. A command shows its own examples and those of its
+ * subcommands.
+ */
 final class Examples {
   /** The arguments are separated by single spaces. */
   record Example(String purpose, String arguments) {}

@@ -15,8 +15,7 @@ import picocli.CommandLine.ParseResult;
  * {@code cairnutl migrate}: changes the backend of a stopped member.
  *
  * <p>In etcdutl, this command changes the version of etcd's storage. Cairn recognizes etcdutl's
- * flags: a
- * request for the current version succeeds, and others are refused with an explanation.
+ * flags: a request for the current version succeeds, and others are refused with an explanation.
  */
 final class MigrateCommand implements Cairnutl.Command {
   private static final String FROM = "--from";

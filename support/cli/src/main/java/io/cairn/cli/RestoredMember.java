@@ -34,8 +34,7 @@ import picocli.CommandLine.ParseResult;
 /**
  * The data directory that a restore creates for a member of a new cluster. After a crash, the
  * server refuses the incomplete directory ({@link NewDirectory}). After any other failure, the
- * directory is
- * removed.
+ * directory is removed.
  */
 final class RestoredMember {
   static final String BACKEND = "--backend";
@@ -162,8 +161,9 @@ final class RestoredMember {
     }
   }
 
-  /** Requires an existing directory to be empty, because a failed restore would delete its
-   * contents. */
+  /**
+   * Requires an existing directory to be empty, because a failed restore would delete its contents.
+   */
   private static void refuseContent(String option, Path directory) throws ToolException {
     if (!Files.exists(directory)) {
       return;
@@ -235,8 +235,10 @@ final class RestoredMember {
     return content;
   }
 
-  /** Creates the log. On failure, this adds the directory to the error message, because the log
-   * reports only the cause. */
+  /**
+   * Creates the log. On failure, this adds the directory to the error message, because the log
+   * reports only the cause.
+   */
   private void beginLog(MemberIdentity identity, AppliedPoint point) throws ToolException {
     try {
       founding.beginLog(disk, identity, point, log);

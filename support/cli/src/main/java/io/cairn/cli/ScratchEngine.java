@@ -26,8 +26,10 @@ import picocli.CommandLine.ParseResult;
 final class ScratchEngine implements AutoCloseable {
   private static final String DIRECTORY = "--scratch-dir";
 
-  /** A placeholder member, because a backup file must name at least one. A restore replaces the
-   * placeholder. */
+  /**
+   * A placeholder member, because a backup file must name at least one. A restore replaces the
+   * placeholder.
+   */
   private static final List<ConfigurationChange> FOUNDERS =
       List.of(
           MemberChange.ofInitialMember(1, "default", List.of("http://localhost:2380")).encode());

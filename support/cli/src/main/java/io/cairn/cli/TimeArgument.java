@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses a time in human-readable form. A string that could mean more than one instant is refused.
+/**
+ * Parses a time in human-readable form. A string that could mean more than one instant is refused.
  */
 final class TimeArgument {
   private static final String FORMS =
@@ -33,7 +34,7 @@ final class TimeArgument {
    *
    * @param zone the time zone to use if the string does not specify one
    * @throws IllegalArgumentException if the time is invalid or after {@code now}. The message gives
-   * the reason
+   *     the reason
    */
   static Instant parse(String given, Instant now, ZoneId zone) {
     String text = given.replaceAll("[\\s\\p{Z}]+", " ").strip();

@@ -26,8 +26,10 @@ public final class ToolException extends Exception {
     this.exitCode = exitCode;
   }
 
-  /** Creates an exception with a cause. If {@code message} is null, the message is taken from the
-   * cause. */
+  /**
+   * Creates an exception with a cause. If {@code message} is null, the message is taken from the
+   * cause.
+   */
   public ToolException(@Nullable String message, Throwable cause) {
     super(message == null ? cause.toString() : message, cause);
     this.exitCode = GENERAL;

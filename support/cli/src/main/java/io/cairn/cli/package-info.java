@@ -4,9 +4,8 @@
  * It never connects to a running member.
  *
  * <p>This package does not depend on any backend or consensus engine. The distribution provides
- * them ({@link
- * io.cairn.cli.BackendSource}, {@link io.cairn.cli.ClusterFounding}), so its tool supports exactly
- * what its server supports. Start reading at {@link io.cairn.cli.Cairnutl}.
+ * them ({@link io.cairn.cli.BackendSource}, {@link io.cairn.cli.ClusterFounding}), so its tool
+ * supports exactly what its server supports. Start reading at {@link io.cairn.cli.Cairnutl}.
  */
 @NullMarked
 package io.cairn.cli;

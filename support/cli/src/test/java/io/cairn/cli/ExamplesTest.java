@@ -17,8 +17,10 @@ final class ExamplesTest {
     assertThat(ToolRun.of("version", "--help").out()).doesNotContain("Examples:");
   }
 
-  /** The test searches the help text, because picocli ignores unknown flags when given {@code
-   * --help}. */
+  /**
+   * The test searches the help text, because picocli ignores unknown flags when given {@code
+   * --help}.
+   */
   @Test
   void examplesUseOnlyDocumentedFlags() {
     for (Examples.Example example : Examples.ALL) {

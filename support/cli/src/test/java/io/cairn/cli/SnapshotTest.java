@@ -270,7 +270,8 @@ final class SnapshotTest {
     assertThat(data.toFile().list()).hasSize(1);
   }
 
-  /** Checking a large backup takes minutes. A server may start on the directory during that time.
+  /**
+   * Checking a large backup takes minutes. A server may start on the directory during that time.
    */
   @ParameterizedTest
   @ValueSource(booleans = {true, false})

@@ -17,7 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Founds clusters whose members have one URL each. Each member's log records its starting point.
+/**
+ * Founds clusters whose members have one URL each. Each member's log records its starting point.
  */
 final class TestFounding implements ClusterFounding {
   static final String LOG = MemberDirectory.WAL + "/log";

@@ -13,8 +13,8 @@ import java.util.function.Function;
  * The operations of a {@link CairnClient} as futures.
  *
  * <p>Each operation runs on a new virtual thread. The future's dependent actions run on the same
- * thread and may block. Concurrent operations may execute in any order.
- * Cancelling a future interrupts its operation.
+ * thread and may block. Concurrent operations may execute in any order. Cancelling a future
+ * interrupts its operation.
  */
 @ThreadSafe
 public final class AsyncClient {

@@ -21,8 +21,7 @@ final class BlockingCall implements Caller.Call, AutoCloseable {
 
   /**
    * Waits for a task and runs it. If the deadline passes first, this method ends the call. Later
-   * invocations
-   * wait without a deadline for the request that is still in flight.
+   * invocations wait without a deadline for the request that is still in flight.
    */
   void runNextTask(long deadlineNanos) throws InterruptedException {
     Runnable task =

@@ -127,8 +127,8 @@ public final class CairnClient implements AutoCloseable {
    *
    * <p>If another client writes the key first, {@code function} is called again with the newer
    * value, so the function must be free of side effects. If the function throws, the key stays
-   * unchanged. A write
-   * whose {@linkplain CairnException#isOutcomeUnknown outcome is unknown} is not retried.
+   * unchanged. A write whose {@linkplain CairnException#isOutcomeUnknown outcome is unknown} is not
+   * retried.
    *
    * @param function computes the new value from the old one, which is empty for a missing key
    * @throws IllegalStateException if the old value is not valid UTF-8
@@ -138,8 +138,10 @@ public final class CairnClient implements AutoCloseable {
         .toUtf8();
   }
 
-  /** Works like {@link #update(String, Function)}, but passes {@code initial} to the function if
-   * the key is missing. */
+  /**
+   * Works like {@link #update(String, Function)}, but passes {@code initial} to the function if the
+   * key is missing.
+   */
   public String update(String key, String initial, UnaryOperator<String> function) {
     return update(key, old -> function.apply(old.orElse(initial)));
   }
@@ -209,8 +211,7 @@ public final class CairnClient implements AutoCloseable {
    * Grants a lease and renews it until it is closed.
    *
    * @param ttl how long the lease outlives this process. The TTL is rounded up to whole seconds and
-   * to
-   *     the store's minimum, which is two seconds by default
+   *     to the store's minimum, which is two seconds by default
    */
   public Lease lease(Duration ttl) {
     return Lease.keptAlive(session, ttl);

@@ -39,8 +39,10 @@ final class ChangeFeed {
   private @Nullable WatchStream stream;
   private long nextRevision;
 
-  /** Creates a feed that starts at {@code revision}. If {@code revision} is 0, the feed starts
-   * after the current revision. */
+  /**
+   * Creates a feed that starts at {@code revision}. If {@code revision} is 0, the feed starts after
+   * the current revision.
+   */
   ChangeFeed(StoreService store, Keys keys, long revision) {
     this.store = store;
     this.keys = keys;

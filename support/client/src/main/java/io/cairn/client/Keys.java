@@ -34,8 +34,10 @@ public sealed class Keys permits Key {
     return new Keys(KeyRange.prefix(Bytes.of(prefix.clone())));
   }
 
-  /** Selects the keys from {@code from} (inclusive) to {@code to} (exclusive). {@code to} must be
-   * greater than {@code from}. */
+  /**
+   * Selects the keys from {@code from} (inclusive) to {@code to} (exclusive). {@code to} must be
+   * greater than {@code from}.
+   */
   public static Keys between(String from, String to) {
     return between(Utf8.encode(from), Utf8.encode(to));
   }

@@ -29,8 +29,10 @@ public final class Leadership implements AutoCloseable {
     return lock.fencingToken();
   }
 
-  /** Returns true until the leadership is closed or known to be lost. This does not contact the
-   * store. */
+  /**
+   * Returns true until the leadership is closed or known to be lost. This does not contact the
+   * store.
+   */
   public boolean isHeld() {
     return lock.isHeld();
   }

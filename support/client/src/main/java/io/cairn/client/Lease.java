@@ -39,8 +39,10 @@ public final class Lease implements AutoCloseable {
   /** Completes after the first attempt to revoke the lease. */
   private final CompletableFuture<Void> revoked = new CompletableFuture<>();
 
-  /** The earliest time at which the store may let the lease expire. Only the renewer writes this
-   * field. */
+  /**
+   * The earliest time at which the store may let the lease expire. Only the renewer writes this
+   * field.
+   */
   private volatile long deadlineNanos;
 
   private Lease(Session session, LeaseService.Granted granted, long sentNanos) {
@@ -86,7 +88,8 @@ public final class Lease implements AutoCloseable {
     return ttl;
   }
 
-  /** Returns true until the lease is closed or known to be lost. This does not contact the store.
+  /**
+   * Returns true until the lease is closed or known to be lost. This does not contact the store.
    */
   public boolean isAlive() {
     if (remainingNanos() <= 0) {

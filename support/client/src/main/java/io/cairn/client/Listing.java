@@ -19,8 +19,8 @@ import java.util.stream.StreamSupport;
  * The entries of some keys at one revision, in key order.
  *
  * <p>An iteration fetches pages lazily, so a listing may be larger than the heap. A listing need
- * not be closed. An iteration throws {@link CairnException} if the revision is compacted
- * in the meantime.
+ * not be closed. An iteration throws {@link CairnException} if the revision is compacted in the
+ * meantime.
  */
 @ThreadSafe
 public final class Listing implements Iterable<Entry> {
@@ -43,8 +43,10 @@ public final class Listing implements Iterable<Entry> {
     this.revision = revision == 0 ? first.header().revision() : revision;
   }
 
-  /** The revision of the listing. A watch from the next revision continues the listing without a
-   * gap. */
+  /**
+   * The revision of the listing. A watch from the next revision continues the listing without a
+   * gap.
+   */
   public long revision() {
     return revision;
   }

@@ -8,9 +8,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A held lock. It excludes all other holders of the same name, including {@code etcdctl lock} and
- * etcd's
- * client libraries. Waiters are served in order of arrival. The lock is not reentrant, and any
- * thread may close it.
+ * etcd's client libraries. Waiters are served in order of arrival. The lock is not reentrant, and
+ * any thread may close it.
  *
  * <p>A process can pause for longer than the TTL and then continue as if it held the lock. Guard
  * writes to the store with {@link #isStillHeld}. Guard writes to other systems with {@link

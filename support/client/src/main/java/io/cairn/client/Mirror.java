@@ -19,9 +19,8 @@ import java.util.function.Supplier;
  *
  * <p>The copy always equals the store at some revision, so a transaction is never partly visible.
  * The copy lags behind the store. The lag is unbounded while the member is cut off from its
- * cluster; see {@link
- * #sync}. If changes are compacted before they arrive, the mirror lists the keys again and reports
- * the differences to its listener.
+ * cluster; see {@link #sync}. If changes are compacted before they arrive, the mirror lists the
+ * keys again and reports the differences to its listener.
  *
  * <p>A mirror fails if its listener throws. Reads then throw {@link IllegalStateException} instead
  * of returning stale data.
@@ -89,8 +88,10 @@ public final class Mirror implements AutoCloseable {
     watch.sync();
   }
 
-  /** Completes when the copy stops following the store. The future completes exceptionally if the
-   * mirror has failed. */
+  /**
+   * Completes when the copy stops following the store. The future completes exceptionally if the
+   * mirror has failed.
+   */
   public CompletableFuture<Void> ended() {
     return watch.ended();
   }

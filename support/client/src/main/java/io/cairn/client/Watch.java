@@ -14,9 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The listener runs on the watch's virtual thread and may block. Undelivered changes remain in
  * the store. The watch resumes automatically after an interruption. It fails if the listener
- * throws, or if
- * changes are compacted before they have been delivered. The failure is passed to {@link #ended}
- * and to the uncaught exception handler, which prints it by default.
+ * throws, or if changes are compacted before they have been delivered. The failure is passed to
+ * {@link #ended} and to the uncaught exception handler, which prints it by default.
  */
 @ThreadSafe
 public final class Watch implements AutoCloseable {
@@ -36,8 +35,10 @@ public final class Watch implements AutoCloseable {
   /** The revision up to which all changes have been delivered. Guarded by {@link #feed}. */
   private long delivered;
 
-  /** The changes of whole revisions. With this batch, all changes up to {@code revision} have been
-   * reported. */
+  /**
+   * The changes of whole revisions. With this batch, all changes up to {@code revision} have been
+   * reported.
+   */
   record Batch(List<Change> changes, long revision) {}
 
   /** The receiver of a watch's batches. */
@@ -61,8 +62,10 @@ public final class Watch implements AutoCloseable {
     this.feed = new ChangeFeed(session.store(), keys, revision);
   }
 
-  /** Starts a watch at {@code revision}, and waits until the watch is established. A value of 0
-   * means the next revision. */
+  /**
+   * Starts a watch at {@code revision}, and waits until the watch is established. A value of 0
+   * means the next revision.
+   */
   static Watch start(Session session, Keys keys, long revision, Subscriber subscriber) {
     Watch watch = new Watch(session, keys, revision, subscriber);
     session.register(watch.resource, () -> "watch " + keys);
@@ -114,8 +117,10 @@ public final class Watch implements AutoCloseable {
     }
   }
 
-  /** Completes after the last call of the listener. The future completes exceptionally if the watch
-   * has failed. */
+  /**
+   * Completes after the last call of the listener. The future completes exceptionally if the watch
+   * has failed.
+   */
   public CompletableFuture<Void> ended() {
     return ended.copy();
   }

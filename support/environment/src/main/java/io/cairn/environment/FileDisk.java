@@ -116,8 +116,7 @@ public final class FileDisk implements Disk {
     /**
      * The maximum size of one transfer from a heap buffer. The JDK copies the data through a native
      * buffer of the same size, and caches that buffer per thread. Transferring a whole log segment
-     * at once would cost each
-     * thread 16 MB.
+     * at once would cost each thread 16 MB.
      */
     private static final int HEAP_PIECE_BYTES = 256 << 10;
 

@@ -7,7 +7,7 @@ package io.cairn.environment;
  * @param name the lane
  * @param tasks tasks run
  * @param wakeUps how often the lane was idle when a task arrived; tasks per wake-up is its batch
- * size
+ *     size
  * @param busyNanos time spent between waking up and becoming idle
  * @param waiting tasks submitted and not started
  * @param oldestNanos how long the lane has been busy without becoming idle, an upper bound of the

@@ -100,8 +100,10 @@ public record SystemMemory(long totalBytes, long availableBytes) {
     return Math.min(number.orElseThrow(), Long.MAX_VALUE >> 10) << 10;
   }
 
-  /** Returns the first number that follows {@code label} in a line. The value "max" counts as
-   * absent. */
+  /**
+   * Returns the first number that follows {@code label} in a line. The value "max" counts as
+   * absent.
+   */
   private static OptionalLong number(List<String> lines, String label) {
     for (String line : lines) {
       if (line.startsWith(label)) {

@@ -24,8 +24,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Applies a timeout to the calls of an object store. Each call runs on a separate thread, and
- * is abandoned at the timeout or when the store is closed. So a hanging connection or network file
+ * Applies a timeout to the calls of an object store. Each call runs on a separate thread, and is
+ * abandoned at the timeout or when the store is closed. So a hanging connection or network file
  * system cannot keep a member from stopping. Unchecked exceptions of the store become {@link
  * IOException}s, so a defective plugin cannot terminate the member.
  */

@@ -20,9 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With TLS 1.3 a client can send its request and close its sending side while the server is
  * still verifying the client's certificate. The end of the input would close the connection before
- * the request has
- * been decrypted. The handler that keeps a half-closed connection open is not installed yet at that
- * point.
+ * the request has been decrypted. The handler that keeps a half-closed connection open is not
+ * installed yet at that point.
  *
  * <p>The remote side has {@link TlsHandshake#SECONDS_MAX} for its part of the handshake. The time
  * that steps spend queued or running is not counted. Otherwise a burst of clients would time out

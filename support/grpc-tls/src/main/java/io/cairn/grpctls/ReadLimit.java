@@ -7,12 +7,14 @@ import io.netty.channel.ChannelHandlerContext;
 
 /**
  * Stops reading from a socket after a few bytes, until this handler is removed from the pipeline.
- * While a
- * slow step of a handshake is pending, Netty's TLS handler buffers all input without a limit.
+ * While a slow step of a handshake is pending, Netty's TLS handler buffers all input without a
+ * limit.
  */
 final class ReadLimit extends ChannelDuplexHandler {
-  /** The read limit, which is enough for a short request after the handshake. The last read may
-   * exceed the limit. */
+  /**
+   * The read limit, which is enough for a short request after the handshake. The last read may
+   * exceed the limit.
+   */
   static final int BYTES_MAX = 16 << 10;
 
   private long bytes;

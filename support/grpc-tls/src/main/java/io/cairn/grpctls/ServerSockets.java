@@ -108,8 +108,10 @@ public final class ServerSockets {
     return connections.close();
   }
 
-  /** Closes all sockets immediately. Stopping the event loop is not enough, because that may leave
-   * sockets open. */
+  /**
+   * Closes all sockets immediately. Stopping the event loop is not enough, because that may leave
+   * sockets open.
+   */
   public void stop() {
     ChannelGroupFuture closed = drain();
     connections.forEach(Eviction::closeAtOnce);

@@ -42,7 +42,8 @@ public final class TlsGate {
    */
   static final int UNFINISHED_MAX = 4096;
 
-  /** The estimated memory for the keys, transcript and buffers of a handshake, excluding its input.
+  /**
+   * The estimated memory for the keys, transcript and buffers of a handshake, excluding its input.
    */
   static final int HANDSHAKE_BYTES = 16 << 10;
 

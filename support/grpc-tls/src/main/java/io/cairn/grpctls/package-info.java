@@ -5,8 +5,7 @@
  *
  * <p>A {@code TlsGate} precedes gRPC on accepted connections and a {@code TlsDialer} on outgoing
  * ones. gRPC sees a connection only after a successful handshake. Slow handshake steps run on
- * separate
- * threads, so that event loops do not wait.
+ * separate threads, so that event loops do not wait.
  *
  * <p>{@code ServerSockets} binds addresses; {@code UnixSocket} prepares Unix sockets. {@code
  * Eviction} decides which connection is closed when too many are unidentified.

@@ -44,7 +44,8 @@ final class HandshakeQueueTest {
     }
   }
 
-  /** Runs tasks, alternating between {@code take} and {@code poll}, because thread pools use both.
+  /**
+   * Runs tasks, alternating between {@code take} and {@code poll}, because thread pools use both.
    */
   private void runNext(int count) throws InterruptedException {
     for (int i = 0; i < count; i++) {

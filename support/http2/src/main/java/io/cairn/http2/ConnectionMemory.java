@@ -36,8 +36,7 @@ public final class ConnectionMemory {
 
   /**
    * Opens the account of {@code channel}. This must be called before the first read, unless the
-   * channel has been {@linkplain
-   * #prepare prepared}.
+   * channel has been {@linkplain #prepare prepared}.
    *
    * @param fixedBytes the memory of the channel while it is idle
    */

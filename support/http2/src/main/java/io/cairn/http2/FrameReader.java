@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Splits the input of a connection into frames, and makes all checks that need no stream state.
  *
  * <p>Frames are parsed in an array that the event loop owns. Between reads a connection keeps only
- * an
- * incomplete frame or header block. That data is stored off-heap and charged to the connection.
+ * an incomplete frame or header block. That data is stored off-heap and charged to the connection.
  */
 @OnLane("event loop of the connection")
 final class FrameReader {

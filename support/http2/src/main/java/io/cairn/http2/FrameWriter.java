@@ -65,8 +65,7 @@ final class FrameWriter {
 
   /**
    * Called when the peer has limited its header table. The next header block must acknowledge the
-   * change
-   * (RFC 7541, 4.2).
+   * change (RFC 7541, 4.2).
    */
   void tableSizeChanged() {
     owesTableSize = true;

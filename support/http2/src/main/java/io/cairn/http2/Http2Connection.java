@@ -36,8 +36,7 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p>The connection's receive window is refilled at once, so that a waiting stream does not block
- * other streams.
- * The stream windows bound the data that is received but not yet processed.
+ * other streams. The stream windows bound the data that is received but not yet processed.
  *
  * <p>Streams and buffers are charged to the channel's {@link ConnectionMemory memory account}. If
  * the account has too little memory, a request is refused before its stream is opened.
@@ -265,8 +264,10 @@ final class Http2Connection {
     return stream;
   }
 
-  /** Looks up a stream. Returns null if the stream is closed, because its frames may still have
-   * been in flight (RFC 9113, 5.1). */
+  /**
+   * Looks up a stream. Returns null if the stream is closed, because its frames may still have been
+   * in flight (RFC 9113, 5.1).
+   */
   private @Nullable Http2Stream find(int id) throws ProtocolViolation {
     require(
         (id & 1) == 1 && id <= lastOpened, "received a frame for a stream that was never opened");

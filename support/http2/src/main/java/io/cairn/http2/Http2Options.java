@@ -6,13 +6,13 @@ package io.cairn.http2;
  *
  * @param streamsMax how many streams may be open at a time
  * @param streamWindowBytes the bytes that the peer may send on a new stream. The value must be at
- * least the protocol's default, because the peer may use that default until it has read the
- * settings
+ *     least the protocol's default, because the peer may use that default until it has read the
+ *     settings
  * @param clientPingMillisMin the shortest interval between pings of a client that gets no
  *     responses, 0 to accept any ping
  * @param idleMillis the idle time after which this side pings, 0 for never
  * @param pingTimeoutMillis the further idle time after which this side closes the connection, 0 for
- * never
+ *     never
  */
 public record Http2Options(
     int streamsMax,

@@ -184,8 +184,7 @@ public final class Http2Stream {
 
   /**
    * Ends the response by sending the trailers {@code last} after all queued data. If {@code last}
-   * is empty, no trailers are
-   * sent.
+   * is empty, no trailers are sent.
    */
   public void writeTrailers(HeaderBlock last) {
     if (isEnding()) {

@@ -7,10 +7,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
  * Decodes the Huffman code of header strings (RFC 7541, 5.2 and appendix B).
  *
  * <p>The code is canonical: codes are assigned in ascending order, first by length and then by
- * symbol. So the code
- * lengths define the whole code. To decode a symbol, the decoder finds the shortest length whose
- * limit is greater than the next 32 bits of input. Letters and digits have five to eight bits, so
- * decoding one takes at most four comparisons.
+ * symbol. So the code lengths define the whole code. To decode a symbol, the decoder finds the
+ * shortest length whose limit is greater than the next 32 bits of input. Letters and digits have
+ * five to eight bits, so decoding one takes at most four comparisons.
  */
 final class Huffman {
   private static final int BITS_MIN = 5;
@@ -37,8 +36,10 @@ final class Huffman {
   /** For each code length, the value after the last code, padded to 32 bits. */
   private static final long[] LIMITS = new long[BITS_MAX + 1];
 
-  /** For each code length, the offset to add to a code to get the symbol's index in {@link
-   * #SYMBOLS}. */
+  /**
+   * For each code length, the offset to add to a code to get the symbol's index in {@link
+   * #SYMBOLS}.
+   */
   private static final int[] OFFSETS = new int[BITS_MAX + 1];
 
   static {

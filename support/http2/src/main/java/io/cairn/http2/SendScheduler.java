@@ -53,7 +53,8 @@ final class SendScheduler {
     return length <= window && waiting.isEmpty() && writer.hasRoom();
   }
 
-  /** Begins a DATA frame, as {@link FrameWriter#data} does, and deducts its length from the window.
+  /**
+   * Begins a DATA frame, as {@link FrameWriter#data} does, and deducts its length from the window.
    */
   ByteBuf data(int stream, int length) {
     ByteBuf out = writer.data(stream, length);

@@ -16,8 +16,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A connection is charged for all memory that it holds. Closing the connection releases the
- * charge. */
+/**
+ * A connection is charged for all memory that it holds. Closing the connection releases the charge.
+ */
 final class ConnectionMemoryTest {
   private static final int CAPACITY = 1 << 20;
 

@@ -115,8 +115,10 @@ final class HpackDecoderTest {
     assertThat(byNetty(HeaderBlock.of(fields).bytes)).isEqualTo(fields);
   }
 
-  /** Returns a random field. The value is mostly letters, so that the encoder chooses Huffman
-   * coding even if the value contains rare bytes. */
+  /**
+   * Returns a random field. The value is mostly letters, so that the encoder chooses Huffman coding
+   * even if the value contains rare bytes.
+   */
   private static HeaderField field(Random random) {
     StringBuilder value = new StringBuilder();
     for (int i = random.nextInt(1 << random.nextInt(13)); i > 0; i--) {

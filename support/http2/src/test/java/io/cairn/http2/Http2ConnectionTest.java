@@ -21,7 +21,8 @@ final class Http2ConnectionTest {
   private static final Frame PING = Frame.of(Frames.PING, 0, 0, 0, 7);
   private static final Frame BEGUN_HEADERS = Frame.of(Frames.HEADERS, 0, 3);
 
-  /** The frames to send after opening stream 1, and the expected prefix of the server's last frame.
+  /**
+   * The frames to send after opening stream 1, and the expected prefix of the server's last frame.
    */
   record Row(String what, String answer, List<Frame> frames) {
     Row(String what, String answer, Frame... frames) {

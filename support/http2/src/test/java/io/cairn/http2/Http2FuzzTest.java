@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tests random conversations: valid input split anywhere, corrupt input, and random flow control.
+/**
+ * Tests random conversations: valid input split anywhere, corrupt input, and random flow control.
  */
 final class Http2FuzzTest {
   private static final int STREAMS = 5;

@@ -48,8 +48,10 @@ final class PacedReadsTest {
     after.release();
   }
 
-  /** The loop imitates how the epoll transport reads after the client has half-closed the
-   * connection. */
+  /**
+   * The loop imitates how the epoll transport reads after the client has half-closed the
+   * connection.
+   */
   @Test
   @SuppressWarnings("deprecation") // Netty deprecates the handle that its transports use.
   void inputOfAClientThatHasClosedIsNotDrainedWhileMemoryIsReclaimed() {

@@ -24,8 +24,10 @@ final class Acceptor {
   private final PeerTable table;
   private final HandshakeValidator handshakeValidator;
 
-  /** The last rejection of each caller. A rejection is logged only if it differs from the previous
-   * one. */
+  /**
+   * The last rejection of each caller. A rejection is logged only if it differs from the previous
+   * one.
+   */
   private final Map<String, Rejection> refused = new Refused();
 
   Acceptor(PeerEnvironment environment, PeerTable table) {
@@ -81,8 +83,7 @@ final class Acceptor {
    * Limits the input buffered for unknown callers, because any client can pose as a member that is
    * not in the member list. Together, such callers may buffer only as much as one stream can. If
    * the limit is exceeded, {@code grown} stays open and other streams are closed. This way, a
-   * caller that stalls in the middle of a
-   * batch cannot block a real member.
+   * caller that stalls in the middle of a batch cannot block a real member.
    */
   private void limitUnknownCallers(Inbound grown) {
     if (!table.isUnknown(grown.peer())) {

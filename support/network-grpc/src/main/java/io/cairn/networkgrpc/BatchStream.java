@@ -20,8 +20,10 @@ final class BatchStream implements Http2Stream.Listener {
 
   /** Receives the events of a stream. */
   interface Receiver {
-    /** Whether the receiver is ready for the next batch. If not, the next call of {@link #deliver}
-     * checks again. */
+    /**
+     * Whether the receiver is ready for the next batch. If not, the next call of {@link #deliver}
+     * checks again.
+     */
     boolean isReading();
 
     void received(Bytes batch);

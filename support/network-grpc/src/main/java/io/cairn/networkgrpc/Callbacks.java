@@ -40,8 +40,8 @@ final class Callbacks {
   volatile @Nullable Bytes descriptionUntilStart;
   volatile JoinResponder joinResponder =
       (_, _) ->
-          CompletableFuture.failedStage(new IOException(
-              "this member does not serve requests to join"));
+          CompletableFuture.failedStage(
+              new IOException("this member does not serve requests to join"));
 
   void receive(Channel channel, Receiver receiver) {
     receivers.put(channel, receiver);

@@ -11,9 +11,8 @@ import java.util.List;
  *
  * <p>A frame consists of the remaining length (four bytes, big endian), the kind (one byte), the
  * request id (eight bytes, in requests and responses only), and the payload. When sending, each
- * payload is copied
- * once, into the transport's buffer. When receiving, the payloads are slices of the one array that
- * holds the message.
+ * payload is copied once, into the transport's buffer. When receiving, the payloads are slices of
+ * the one array that holds the message.
  */
 final class FrameBatch {
 

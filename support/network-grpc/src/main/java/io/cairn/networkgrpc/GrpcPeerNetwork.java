@@ -36,11 +36,10 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Lifecycle.</b> Construction starts nothing. {@link #bind} opens the addresses, while other
  * parts of the server start; callers are told that the member is starting. {@link #ask} works from
  * the beginning, because a joining member calls that method to learn its own id. Call {@link
- * #start} once the id
- * is known, the state is recovered, and the receivers, responder, watcher, gate and description are
- * registered. The network then accepts members and connects to those named by {@link #reach}, which
- * may be called before or after the start. {@link #stop} sends what can be sent at once and closes
- * everything; the network cannot be started again.
+ * #start} once the id is known, the state is recovered, and the receivers, responder, watcher, gate
+ * and description are registered. The network then accepts members and connects to those named by
+ * {@link #reach}, which may be called before or after the start. {@link #stop} sends what can be
+ * sent at once and closes everything; the network cannot be started again.
  *
  * <p><b>Threads.</b> All methods may be called by any thread; callbacks and the completions of
  * returned stages run on the network's own lane and must return quickly. Only {@code bind} and
@@ -48,9 +47,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Failure.</b> Stages fail with an {@link IOException} if there is no connection, the member
  * could not respond or too many requests are pending. They fail with an {@link
- * IllegalArgumentException} if a
- * URL cannot be used, and with a {@link java.util.concurrent.TimeoutException} if the response did
- * not arrive in time.
+ * IllegalArgumentException} if a URL cannot be used, and with a {@link
+ * java.util.concurrent.TimeoutException} if the response did not arrive in time.
  */
 @ThreadSafe
 public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
@@ -144,8 +142,10 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
     start(new PeerIdentity(clusterId, memberId, incarnation, boot));
   }
 
-  /** Starts accepting connections from other members and connecting to them. This member identifies
-   * itself as {@code self}. */
+  /**
+   * Starts accepting connections from other members and connecting to them. This member identifies
+   * itself as {@code self}.
+   */
   public void start(PeerIdentity self) {
     synchronized (this) {
       if (started != null) {

@@ -13,9 +13,8 @@ import java.util.List;
  * headers, and the acceptor in the response headers.
  *
  * <p>A handshake begins with the newest and the oldest version that the member supports, in a
- * format that
- * never changes. Both sides then use the lower of the two newest versions. Later versions append
- * their fields, which earlier versions ignore.
+ * format that never changes. Both sides then use the lower of the two newest versions. Later
+ * versions append their fields, which earlier versions ignore.
  *
  * @param clusterId the sender's cluster
  * @param from the sender

@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p>Messages are queued while the link is idle, connecting or up. They are dropped while the link
- * is pausing,
- * because outdated messages are useless.
+ * is pausing, because outdated messages are useless.
  */
 @OnLane("peer-network")
 final class Link {

@@ -65,8 +65,7 @@ final class Outbox {
 
   /**
    * Removes the oldest frames, up to about {@code batchBytes} in total, and always at least one
-   * frame. If the queue is
-   * empty, the next frame that is added wakes the loop again.
+   * frame. If the queue is empty, the next frame that is added wakes the loop again.
    */
   synchronized List<Frame> take(int batchBytes) {
     List<Frame> taken = new ArrayList<>(Math.min(frames.size(), 16));

@@ -105,8 +105,10 @@ final class OutgoingCall {
     }
   }
 
-  /** Ends the call and passes the reason to the listener. Does nothing if the call has already
-   * ended. */
+  /**
+   * Ends the call and passes the reason to the listener. Does nothing if the call has already
+   * ended.
+   */
   void end(String reason, @Nullable Rejection rejection) {
     if (!isClosed) {
       close();

@@ -52,7 +52,7 @@ final class Peer {
    * Creates a peer that is not connected yet.
    *
    * @param whenUnheard called when the last stream from the member has ended. It may be called more
-   * than once
+   *     than once
    */
   Peer(long id, PeerEnvironment environment, Consumer<Peer> whenUnheard) {
     this.id = id;

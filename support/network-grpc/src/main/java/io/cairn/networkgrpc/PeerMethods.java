@@ -17,8 +17,10 @@ final class PeerMethods {
   /** Asks to become a member. The request is in the header {@link #JOIN_REQUEST}. */
   static final String JOIN = "/cairn.Peer/Join";
 
-  /** The header that carries a join request. Using a header makes the header size limit apply to
-   * the request. */
+  /**
+   * The header that carries a join request. Using a header makes the header size limit apply to the
+   * request.
+   */
   static final String JOIN_REQUEST = "cairn-join-bin";
 
   /**
@@ -56,8 +58,10 @@ final class PeerMethods {
         HELLO, Base64.getEncoder().withoutPadding().encodeToString(handshake.encode()));
   }
 
-  /** Returns the handshake in {@code headers}. If the handshake is missing, this fails with the
-   * message {@code ifAbsent}. */
+  /**
+   * Returns the handshake in {@code headers}. If the handshake is missing, this fails with the
+   * message {@code ifAbsent}.
+   */
   static Handshake handshakeIn(List<HeaderField> headers, String ifAbsent) throws MalformedInput {
     String text = HeaderField.find(headers, HELLO);
     if (text == null) {

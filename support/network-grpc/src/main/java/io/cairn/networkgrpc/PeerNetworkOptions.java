@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *     choose
  * @param messageBytesMax the largest message to send or to accept, at least 1 KiB
  * @param queueBytesMax how many bytes may be queued per member and channel. A single message may
- * exceed this limit
+ *     exceed this limit
  * @param queueMessagesMax how many messages may be queued per member and channel
  * @param silenceMillis the time without a response after which the connection to a member is closed
  * @param connectionsMax the maximum number of incoming connections, at least one

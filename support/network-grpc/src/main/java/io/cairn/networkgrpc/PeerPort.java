@@ -73,8 +73,9 @@ final class PeerPort {
     this.log = new RejectionLog("peer", log);
   }
 
-  /** Counts a connection that has just been accepted, and evicts a connection if there are too
-   * many. */
+  /**
+   * Counts a connection that has just been accepted, and evicts a connection if there are too many.
+   */
   void admit(Channel connection, BooleanSupplier isOfMember) {
     ConnectionMemory.prepare(
         connection); // The connection's first bytes decide whether it gets a memory account.
@@ -166,8 +167,10 @@ final class PeerPort {
       }
     }
 
-    /** Serves the HTTP endpoints if the input may be HTTP/1.1. Such input begins with an upper-case
-     * method name. */
+    /**
+     * Serves the HTTP endpoints if the input may be HTTP/1.1. Such input begins with an upper-case
+     * method name.
+     */
     private void takeOther(ChannelHandlerContext context) {
       byte begin = first.getByte(first.readerIndex());
       List<ChannelHandler> handlers =

@@ -8,8 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Pings a member on an established stream, and reports when the member stops responding. Silence is
- * counted
- * in ticks, not in time, so that a pause of this process is not blamed on the other member.
+ * counted in ticks, not in time, so that a pause of this process is not blamed on the other member.
  */
 @OnLane("peer-network")
 final class Pinger {

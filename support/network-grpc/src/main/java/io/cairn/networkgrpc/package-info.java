@@ -10,12 +10,12 @@
  * <ul>
  *   <li>The opener's headers and the acceptor's headers carry a {@code Handshake}: version of the
  *       protocol, cluster, both members, incarnation and boot. {@code HandshakeValidator} checks
- * the handshake on both sides, and rejects an invalid one with a reason.
+ *       the handshake on both sides, and rejects an invalid one with a reason.
  *   <li>After that, each gRPC message is a {@code FrameBatch}: frames that were queued together are
  *       sent together.
  *   <li>A {@code Link} is one outgoing stream with its bounded {@code Outbox}, and reconnects
- * automatically. An {@code Inbound} is one accepted stream, which reads the next batch only after
- *       the previous batch has been processed.
+ *       automatically. An {@code Inbound} is one accepted stream, which reads the next batch only
+ *       after the previous batch has been processed.
  * </ul>
  *
  * <p>Everything except queuing happens on one event loop, {@code NetworkLoop}, which is a lane. The

@@ -153,7 +153,8 @@ final class GrpcPeerNetworkTest {
     }
   }
 
-  /** The member's previous run vanished without closing its connection, as after a machine reset.
+  /**
+   * The member's previous run vanished without closing its connection, as after a machine reset.
    */
   @Test
   void memberThatIsNotKnownIsAnsweredAfterItsRestart() throws Exception {

@@ -25,8 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Released versions use grpc-java, and proxies may too. Connections to and from grpc-java must
- * work. */
+/**
+ * Released versions use grpc-java, and proxies may too. Connections to and from grpc-java must
+ * work.
+ */
 final class LibraryPeerTest {
   private static final int MESSAGES = 30;
 

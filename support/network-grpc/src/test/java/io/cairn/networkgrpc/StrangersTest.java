@@ -17,8 +17,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The peer port needs no login. Members must be able to connect and stay connected, whatever
- * resources unknown clients hold on that port. */
+/**
+ * The peer port needs no login. Members must be able to connect and stay connected, whatever
+ * resources unknown clients hold on that port.
+ */
 final class StrangersTest {
   private static final int DATA = 0;
   private static final int HEADERS = 1;

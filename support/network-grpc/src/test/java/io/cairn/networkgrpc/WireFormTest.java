@@ -55,8 +55,10 @@ final class WireFormTest {
     return FrameBatch.parse(Bytes.of(bytes));
   }
 
-  /** An unknown refusal must not count as UNWELCOME, which makes a member abandon its data
-   * directory. The later release may mean something less severe. */
+  /**
+   * An unknown refusal must not count as UNWELCOME, which makes a member abandon its data
+   * directory. The later release may mean something less severe.
+   */
   @Test
   void unknownRefusalOfLaterReleaseIsOnlyShown() {
     Rejection rejection =

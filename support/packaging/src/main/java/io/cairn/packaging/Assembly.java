@@ -15,9 +15,8 @@ import java.util.function.Consumer;
  *
  * <p>One file lists the inputs of the Java runtime, and another lists the inputs of everything
  * else. Each list is written after the corresponding build step has completed. The step is skipped
- * while the list is
- * up to date. Whenever the jars are rewritten, the start-up cache is rebuilt too, because the JVM
- * accepts the cache only for jars of the same size and modification time.
+ * while the list is up to date. Whenever the jars are rewritten, the start-up cache is rebuilt too,
+ * because the JVM accepts the cache only for jars of the same size and modification time.
  */
 final class Assembly {
   private static final String HOME = "cairn";

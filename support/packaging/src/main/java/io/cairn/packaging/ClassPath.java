@@ -28,7 +28,8 @@ import java.util.zip.ZipOutputStream;
  * platforms are dropped.
  */
 final class ClassPath {
-  /** The jar that the launchers name. It holds only a manifest that lists the other jars in order.
+  /**
+   * The jar that the launchers name. It holds only a manifest that lists the other jars in order.
    */
   static final String INDEX = "cairn.jar";
 

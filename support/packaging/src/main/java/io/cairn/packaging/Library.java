@@ -11,8 +11,7 @@ import java.util.List;
  * @param jar the file as it was published
  * @param licenses the licences that the POM declares
  * @param requiredBy the {@code group:artifact} of the library that pulled in this dependency; empty
- * for
- *     the project itself
+ *     for the project itself
  */
 record Library(
     String group,

@@ -15,8 +15,7 @@ import java.util.List;
  * <p>Every server start loads all classes of the ahead-of-time cache, and keeps them in memory. A
  * client within the recorded JVM would add the classes of its gRPC library. The client would also
  * run the same Netty methods as the server, and the client's types would distort the JIT profiles
- * of those
- * methods.
+ * of those methods.
  */
 final class ClientProcess implements AutoCloseable {
   private final Process process;

@@ -155,8 +155,10 @@ public final class Training {
             .collect(Collectors.joining(",", "--initial-cluster=", "")));
   }
 
-  /** Picks ports that are free now, because the members must know all ports before any port is
-   * bound. */
+  /**
+   * Picks ports that are free now, because the members must know all ports before any port is
+   * bound.
+   */
   private static List<String> peerUrls(String scheme) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     try {

@@ -37,8 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Cairn responds to random requests of different users as etcd 3.7 does.
  *
  * <p>Older releases of etcd omit some of the checks, and Debian packages only older releases. The
- * responses of
- * etcd 3.7.1 are therefore recorded, as one checksum per hundred requests. With {@code
+ * responses of etcd 3.7.1 are therefore recorded, as one checksum per hundred requests. With {@code
  * -Dcairn.record=true} and etcd 3.7 in {@code PATH}, the test sends each request to both servers,
  * shows the first difference, and records the checksums again.
  */

@@ -9,8 +9,10 @@ import io.cairn.conformancetests.StorageDifferential;
 import io.cairn.spi.storage.StorageBackend;
 import java.util.List;
 
-/** Runs the differential test on all backends. The profile {@code ci} sets {@code
- * -Dcairn.differential.seconds} for a longer run. */
+/**
+ * Runs the differential test on all backends. The profile {@code ci} sets {@code
+ * -Dcairn.differential.seconds} for a longer run.
+ */
 @Concurrent
 final class BackendsSideBySideIT extends StorageDifferential {
   @Override

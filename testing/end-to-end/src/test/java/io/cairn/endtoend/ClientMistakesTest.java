@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An invalid request gets the same response as from etcd, and affects neither service nor the log.
+/**
+ * An invalid request gets the same response as from etcd, and affects neither service nor the log.
  */
 @Tag("slow")
 final class ClientMistakesTest {

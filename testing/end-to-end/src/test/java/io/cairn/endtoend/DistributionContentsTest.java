@@ -27,7 +27,8 @@ final class DistributionContentsTest {
     assertThat(files()).containsExactlyElementsOf(listed());
   }
 
-  /** These modules are looked up by name at run time, so no build step would notice their absence.
+  /**
+   * These modules are looked up by name at run time, so no build step would notice their absence.
    */
   @Test
   void runtimeHasTheModulesThatNoClassNames() throws IOException {

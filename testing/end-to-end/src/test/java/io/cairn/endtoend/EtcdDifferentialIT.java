@@ -21,9 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Given the same requests, etcd and Cairn return the same responses and store the same history.
- */
+/** Given the same requests, etcd and Cairn return the same responses and store the same history. */
 @Concurrent
 final class EtcdDifferentialIT {
   private static final int REQUESTS = 2_000;

@@ -21,7 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The packaged server starts from any directory with an empty environment, however it is invoked.
+/**
+ * The packaged server starts from any directory with an empty environment, however it is invoked.
  */
 @Tag("slow")
 final class LauncherTest {

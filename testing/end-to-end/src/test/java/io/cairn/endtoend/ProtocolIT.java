@@ -26,8 +26,10 @@ public final class ProtocolIT {
 
   @TempDir Path folder;
 
-  /** Returns the default backend and one other, chosen by the seed. The storage kit covers all
-   * backends in every build. */
+  /**
+   * Returns the default backend and one other, chosen by the seed. The storage kit covers all
+   * backends in every build.
+   */
   static List<String> backends() {
     List<String> others = List.of("lmdb", "memory", "sqlite");
     return List.of("rocksdb", others.get(Math.floorMod(Seeds.baseOfThisRun(), others.size())));
@@ -75,8 +77,10 @@ public final class ProtocolIT {
     Files.writeString(REPORTS.resolve(name + ".json"), report.toJson());
   }
 
-  /** Asserts conformance. The message has only the verdict and the failures, to keep the build log
-   * readable. */
+  /**
+   * Asserts conformance. The message has only the verdict and the failures, to keep the build log
+   * readable.
+   */
   public static void assertConformant(Report report) {
     assertThat(report.conformant())
         .as("%s%n%s%n%s", report.verdict(), report.resultsWith(Outcome.FAILED), report.strays())

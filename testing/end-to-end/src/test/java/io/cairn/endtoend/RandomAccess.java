@@ -160,8 +160,10 @@ final class RandomAccess {
     return chance(15) ? key.concat(ByteString.copyFromUtf8("x")) : key;
   }
 
-  /** Returns a range end for the key. Inverted ranges are avoided, because etcd and Cairn differ on
-   * them. */
+  /**
+   * Returns a range end for the key. Inverted ranges are avoided, because etcd and Cairn differ on
+   * them.
+   */
   private ByteString endFor(ByteString key) {
     ByteString end = key();
     boolean isVoid = ByteString.unsignedLexicographicalComparator().compare(end, key) <= 0;

@@ -17,7 +17,8 @@ public final class RootLogin {
 
   private RootLogin() {}
 
-  /** Enables authentication on the server at this loopback port. The connection does not use TLS.
+  /**
+   * Enables authentication on the server at this loopback port. The connection does not use TLS.
    */
   public static void enable(int port) {
     ManagedChannel channel =

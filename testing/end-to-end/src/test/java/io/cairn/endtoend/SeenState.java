@@ -17,7 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Writes a varied history and reads back the client-visible state, so that stores can be compared.
+/**
+ * Writes a varied history and reads back the client-visible state, so that stores can be compared.
  */
 public final class SeenState {
   private static final int KEYS = 300;
@@ -32,7 +33,7 @@ public final class SeenState {
    *
    * @param requests the number of changes
    * @param compacts whether to compact part of the history. The data of etcd 3.4 does not show
-   * which revisions are compacted.
+   *     which revisions are compacted.
    */
   public static void fill(GrpcClient client, int requests, boolean compacts) {
     SplittableRandom random = new SplittableRandom(1);

@@ -93,7 +93,8 @@ public final class ServerProcess implements AutoCloseable {
     return start(kind, "m1", dataDir, more);
   }
 
-  /** Starts a server named {@code name} instead of {@code m1}, and waits until it serves clients.
+  /**
+   * Starts a server named {@code name} instead of {@code m1}, and waits until it serves clients.
    */
   static ServerProcess start(Kind kind, String name, Path dataDir, String... more)
       throws Exception {
@@ -282,7 +283,8 @@ public final class ServerProcess implements AutoCloseable {
     return new Ended(process().exitValue(), output().lines());
   }
 
-  /** Restarts a server that has exited, with the same command, and waits until it serves clients.
+  /**
+   * Restarts a server that has exited, with the same command, and waits until it serves clients.
    */
   public void restart() throws Exception {
     launch();

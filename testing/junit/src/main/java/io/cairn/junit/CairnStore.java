@@ -46,8 +46,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * </table>
  *
  * <p>Each field or parameter gets a new client. The client is closed after the test, or after the
- * class if
- * the class requested it.
+ * class if the class requested it.
  *
  * <p>A failed test prints the recent requests of its store. Tests may run in parallel.
  */

@@ -55,8 +55,10 @@ final class CairnStoreExtension
   /** A client that must be closed before its store. */
   private record Connected(TestStore store, AutoCloseable client) {}
 
-  /** The stores and clients of one test or class. The stores are keyed by the element that
-   * requested them. */
+  /**
+   * The stores and clients of one test or class. The stores are keyed by the element that requested
+   * them.
+   */
   private static final class Stores {
     private final Map<AnnotatedElement, TestStore> started = new LinkedHashMap<>();
     private final List<Connected> clients = new ArrayList<>();
@@ -101,7 +103,8 @@ final class CairnStoreExtension
     }
   }
 
-  /** Sets the fields of {@code instance}. If {@code instance} is null, this sets the static fields.
+  /**
+   * Sets the fields of {@code instance}. If {@code instance} is null, this sets the static fields.
    */
   private static void inject(
       ExtensionContext context, List<Field> fields, @Nullable Object instance) {

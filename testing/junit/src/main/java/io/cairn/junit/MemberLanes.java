@@ -62,8 +62,10 @@ final class MemberLanes implements AutoCloseable {
     awaitUnlessClosed(done);
   }
 
-  /** Waits until {@code done} is released or a task fails. After a failure, the lanes run no more
-   * tasks. */
+  /**
+   * Waits until {@code done} is released or a task fails. After a failure, the lanes run no more
+   * tasks.
+   */
   private void awaitUnlessClosed(CountDownLatch done) {
     try {
       while (!closed && !done.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {

@@ -45,12 +45,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One member of a test's store: the server's own kernel, consensus and transport. The member keeps
- * its
- * files and its port while it is stopped.
+ * its files and its port while it is stopped.
  *
  * <p><b>Threads.</b> Starting and stopping hold the member's lock. All other methods may be called
- * by any
- * thread.
+ * by any thread.
  */
 final class StoreMember {
   /**

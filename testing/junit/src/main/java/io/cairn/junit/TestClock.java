@@ -36,8 +36,10 @@ final class TestClock implements TimeSource, AutoCloseable {
 
   private long numbers;
 
-  /** The real time of the next alarm, relative to the origin; {@link Long#MAX_VALUE} if there is no
-   * alarm. */
+  /**
+   * The real time of the next alarm, relative to the origin; {@link Long#MAX_VALUE} if there is no
+   * alarm.
+   */
   private long alarmIn = Long.MAX_VALUE;
 
   private @Nullable Future<?> alarm;
@@ -88,8 +90,10 @@ final class TestClock implements TimeSource, AutoCloseable {
     }
   }
 
-  /** Advances the clock. Tasks that become due are submitted to their lanes before this method
-   * returns. */
+  /**
+   * Advances the clock. Tasks that become due are submitted to their lanes before this method
+   * returns.
+   */
   void advance(long nanos) {
     synchronized (this) {
       advancedNanos += nanos;

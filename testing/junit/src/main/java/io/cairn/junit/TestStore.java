@@ -49,8 +49,7 @@ import org.jspecify.annotations.Nullable;
  *       {@link CairnStore#realTime} is set.
  *   <li><b>Inject faults</b> with {@link #restart}, {@link #loseLeader}, {@link #partition}, {@link
  *       #slowDisk} and {@link #cutWatches}. Each of these methods waits until the store serves
- * requests
- *       again, unless the fault prevents that. {@link #heal} undoes all faults.
+ *       requests again, unless the fault prevents that. {@link #heal} undoes all faults.
  *   <li><b>Inspect</b> the store's requests and responses with {@link #seen}.
  * </ul>
  *
@@ -161,7 +160,8 @@ public final class TestStore implements AutoCloseable {
     return members.stream().map(member -> endpoint(member.number())).toList();
   }
 
-  /** Creates a client that sends its requests to the leader. The client is closed with the store.
+  /**
+   * Creates a client that sends its requests to the leader. The client is closed with the store.
    */
   public CairnClient newClient() {
     return newClient(service);

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A program that runs a hundred stores, each with a client port, and reports their resource usage.
+/**
+ * A program that runs a hundred stores, each with a client port, and reports their resource usage.
  */
 final class HundredStores {
   private static final int STORES = 100;

@@ -121,8 +121,10 @@ final class TestStoreTest {
     }
   }
 
-  /** Returns the next event's value. Skips responses without events, which a re-created watch sends
-   * first. */
+  /**
+   * Returns the next event's value. Skips responses without events, which a re-created watch sends
+   * first.
+   */
   private static String next(BlockingQueue<WatchResponse> responses) throws InterruptedException {
     WatchResponse response;
     do {
@@ -185,7 +187,8 @@ final class TestStoreTest {
     bind(port);
   }
 
-  /** Binds the port. Fails if any other socket is bound to it, even a socket that is not listening.
+  /**
+   * Binds the port. Fails if any other socket is bound to it, even a socket that is not listening.
    */
   private static void bind(int port) throws IOException {
     try (ServerSocket socket = new ServerSocket()) {

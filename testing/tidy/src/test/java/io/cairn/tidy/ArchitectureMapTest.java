@@ -110,8 +110,10 @@ final class ArchitectureMapTest {
     return complaints;
   }
 
-  /** Reports each item of {@code required} that {@code page} lacks, and each nonexistent type on
-   * the page. */
+  /**
+   * Reports each item of {@code required} that {@code page} lacks, and each nonexistent type on the
+   * page.
+   */
   private static List<String> complaints(
       SourceTree tree, String page, Set<String> required, Set<String> types) {
     String text = SourceTree.read(tree.root().resolve(page));

@@ -7,8 +7,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Lists the rules that the annotated code breaks on purpose. Each rule must report that code by
- * name. */
+/**
+ * Lists the rules that the annotated code breaks on purpose. Each rule must report that code by
+ * name.
+ */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.FIELD, ElementType.METHOD})

@@ -76,7 +76,8 @@ final class FormattingIT {
         });
   }
 
-  /** Returns the result of {@code onChange} for each file that would change, and any parse errors.
+  /**
+   * Returns the result of {@code onChange} for each file that would change, and any parse errors.
    */
   private static List<String> formatAll(
       SourceTree tree, BiFunction<Path, String, Stream<String>> onChange) {

@@ -71,8 +71,10 @@ final class MarkdownLinks {
     return links;
   }
 
-  /** Returns a file's link targets: explicit anchors, and the anchors that viewers derive from
-   * headings. */
+  /**
+   * Returns a file's link targets: explicit anchors, and the anchors that viewers derive from
+   * headings.
+   */
   private static Set<String> anchorsOf(Path file) {
     Set<String> anchors = new HashSet<>();
     Map<String, Integer> seen = new HashMap<>();

@@ -24,12 +24,13 @@ import java.util.function.BiPredicate;
  * The permitted dependencies between modules.
  *
  * <p>Packages are matched by suffix, as in {@code ..io.cairn.spi..}, so that the planted classes
- * below
- * {@code planted.io.cairn} are judged by the very same rules.
+ * below {@code planted.io.cairn} are judged by the very same rules.
  */
 final class ModuleRules {
-  /** The package that keeps the old names of moved classes, for compatibility with released
-   * programs. */
+  /**
+   * The package that keeps the old names of moved classes, for compatibility with released
+   * programs.
+   */
   private static final String FORMER = "io.cairn.consensusraft.network";
 
   /** The modules that may refer to plugins, because their purpose is to select plugins. */

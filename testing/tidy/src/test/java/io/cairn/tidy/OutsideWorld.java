@@ -48,7 +48,8 @@ final class OutsideWorld {
           "java.util.concurrent.ThreadLocalRandom",
           "java.util.concurrent.ThreadPoolExecutor");
 
-  /** Everything in these packages counts as outside access, except for the value types listed next.
+  /**
+   * Everything in these packages counts as outside access, except for the value types listed next.
    */
   private static final List<String> PACKAGES = List.of("java.net", "java.nio.channels");
 

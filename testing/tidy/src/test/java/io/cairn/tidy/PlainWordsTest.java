@@ -24,8 +24,10 @@ final class PlainWordsTest {
 
   private static final Pattern PRODUCT = Pattern.compile("[^/]*/src/main/java/.*");
 
-  /** Matches comments and strings. Also matches character literals, so that a quote character is
-   * not mistaken for the start of a string. */
+  /**
+   * Matches comments and strings. Also matches character literals, so that a quote character is not
+   * mistaken for the start of a string.
+   */
   private static final Pattern TEXT =
       Pattern.compile(
           "(?s)/\\*.*?\\*/|//[^\n]*+|'(?:\\\\.|[^'\\\\])++'|\"\"\".*?\"\"\""

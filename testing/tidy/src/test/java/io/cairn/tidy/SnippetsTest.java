@@ -63,8 +63,10 @@ final class SnippetsTest {
     return Files.writeString(place.resolve(type.group(1) + ".java"), code);
   }
 
-  /** Returns the compiler's errors. Classes that a page uses without defining them come from the
-   * examples. */
+  /**
+   * Returns the compiler's errors. Classes that a page uses without defining them come from the
+   * examples.
+   */
   private String complaints(SourceTree tree, List<Path> sources) throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     StringWriter said = new StringWriter();

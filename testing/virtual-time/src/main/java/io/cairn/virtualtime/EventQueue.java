@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * were scheduled. Time passes only from event to event.
  *
  * <p>An event may {@link #elapse take time}, which delays any events that it schedules afterwards.
- * That
- * is how a slow disk delays the steps after a sync, although the call returns at once.
+ * That is how a slow disk delays the steps after a sync, although the call returns at once.
  *
  * <p>Every event is folded into a {@link #hash}, which shows whether two runs are equal.
  */
@@ -81,7 +80,8 @@ public final class EventQueue {
     return nowNanos + elapsedNanos;
   }
 
-  /** The time at which the running event began. The event's effects are visible from that time on.
+  /**
+   * The time at which the running event began. The event's effects are visible from that time on.
    */
   public long eventTime() {
     return nowNanos;

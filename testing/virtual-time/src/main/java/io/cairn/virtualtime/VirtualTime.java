@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The clock and the lanes of a test. Tasks run on the test's thread while the test advances time;
- * other
- * threads may submit tasks.
+ * other threads may submit tasks.
  *
  * <p>Without a seed, tasks run in the order in which they were submitted and take no time. With a
  * seed, each task takes time, and the lanes interleave in any order. Tasks take longest on the log

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> May block on I/O, but never waits for the lock.
  * <b>Ownership.</b> The caller closes the lock after closing everything else that the engine has
- * open.
- * <b>Failure.</b> {@link StorageException}, or {@link IOException} where only the caller can
+ * open. <b>Failure.</b> {@link StorageException}, or {@link IOException} where only the caller can
  * interpret the error.
  */
 @ThreadSafe
@@ -43,8 +42,8 @@ public final class DirectoryLock implements AutoCloseable {
 
   /**
    * The prefix of the system properties that record locked directories. A property's name is this
-   * prefix followed by the path.
-   * Properties are used because they are shared across class loaders, unlike the set above.
+   * prefix followed by the path. Properties are used because they are shared across class loaders,
+   * unlike the set above.
    */
   private static final String PROPERTY = "io.cairn.locked:";
 

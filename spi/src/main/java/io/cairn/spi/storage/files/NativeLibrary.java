@@ -23,8 +23,10 @@ import java.util.Optional;
 public final class NativeLibrary {
   private NativeLibrary() {}
 
-  /** Searches the directories of {@code java.library.path} in order, and returns the first file
-   * with this name. */
+  /**
+   * Searches the directories of {@code java.library.path} in order, and returns the first file with
+   * this name.
+   */
   public static Optional<Path> findInstalled(String name) {
     for (String directory :
         System.getProperty("java.library.path", "").split(File.pathSeparator, -1)) {

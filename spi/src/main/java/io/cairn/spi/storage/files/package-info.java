@@ -6,8 +6,7 @@
  * <p>This package is optional; it is not part of a backend's contract. It is in the SPI because
  * backends share no other module. Also, all backends in a process must share the lock, whichever
  * class loader they come from. This is the only package of the SPI that touches files, and it must
- * never know
- * what an engine keeps in those files.
+ * never know what an engine keeps in those files.
  *
  * <p>Start reading at {@link io.cairn.spi.storage.files.DirectoryLock}.
  */

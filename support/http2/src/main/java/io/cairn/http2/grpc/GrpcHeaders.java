@@ -20,8 +20,7 @@ public final class GrpcHeaders {
 
   /**
    * The maximum length of a status message. A message may quote the request, and clients accept
-   * only 8 KiB of
-   * trailers.
+   * only 8 KiB of trailers.
    */
   private static final int MESSAGE_CHARS_MAX = 7 << 10;
 

@@ -14,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The received data of a stream, starting at the prefix of a message. It stays outside the heap
- * until a message is taken. The owner limits the buffer's size through the flow-control
- * window.
+ * until a message is taken. The owner limits the buffer's size through the flow-control window.
  */
 @OnLane("event loop of the connection")
 public final class MessageBuffer {
@@ -32,8 +31,10 @@ public final class MessageBuffer {
     this.allocator = allocator;
   }
 
-  /** Writes a message of {@code length} bytes. {@code content} must append these bytes to the
-   * buffer that it is given. */
+  /**
+   * Writes a message of {@code length} bytes. {@code content} must append these bytes to the buffer
+   * that it is given.
+   */
   public static void send(Http2Stream stream, int length, Consumer<ByteBuf> content) {
     int bytes = Math.addExact(PREFIX_BYTES, length);
     ByteBuf shared = stream.tryWrite(bytes);
@@ -76,8 +77,10 @@ public final class MessageBuffer {
     }
   }
 
-  /** Whether the buffer holds no data. The methods that access the first message require a
-   * non-empty buffer. */
+  /**
+   * Whether the buffer holds no data. The methods that access the first message require a non-empty
+   * buffer.
+   */
   public boolean isEmpty() {
     return held == null;
   }
@@ -112,8 +115,10 @@ public final class MessageBuffer {
     held().ensureWritable(Math.toIntExact(missing()));
   }
 
-  /** Returns the first message, which must be complete. The result is valid until this buffer
-   * changes. */
+  /**
+   * Returns the first message, which must be complete. The result is valid until this buffer
+   * changes.
+   */
   public ByteBuf content() {
     return held().slice(held().readerIndex() + PREFIX_BYTES, (int) length());
   }

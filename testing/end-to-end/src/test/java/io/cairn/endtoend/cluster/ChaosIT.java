@@ -16,8 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Clients work with a cluster whose members are killed, paused and cut off from each other at
  * random. Afterwards every acknowledged write exists exactly once, no read was stale, watchers have
- * seen
- * every revision once, and all members have the same history.
+ * seen every revision once, and all members have the same history.
  *
  * <p>Set {@code -Dcairn.chaos.seconds=600} for a long run, {@code -Dcairn.seed=n} to repeat a
  * sequence of faults, and {@code -Dcairn.chaos.flags="..."} for other flags.

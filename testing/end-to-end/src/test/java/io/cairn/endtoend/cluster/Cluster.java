@@ -334,8 +334,10 @@ final class Cluster implements AutoCloseable {
     links.close();
   }
 
-  /** Creates a member with an address, but does not add it to the membership. Closing the cluster
-   * closes this member too. */
+  /**
+   * Creates a member with an address, but does not add it to the membership. Closing the cluster
+   * closes this member too.
+   */
   ClusterMember prepareMember() throws IOException {
     prepared++;
     InetAddress address = InetAddress.ofLiteral(network + prepared);

@@ -134,8 +134,10 @@ final class ClusterLeaseIT {
     }
   }
 
-  /** Tries a renewal on each member in turn. Returns the time at which the successful request was
-   * sent. */
+  /**
+   * Tries a renewal on each member in turn. Returns the time at which the successful request was
+   * sent.
+   */
   private long keepAliveThroughAnyone(long lease) throws Exception {
     return Eventually.find(
         "a lease that can be renewed",

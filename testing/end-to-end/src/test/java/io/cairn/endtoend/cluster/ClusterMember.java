@@ -15,9 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * A cluster member: a process with its own address, its data directory, and a dedicated client.
- */
+/** A cluster member: a process with its own address, its data directory, and a dedicated client. */
 final class ClusterMember implements AutoCloseable {
   private static final long STATUS_MILLIS_MAX = 1_000;
 

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * The storage of one member fails, and the others go on writing without an alarm.
  *
- * <p>A file size limit simulates a full disk, because setting the limit needs no
- * privileges. Writes beyond the limit fail, even within an existing file.
+ * <p>A file size limit simulates a full disk, because setting the limit needs no privileges. Writes
+ * beyond the limit fail, even within an existing file.
  */
 @Timeout(600)
 final class FailedStorageIT {

@@ -21,8 +21,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Measures failover time when the leader is killed, stopped, paused or asked to transfer
- * leadership. */
+/**
+ * Measures failover time when the leader is killed, stopped, paused or asked to transfer
+ * leadership.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class FailoverIT {
   private static final int ROUNDS = 3;

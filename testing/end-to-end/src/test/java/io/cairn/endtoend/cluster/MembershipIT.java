@@ -26,7 +26,8 @@ final class MembershipIT {
 
   @TempDir Path folder;
 
-  /** In one cluster, a learner joins and is promoted, a voter leaves, and a dead voter is replaced.
+  /**
+   * In one cluster, a learner joins and is promoted, a voter leaves, and a dead voter is replaced.
    */
   @Test
   void membersComeAndGoWhileClientsWork() throws Exception {

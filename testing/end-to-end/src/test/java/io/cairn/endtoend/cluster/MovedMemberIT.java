@@ -18,7 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a member whose host name resolves to a new address after a restart, as a pod's name does.
+/**
+ * Tests a member whose host name resolves to a new address after a restart, as a pod's name does.
  */
 final class MovedMemberIT {
   /** By default, the JVM would cache the member's old address for 30 seconds. */
@@ -53,8 +54,10 @@ final class MovedMemberIT {
     }
   }
 
-  /** Packets to a pod's old address are dropped, and DNS is updated only after the new pod has
-   * started. */
+  /**
+   * Packets to a pod's old address are dropped, and DNS is updated only after the new pod has
+   * started.
+   */
   @Test
   void memberIsCalledWithinASecondAfterItsNameHasMoved() throws Exception {
     // The election timeout is long, because a connection attempt expires after two election

@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 
 /**
  * A TCP proxy in front of the peer port of every member, so that each direction between two members
- * can
- * be cut, silenced or slowed separately. All peers of a member connect to the same proxy address.
- * The proxy identifies the caller by the process that owns the other end of the connection.
+ * can be cut, silenced or slowed separately. All peers of a member connect to the same proxy
+ * address. The proxy identifies the caller by the process that owns the other end of the
+ * connection.
  */
 final class PeerLinks implements AutoCloseable {
   private static final int CHUNK_BYTES = 64 << 10;
@@ -56,7 +56,8 @@ final class PeerLinks implements AutoCloseable {
     this.membersByPid = membersByPid;
   }
 
-  /** Starts a proxy for {@code target}, the peer port of {@code member}. Returns the proxy's port.
+  /**
+   * Starts a proxy for {@code target}, the peer port of {@code member}. Returns the proxy's port.
    */
   int open(String member, InetAddress address, InetSocketAddress target) throws IOException {
     ServerSocket listener = new ServerSocket(0, BACKLOG, address);

@@ -25,8 +25,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** If {@code /readyz} succeeds on a member, a load balancer can safely send requests to that
- * member. */
+/**
+ * If {@code /readyz} succeeds on a member, a load balancer can safely send requests to that member.
+ */
 final class ReadinessIT {
   private static final Duration PROBE_MAX = Duration.ofSeconds(1);
   private static final long REQUEST_MILLIS_MAX = 7_000;

@@ -182,8 +182,9 @@ final class RepairIT {
     member.flags("--peer-cert-file=" + stem + ".crt", "--peer-key-file=" + stem + ".key");
   }
 
-  /** Writes random values. They are incompressible, so the test can find them in the engine's
-   * files. */
+  /**
+   * Writes random values. They are incompressible, so the test can find them in the engine's files.
+   */
   private void fill(Cluster cluster, Random random) throws Exception {
     ClusterMember leader = cluster.leader();
     for (long i = 0; i < ((long) MEGABYTES << 20) / VALUE_BYTES; i++) {
@@ -202,8 +203,10 @@ final class RepairIT {
     cluster.awaitAgreement();
   }
 
-  /** Returns the milliseconds from the start of the damaged member until the cluster has fully
-   * recovered. */
+  /**
+   * Returns the milliseconds from the start of the damaged member until the cluster has fully
+   * recovered.
+   */
   private long damageAndAwaitRepair(Cluster cluster, ClusterMember member, Damage damage)
       throws Exception {
     long id =

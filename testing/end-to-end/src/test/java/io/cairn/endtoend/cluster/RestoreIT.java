@@ -67,7 +67,8 @@ final class RestoreIT {
     }
   }
 
-  /** Takes a backup of a server with some history, and returns the server's client-visible state.
+  /**
+   * Takes a backup of a server with some history, and returns the server's client-visible state.
    */
   private List<String> backup(ServerProcess.Kind kind, Path file) throws Exception {
     try (ServerProcess server = ServerProcess.start(kind, folder.resolve("source"));

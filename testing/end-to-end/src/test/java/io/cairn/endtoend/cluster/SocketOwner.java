@@ -19,7 +19,8 @@ final class SocketOwner {
 
   private SocketOwner() {}
 
-  /** Returns the process in {@code pids} that still owns the socket between the two ports, if any.
+  /**
+   * Returns the process in {@code pids} that still owns the socket between the two ports, if any.
    */
   static OptionalLong pidOf(int itsPort, int ourPort, Collection<Long> pids) throws IOException {
     String inode = inode(itsPort, ourPort);

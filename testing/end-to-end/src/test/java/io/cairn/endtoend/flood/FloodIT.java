@@ -32,8 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * No client can crash a member. During each {@link Flood}, and during all of them at once, every
- * put
- * of another client succeeds. Afterwards the memory is released.
+ * put of another client succeeds. Afterwards the memory is released.
  *
  * <p>{@code -Dcairn.flood.scale} multiplies the floods, and {@code -Dcairn.flood.megabytes} sets
  * the memory budget. {@code -Dcairn.flood.limits} is a shell command that runs before the server,
@@ -142,8 +141,10 @@ final class FloodIT {
     assertThat(server.peakMegabytes()).isLessThanOrEqualTo(MEGABYTES * 4L / 3);
   }
 
-  /** Writes until the flood has been sent, and continues briefly while the flood's connections are
-   * open. */
+  /**
+   * Writes until the flood has been sent, and continues briefly while the flood's connections are
+   * open.
+   */
   private static void putUntil(GrpcClient client, AtomicBoolean isSent) {
     for (int after = 0, i = 0; after < 150; after += isSent.get() ? 1 : 0, i++) {
       put(client, Flood.WRITTEN + i % 2, 1_000);

@@ -37,8 +37,9 @@ final class RawConnections implements AutoCloseable {
     }
   }
 
-  /** When more than {@code openMax} sockets are open, the oldest is closed to save file
-   * descriptors. */
+  /**
+   * When more than {@code openMax} sockets are open, the oldest is closed to save file descriptors.
+   */
   RawConnections(int port, int openMax) {
     this.openMax = openMax;
     this.server = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);

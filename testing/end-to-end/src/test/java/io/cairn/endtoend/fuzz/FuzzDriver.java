@@ -34,8 +34,10 @@ public final class FuzzDriver {
   /** The directory of inputs, within the working directory. */
   static final String CORPUS = "corpus";
 
-  /** Inputs have at most 4 KiB, so only a parser that trusts a length or a count allocates this
-   * much. */
+  /**
+   * Inputs have at most 4 KiB, so only a parser that trusts a length or a count allocates this
+   * much.
+   */
   private static final long ALLOCATED_BYTES_MAX = 64 << 20;
 
   private static final ThreadMXBean THREADS =

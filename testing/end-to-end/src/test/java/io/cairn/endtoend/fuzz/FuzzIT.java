@@ -45,8 +45,10 @@ final class FuzzIT {
   /** The edit distance of "did you mean" would take most of the time if it were instrumented. */
   private static final String UNINSTRUMENTED = "io.cairn.distribution.config.NearestName";
 
-  /** Jazzer takes seconds to start, so runs with a fixed execution count overlap. A timed run gets
-   * the whole machine. */
+  /**
+   * Jazzer takes seconds to start, so runs with a fixed execution count overlap. A timed run gets
+   * the whole machine.
+   */
   private static final ExecutorService RUNS = Executors.newFixedThreadPool(SECONDS > 0 ? 1 : 2);
 
   /**

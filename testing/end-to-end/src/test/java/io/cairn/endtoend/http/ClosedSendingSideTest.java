@@ -33,7 +33,8 @@ final class ClosedSendingSideTest {
 
   private static final String PLAIN = "plain";
 
-  /** A half-close needs TLS 1.3. Up to TLS 1.2, close_notify closes both sides (RFC 5246, 7.2.1).
+  /**
+   * A half-close needs TLS 1.3. Up to TLS 1.2, close_notify closes both sides (RFC 5246, 7.2.1).
    */
   static final List<String> PROTOCOLS = List.of(PLAIN, "TLSv1.3");
 

@@ -33,8 +33,9 @@ final class ConsoleIT {
     console = server.request("/console/").build().uri().toString();
   }
 
-  /** Unloads the page. Tests modify the page, and changing only the URL fragment would not reset
-   * it. */
+  /**
+   * Unloads the page. Tests modify the page, and changing only the URL fragment would not reset it.
+   */
   @BeforeEach
   void leavePage() throws Exception {
     browser.open("about:blank");
@@ -270,8 +271,10 @@ final class ConsoleIT {
     browser.awaitText("694d"); // Their ids in hexadecimal begin so.
   }
 
-  /** A member loses its own tokens when it restarts, but the login remains valid on the other
-   * members. */
+  /**
+   * A member loses its own tokens when it restarts, but the login remains valid on the other
+   * members.
+   */
   @Test
   void loginEndsWithTheMemberOfThePageOnly() throws Exception {
     browser.open(console);

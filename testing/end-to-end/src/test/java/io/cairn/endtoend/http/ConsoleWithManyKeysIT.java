@@ -28,8 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>The freeze time is the duration of the page's longest task, excluding time spent waiting for a
  * CPU. It is checked in every round. Display latency depends on the machine's load, so only the
- * fastest round counts. {@code -Dcairn.console.rounds=200}
- * corresponds to about an hour of use.
+ * fastest round counts. {@code -Dcairn.console.rounds=200} corresponds to about an hour of use.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ConsoleWithManyKeysIT {

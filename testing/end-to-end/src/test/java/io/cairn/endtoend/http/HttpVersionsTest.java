@@ -28,9 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Sends the same requests over both HTTP versions. The JDK's client offers both through ALPN.
- */
+/** Sends the same requests over both HTTP versions. The JDK's client offers both through ALPN. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class HttpVersionsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

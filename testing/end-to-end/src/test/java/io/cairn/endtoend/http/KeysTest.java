@@ -150,8 +150,10 @@ final class KeysTest {
     assertThat(page).contains("behind/b1").doesNotContain("behind/a1");
   }
 
-  /** Double slashes occur when a script's base URL ends with a slash, and when a key begins with a
-   * slash. */
+  /**
+   * Double slashes occur when a script's base URL ends with a slash, and when a key begins with a
+   * slash.
+   */
   @Test
   void redirectLeavesTheKeyAsItIs() throws Exception {
     HttpResponse<String> redirect = server.get("//kv//shop//greeting?revision=3");
@@ -168,8 +170,10 @@ final class KeysTest {
     assertThat(server.put("/kv/huge", "x".repeat(3_000_000)).statusCode()).isEqualTo(413);
   }
 
-  /** For cross-origin pages, a browser sends a preflight request and exposes only the listed
-   * headers. */
+  /**
+   * For cross-origin pages, a browser sends a preflight request and exposes only the listed
+   * headers.
+   */
   @Test
   void pagesOfOtherSitesMayMakeConditionalRequests() throws Exception {
     var allowed =
@@ -181,8 +185,9 @@ final class KeysTest {
         .contains("etag");
   }
 
-  /** A 304 response omits Content-Length, because caches would take it as the cached value's
-   * length. */
+  /**
+   * A 304 response omits Content-Length, because caches would take it as the cached value's length.
+   */
   @Test
   void unchangedValueIsNotSentAgain() throws Exception {
     String tag = server.put("/kv/cached", "12345").headers().firstValue("etag").orElseThrow();

@@ -10,8 +10,10 @@ import java.util.Objects;
 final class Archive {
   private Archive() {}
 
-  /** Returns the archive's directory. Skips the test if changing the root directory is not
-   * permitted. */
+  /**
+   * Returns the archive's directory. Skips the test if changing the root directory is not
+   * permitted.
+   */
   static Path home() throws Exception {
     Namespaces.assumePermitted();
     return Objects.requireNonNull(

@@ -17,7 +17,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The image runs read-only, as an unprivileged user, on a base image that has only two libraries.
+/**
+ * The image runs read-only, as an unprivileged user, on a base image that has only two libraries.
  */
 @Concurrent
 final class ContainerIT {

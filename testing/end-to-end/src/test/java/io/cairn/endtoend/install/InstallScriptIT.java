@@ -17,8 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** An ordinary user installs the unpacked archive, updates it, and removes it. */
 @Concurrent
 final class InstallScriptIT {
-  /** Runs a command as an unprivileged user, with the archive at /mnt and the home directory at
-   * /srv. */
+  /**
+   * Runs a command as an unprivileged user, with the archive at /mnt and the home directory at
+   * /srv.
+   */
   private static final String RUN_AS_ORDINARY_USER =
       """
       set -e

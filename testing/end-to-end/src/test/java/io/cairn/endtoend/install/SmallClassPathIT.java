@@ -14,8 +14,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The backend that the embedding guide recommends works without the libraries that the guide
- * excludes. */
+/**
+ * The backend that the embedding guide recommends works without the libraries that the guide
+ * excludes.
+ */
 @Concurrent
 final class SmallClassPathIT {
   private static final Pattern EXCLUDED =

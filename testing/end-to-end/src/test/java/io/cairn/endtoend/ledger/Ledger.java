@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A record of the responses that clients received. Every value is recorded before it is sent, and
- * is written only
- * once. A member's history therefore shows which writes were lost, applied twice, torn or invented.
+ * is written only once. A member's history therefore shows which writes were lost, applied twice,
+ * torn or invented.
  *
  * <p>The ledger also checks real-time order. Once a response has arrived, every later request must
  * see at least that response's revision. {@link #read} and {@link #written} check this immediately.
@@ -52,8 +52,10 @@ public final class Ledger {
   /** An acknowledged request: all of {@code writes}, and nothing else, happened at a revision. */
   private record Promise(long revision, List<Write> writes) {}
 
-  /** The result of a linearizable read: the key's value and modification revision as of {@code
-   * revision}. */
+  /**
+   * The result of a linearizable read: the key's value and modification revision as of {@code
+   * revision}.
+   */
   private record Sight(long revision, String key, Optional<String> value, long changedAt) {}
 
   /** The highest revisions seen when a request starts. The response must be at least as recent. */
@@ -155,8 +157,10 @@ public final class Ledger {
     return List.copyOf(violations);
   }
 
-  /** Returns the violations in {@code history}. The history must include the latest acknowledged
-   * write. */
+  /**
+   * Returns the violations in {@code history}. The history must include the latest acknowledged
+   * write.
+   */
   public List<String> violationsIn(History history) {
     List<String> wrong = new ArrayList<>();
     checkPromises(history, wrong);

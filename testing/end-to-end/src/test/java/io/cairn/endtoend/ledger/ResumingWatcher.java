@@ -55,8 +55,10 @@ public final class ResumingWatcher implements AutoCloseable {
     close();
   }
 
-  /** Returns the differences between the received events and {@code history}. The watcher must be
-   * stopped. */
+  /**
+   * Returns the differences between the received events and {@code history}. The watcher must be
+   * stopped.
+   */
   public List<String> violations(History history) {
     List<String> wrong = new ArrayList<>(violations);
     synchronized (seen) {

@@ -50,7 +50,8 @@ public record MetricsPage(String text, Map<String, String> types, Map<String, Do
     return new MetricsPage(text, types, values);
   }
 
-  /** Sums all series with this name and these labels. Each label has the form {@code name="value"}.
+  /**
+   * Sums all series with this name and these labels. Each label has the form {@code name="value"}.
    */
   public double sum(String name, String... labels) {
     return values.entrySet().stream()

@@ -77,7 +77,8 @@ final class OpenTelemetryTest {
     }
   }
 
-  /** A program may register a second SDK alongside the global one, or register the same SDK twice.
+  /**
+   * A program may register a second SDK alongside the global one, or register the same SDK twice.
    */
   @Test
   void everySdkGetsEachValueOnce() throws Exception {

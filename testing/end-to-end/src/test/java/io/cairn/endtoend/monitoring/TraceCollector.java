@@ -20,8 +20,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Receives spans as an OpenTelemetry collector does, and decodes the OTLP messages by field
- * number. */
+/**
+ * Receives spans as an OpenTelemetry collector does, and decodes the OTLP messages by field number.
+ */
 final class TraceCollector implements AutoCloseable {
   private static final MethodDescriptor.Marshaller<byte[]> BYTES =
       new MethodDescriptor.Marshaller<>() {

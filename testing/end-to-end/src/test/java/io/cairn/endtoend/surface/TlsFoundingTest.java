@@ -111,8 +111,10 @@ final class TlsFoundingTest {
     }
   }
 
-  /** Returns when all members are ready. To become ready, each member must commit a write to the
-   * log. */
+  /**
+   * Returns when all members are ready. To become ready, each member must commit a write to the
+   * log.
+   */
   private void startTogether(List<Integer> ports, String... shared) throws Exception {
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       var starts = new ExecutorCompletionService<Boolean>(threads);

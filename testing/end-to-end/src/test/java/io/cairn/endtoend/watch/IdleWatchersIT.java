@@ -24,9 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Idle clients, which watch but never read, must not affect other clients. Active watchers receive
- * every
- * event once and in order, put latency is unchanged, and the server stays
- * within its memory budget.
+ * every event once and in order, put latency is unchanged, and the server stays within its memory
+ * budget.
  *
  * <p>The default sizes suit a build. {@code -Dcairn.watch.clients} and {@code
  * -Dcairn.watch.seconds} turn this into a load test. The test prints its measurements.
@@ -133,8 +132,10 @@ final class IdleWatchersIT {
         () -> watchers.stream().allMatch(watcher -> watcher.has(last)));
   }
 
-  /** Puts small values sequentially, with an occasional large one. Returns the latencies in
-   * nanoseconds. */
+  /**
+   * Puts small values sequentially, with an occasional large one. Returns the latencies in
+   * nanoseconds.
+   */
   private static List<Long> write(GrpcClient writer) {
     List<Long> nanos = new ArrayList<>();
     long begin = System.nanoTime();

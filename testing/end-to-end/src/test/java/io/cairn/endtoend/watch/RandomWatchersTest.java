@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * While one client writes, other clients act at random. They create and cancel watchers, request
- * progress and fragments, stop reading and resume after
- * broken connections. Each watcher must receive every matching event exactly once and in order.
+ * progress and fragments, stop reading and resume after broken connections. Each watcher must
+ * receive every matching event exactly once and in order.
  *
  * <p>A seed determines the actions, but not the order in which the server's threads run.
  */

@@ -15,15 +15,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 
-/** Changes keys in random transactions, and keeps the list of all events. Only one thread may write
- * at a time. */
+/**
+ * Changes keys in random transactions, and keeps the list of all events. Only one thread may write
+ * at a time.
+ */
 final class RandomWriter {
   /** The keys of large transactions; three of them fit into a request. */
   private static final List<String> LARGE_KEYS = List.of("x", "y", "z");
 
   private static final int LARGE_BYTES = 480_000;
 
-  /** When previous values are included, every large transaction except the first needs fragments.
+  /**
+   * When previous values are included, every large transaction except the first needs fragments.
    */
   private static final int REVISIONS_PER_LARGE = 75;
 

@@ -63,8 +63,10 @@ final class SequenceWatcher extends ClientCall.Listener<List<Long>> implements A
     call.request(1);
   }
 
-  /** Returns whether every revision up to {@code last} has arrived. Fails if an error has been
-   * detected. */
+  /**
+   * Returns whether every revision up to {@code last} has arrived. Fails if an error has been
+   * detected.
+   */
   boolean has(long last) {
     String found = fault;
     if (found != null) {

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * disconnection.
  */
 final class WatchingClient implements AutoCloseable {
-  /** The retry interval for progress requests, which the server drops while a watcher catches up.
+  /**
+   * The retry interval for progress requests, which the server drops while a watcher catches up.
    */
   private static final Duration ASK_AGAIN = Duration.ofMillis(50);
 
@@ -90,9 +91,7 @@ final class WatchingClient implements AutoCloseable {
             .build());
   }
 
-  /**
-   * Breaks the connection, discards unread responses, and resumes on a new connection.
-   */
+  /** Breaks the connection, discards unread responses, and resumes on a new connection. */
   void reconnect() {
     fragment = null;
     connection.close();
@@ -116,7 +115,8 @@ final class WatchingClient implements AutoCloseable {
     }
   }
 
-  /** Reads until a progress notification confirms that all events up to {@code last} have arrived.
+  /**
+   * Reads until a progress notification confirms that all events up to {@code last} have arrived.
    */
   void finish(long last, Duration max) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + max.toNanos();

@@ -235,8 +235,10 @@ final class FaultyProxy implements AutoCloseable {
     // Written before the call begins, read afterwards.
     private @Nullable ClientCallStreamObserver<byte[]> call;
 
-    /** True if a message was forwarded and the next has not been requested. Any thread may access
-     * this. */
+    /**
+     * True if a message was forwarded and the next has not been requested. Any thread may access
+     * this.
+     */
     private final AtomicBoolean waiting = new AtomicBoolean();
 
     Backwards(Codec codec, ServerCallStreamObserver<byte[]> answers) {
@@ -299,11 +301,14 @@ final class FaultyProxy implements AutoCloseable {
     }
   }
 
-  /** Encodes and decodes a method's messages. {@code method} is null for a method outside the API.
+  /**
+   * Encodes and decodes a method's messages. {@code method} is null for a method outside the API.
    */
   private record Codec(@Nullable MethodDescriptor<?, ?> method) {
-    /** Returns null if the bytes are not a valid message. The server behind the proxy reports that
-     * error. */
+    /**
+     * Returns null if the bytes are not a valid message. The server behind the proxy reports that
+     * error.
+     */
     @Nullable Message request(byte[] bytes) {
       if (method == null) {
         return null;

@@ -60,8 +60,7 @@ final class WrongServersIT {
 
   /**
    * Returns a random sample of the servers. {@code -Dcairn.rules=all} selects all of them, and
-   * {@code
-   * -Dcairn.rules=LOCK.*} selects those whose rule matches the pattern.
+   * {@code -Dcairn.rules=LOCK.*} selects those whose rule matches the pattern.
    */
   static Stream<WrongServer> wrongServers() {
     List<WrongServer> servers = new ArrayList<>(WrongServers.ALL);
