@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -61,6 +62,10 @@ final class LargeMessagesTest {
   private static final int HUGE = 7_500_000;
 
   private final List<Socket> clients = new ArrayList<>();
+
+  /** Gets a permit when a large body without a token is about to reserve its memory. */
+  private final Semaphore reservations = new Semaphore(0);
+
   private final EventLog log = stub(EventLog.class);
   private final List<GrpcTransport> transports = new ArrayList<>();
   private ClientMemory memory = new ClientMemory(1024, System::nanoTime, log);
@@ -99,7 +104,7 @@ final class LargeMessagesTest {
    * Creates a stub. A stub store holds one huge value and ignores writes. A stub lane runs tasks
    * immediately.
    */
-  private static <T> T stub(Class<T> type) {
+  private <T> T stub(Class<T> type) {
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),
@@ -108,7 +113,7 @@ final class LargeMessagesTest {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // The caller gets it from the proxy.
-  private static @Nullable Object answer(Method method, Object[] arguments) {
+  private @Nullable Object answer(Method method, Object[] arguments) {
     Class<?> type = method.getReturnType();
     if (method.getName().equals("execute")) {
       ((Runnable) arguments[0]).run();
@@ -118,9 +123,14 @@ final class LargeMessagesTest {
       return 16;
     }
     if (method.getName().equals("authorizeLargeRequest")) {
+      String token = ((Caller) arguments[0]).token();
+      if (token == null) {
+        reservations.release();
+        return CompletableFuture.completedFuture(null);
+      }
       // The check takes time, as it does for a signed token.
       return CompletableFuture.runAsync(() -> {
-        if ("unknown".equals(((Caller) arguments[0]).token())) {
+        if (token.equals("unknown")) {
           throw new StoreException(new Reason.InvalidAuthToken());
         }
       });
@@ -149,13 +159,24 @@ final class LargeMessagesTest {
     return client;
   }
 
+  /**
+   * Begins a large request, and waits until the only event loop has reached its body. A later
+   * request could otherwise overtake it.
+   */
+  private Socket beginLarge(String head, String body) throws IOException, InterruptedException {
+    Socket client = begin(head, body);
+    reservations.acquire();
+    return client;
+  }
+
   private static String statusLine(Socket client) throws IOException {
     return new BufferedReader(new InputStreamReader(client.getInputStream(), ISO_8859_1))
         .readLine();
   }
 
   private void assertLargeValueIsTaken() throws IOException {
-    Socket put = begin("PUT /kv/whole HTTP/1.1\r\nContent-Length: " + LARGE, "x".repeat(LARGE));
+    String head = "PUT /kv/whole HTTP/1.1\r\nAuthorization: known\r\nContent-Length: " + LARGE;
+    Socket put = begin(head, "x".repeat(LARGE));
     assertThat(statusLine(put)).startsWith("HTTP/1.1 204 ");
   }
 
@@ -175,7 +196,8 @@ final class LargeMessagesTest {
   @Test
   void bodyThatStopsComingIsGivenUpWhenOthersWait() throws Exception {
     start(1_000_000, 50);
-    Socket stalled = begin("PUT /kv/stalled HTTP/1.1\r\nContent-Length: 900000", "x".repeat(LARGE));
+    Socket stalled =
+        beginLarge("PUT /kv/stalled HTTP/1.1\r\nContent-Length: 900000", "x".repeat(LARGE));
 
     assertLargeValueIsTaken();
 
@@ -187,7 +209,7 @@ final class LargeMessagesTest {
   void bodyOfUnknownLengthCountsAsTheLongest() throws Exception {
     start(1_000_000, 50);
     Socket stalled =
-        begin(
+        beginLarge(
             "PUT /kv/stalled HTTP/1.1\r\nTransfer-Encoding: chunked",
             Integer.toHexString(LARGE) + "\r\n" + "x".repeat(LARGE));
 
@@ -199,7 +221,8 @@ final class LargeMessagesTest {
   @Test
   void announcedLengthReservesNoMoreThanIsAccepted() throws Exception {
     start(10_000_000, 60_000);
-    var _ = begin("PUT /kv/boast HTTP/1.1\r\nContent-Length: 1000000000000", "x".repeat(LARGE));
+    var _ =
+        beginLarge("PUT /kv/boast HTTP/1.1\r\nContent-Length: 1000000000000", "x".repeat(LARGE));
 
     assertLargeValueIsTaken();
   }
@@ -209,7 +232,7 @@ final class LargeMessagesTest {
     start(1_000_000, 60_000);
     String create = "{\"create_request\":{\"key\":\"" + "AAAA".repeat(LARGE / 4) + "\"}}";
     var _ =
-        begin(
+        beginLarge(
             "POST /v3/watch HTTP/1.1\r\nTransfer-Encoding: chunked",
             Integer.toHexString(create.length()) + "\r\n" + create + "\r\n");
 
@@ -220,10 +243,8 @@ final class LargeMessagesTest {
   void endlessCallKeepsNoReservationAfterItsBodyHasEnded() throws Exception {
     start(500_000, 60_000);
     String create = "{\"create_request\":{\"key\":\"" + "AAAA".repeat(LARGE / 4) + "\"}}";
-    var _ = begin("POST /v3/watch HTTP/1.1\r\nContent-Length: " + create.length(), create);
+    var _ = beginLarge("POST /v3/watch HTTP/1.1\r\nContent-Length: " + create.length(), create);
 
-    // The first put may overtake the watch. The second put is queued after the watch.
-    assertLargeValueIsTaken();
     assertLargeValueIsTaken();
   }
 
@@ -246,7 +267,7 @@ final class LargeMessagesTest {
   }
 
   /** A range result with one key-value in each part. The last part can be set to fail. */
-  private static final class Parts implements LongRangeResult {
+  private final class Parts implements LongRangeResult {
     static final int COUNT = 24;
 
     final AtomicInteger read = new AtomicInteger();
