@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes this member's name, client URLs and version to the cluster, through the log. Retries
@@ -39,6 +40,9 @@ public final class AttributesPublisher {
 
   // Owned by the lane.
   private boolean stopped;
+
+  /** The number of the newest proposal; 0 before the start. */
+  private long attempt;
 
   /**
    * Creates a publisher that runs on {@code lane}.
@@ -74,37 +78,59 @@ public final class AttributesPublisher {
     return published;
   }
 
+  /**
+   * Proposes the attributes again without a delay. The snapshot may contain the entry of the
+   * pending proposal, and that proposal would then end only by its timeout.
+   */
+  public void snapshotInstalled() {
+    lane.execute(() -> {
+      if (attempt > 0) {
+        publish();
+      }
+    });
+  }
+
   /** Stops retrying. */
   public void stop() {
     lane.execute(() -> stopped = true);
   }
 
   private void publish() {
-    if (stopped) {
+    if (stopped || published.isDone()) {
       return;
     }
-    var _ =
-        proposer
-            .propose(attributes)
-            .whenComplete((done, failure) -> {
-              if (failure == null) {
-                log.info(
-                    "published local member to cluster through raft",
-                    field("local-member-id", MemberIds.text(attributes.memberId())),
-                    field("local-member-attributes", attributesAsText()));
-                published.complete(null);
-              } else if (isOver(failure)) {
-                published.completeExceptionally(failure);
-              } else {
-                log.warn(
-                    "failed to publish local member to cluster through raft",
-                    field("local-member-id", MemberIds.text(attributes.memberId())),
-                    field("local-member-attributes", attributesAsText()),
-                    field("error", describe(failure)),
-                    field("unreachable-members", unreached.get()));
-                var _ = scheduler.after(RETRY_NANOS, lane, this::publish);
-              }
-            });
+    long number = ++attempt;
+    var _ = proposer.propose(attributes).whenComplete((_, failure) -> ended(number, failure));
+  }
+
+  private void ended(long number, @Nullable Throwable failure) {
+    if (published.isDone()) {
+      return;
+    }
+    if (failure == null) {
+      log.info(
+          "published local member to cluster through raft",
+          field("local-member-id", MemberIds.text(attributes.memberId())),
+          field("local-member-attributes", attributesAsText()));
+      published.complete(null);
+    } else if (isOver(failure)) {
+      published.completeExceptionally(failure);
+    } else {
+      log.warn(
+          "failed to publish local member to cluster through raft",
+          field("local-member-id", MemberIds.text(attributes.memberId())),
+          field("local-member-attributes", attributesAsText()),
+          field("error", describe(failure)),
+          field("unreachable-members", unreached.get()));
+      var _ = scheduler.after(RETRY_NANOS, lane, () -> retry(number));
+    }
+  }
+
+  /** Repeats a failed proposal, unless a newer proposal has replaced it. */
+  private void retry(long failed) {
+    if (failed == attempt) {
+      publish();
+    }
   }
 
   private String attributesAsText() {

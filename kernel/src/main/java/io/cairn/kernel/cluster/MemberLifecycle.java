@@ -75,6 +75,13 @@ public final class MemberLifecycle {
             context.scheduler(),
             context.background(),
             context.log());
+    context
+        .statePublisher()
+        .listen((before, after) -> {
+          if (after.store() != before.store()) {
+            attributesPublisher.snapshotInstalled();
+          }
+        });
     members.listen(reach);
     members.listen(removalDetector);
     network.describe(() ->

@@ -25,6 +25,7 @@ final class AttributesPublisherTest implements Proposer, EventLog {
   private final List<String> lines = new ArrayList<>();
   private boolean knowsCluster = true;
   private int proposals;
+  private boolean responds = true;
   private @Nullable Reason refusal = new Reason.DeadlineExceeded();
 
   private final AttributesPublisher attributesPublisher =
@@ -77,6 +78,34 @@ final class AttributesPublisherTest implements Proposer, EventLog {
   }
 
   @Test
+  void proposalThatASnapshotOvertakesIsRepeatedAtOnce() {
+    responds = false;
+    CompletableFuture<Void> published = attributesPublisher.start();
+    time.run();
+
+    responds = true;
+    refusal = null;
+    attributesPublisher.snapshotInstalled();
+    time.run();
+
+    assertThat(published).isCompleted();
+  }
+
+  @Test
+  void snapshotsBeforeTheStartAndAfterTheSuccessProposeNothing() {
+    refusal = null;
+
+    attributesPublisher.snapshotInstalled();
+    time.run();
+    assertThat(proposals).isZero();
+
+    var _ = attributesPublisher.start();
+    attributesPublisher.snapshotInstalled();
+    time.run();
+    assertThat(proposals).isEqualTo(1);
+  }
+
+  @Test
   void stoppedMemberDoesNotRetry() {
     refusal = new Reason.Stopped();
 
@@ -90,6 +119,9 @@ final class AttributesPublisherTest implements Proposer, EventLog {
   @Override
   public <R> CompletableFuture<R> propose(Command<R> command, Identity identity, AnswerRoom room) {
     proposals++;
+    if (!responds) {
+      return new CompletableFuture<>();
+    }
     Reason why = refusal;
     if (why != null) {
       return CompletableFuture.failedFuture(new StoreException(why));
