@@ -10,8 +10,10 @@ import java.io.IOException;
 import java.net.Socket;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
+import java.sql.Statement;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
@@ -22,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.Driver;
+import org.postgresql.PGConnection;
 
 /**
  * One connection to the primary, used on one lane. It connects when it is needed, and disconnects
@@ -125,6 +128,7 @@ final class Session {
         open = open(database.url().hosts().get(host));
         connection = open;
         check.run(open);
+        prepareStatementsIfDirect(open);
         open.clearWarnings();
         preferred.set(host);
         return open;
@@ -144,6 +148,20 @@ final class Session {
         ScopedValue.where(TrackedSockets.OWNER, this::track)
             .call(() -> new Driver().connect(database.url().jdbcUrl(address), properties));
     return Objects.requireNonNull(opened, "the JDBC driver accepts the generated URL");
+  }
+
+  /**
+   * Enables named prepared statements and binary results, unless the connection goes through a
+   * pooler. A pooler is recognized by the process ID that it invents for each client.
+   */
+  private static void prepareStatementsIfDirect(Connection connection) throws SQLException {
+    PGConnection driver = connection.unwrap(PGConnection.class);
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery("SELECT pg_backend_pid()")) {
+      if (row.next() && row.getInt(1) == driver.getBackendPID()) {
+        driver.setPrepareThreshold(1);
+      }
+    }
   }
 
   private void track(Socket opened) {

@@ -73,9 +73,17 @@ CREATE TABLE snapshots_0 PARTITION OF snapshots FOR VALUES IN (0) WITH (autovacu
 CREATE TABLE snapshots_1 PARTITION OF snapshots FOR VALUES IN (1) WITH (autovacuum_enabled = false);
 CREATE INDEX ON snapshots (id, number);
 
--- Compression would run while the head is locked.
-ALTER TABLE log ALTER COLUMN data SET STORAGE EXTERNAL;
-ALTER TABLE snapshots ALTER COLUMN data SET STORAGE EXTERNAL;
+-- LZ4 takes less time than it saves in TOAST rows and WAL. A server without LZ4 stores the data uncompressed, because its
+-- default method is too slow to run while the head is locked.
+DO $$
+DECLARE
+    has_lz4 boolean := EXISTS (SELECT FROM pg_settings WHERE name = 'default_toast_compression' AND 'lz4' = ANY (enumvals));
+    part text;
+BEGIN
+    FOREACH part IN ARRAY ARRAY['log_0', 'log_1', 'snapshots_0', 'snapshots_1'] LOOP
+        EXECUTE format('ALTER TABLE %I ALTER COLUMN data SET %s', part, CASE WHEN has_lz4 THEN 'COMPRESSION lz4' ELSE 'STORAGE EXTERNAL' END);
+    END LOOP;
+END $$;
 
 -- Makes the commit wait for the disk and the standbys, and report a cancelled wait, whatever the session says (J2).
 CREATE FUNCTION commit_durably() RETURNS void LANGUAGE plpgsql AS $$

@@ -91,6 +91,24 @@ final class JournalIT {
         .isEqualTo(LongStream.rangeClosed(1, 60).boxed().toList());
   }
 
+  /** A direct connection prepares its statements. The pooler would mix up two such clients. */
+  @Test
+  void largeBatchesAreStoredCompressedAndReadWithOrWithoutAPooler() throws Exception {
+    String pooler = PostgresServer.url(server.startPooler());
+    List<Client> clients =
+        List.of(client(1), new Client(open(pooler), 2), new Client(open(pooler), 3));
+    String batch = "value ".repeat(10_000);
+
+    clients.forEach(client -> get(client.send(append(batch))));
+
+    for (Client client : clients) {
+      assertThat(texts(client.read())).containsExactly(batch, batch, batch);
+    }
+    assertThat(server.query("SELECT max(pg_column_size(data)) FROM " + schema + ".log"))
+        .asInt()
+        .isLessThan(batch.length() / 10);
+  }
+
   @Test
   void lateAppendIsFencedAndCommittedOneHasAReceipt() throws Exception {
     Client client = client(1);
