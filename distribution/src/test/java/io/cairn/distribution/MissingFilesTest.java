@@ -4,7 +4,7 @@ package io.cairn.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.cli.Cairnutl;
-import io.cairn.cli.Terminal;
+import io.cairn.cli.command.Terminal;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.kernel.Kernel;

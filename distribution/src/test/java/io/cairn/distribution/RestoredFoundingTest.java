@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.cairn.cli.ClusterFounding.Founders;
-import io.cairn.cli.ClusterFounding.Origin;
-import io.cairn.cli.ToolException;
+import io.cairn.cli.command.ClusterFounding.Founders;
+import io.cairn.cli.command.ClusterFounding.Origin;
+import io.cairn.cli.command.ToolException;
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.spi.store.Member;

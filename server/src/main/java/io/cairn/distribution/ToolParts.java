@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
-import io.cairn.cli.BackendSource;
-import io.cairn.cli.ToolException;
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.ToolException;
 import io.cairn.distribution.config.ArchiveSettings;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;

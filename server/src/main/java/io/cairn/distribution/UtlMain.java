@@ -2,7 +2,7 @@
 package io.cairn.distribution;
 
 import io.cairn.cli.Cairnutl;
-import io.cairn.cli.Terminal;
+import io.cairn.cli.command.Terminal;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.storage.StorageBackend;

@@ -1,7 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
-import io.cairn.environment.GoDuration;
+import io.cairn.cli.archive.ArchiveCommands;
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.ClusterFounding;
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.GlobalOptions;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
+import io.cairn.cli.member.DefragCommand;
+import io.cairn.cli.member.MigrateCommand;
+import io.cairn.cli.project.NewCommand;
+import io.cairn.cli.snapshot.HashKvCommand;
+import io.cairn.cli.snapshot.SnapshotArguments;
+import io.cairn.cli.snapshot.SnapshotRestoreCommand;
+import io.cairn.cli.snapshot.SnapshotStatusCommand;
 import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
@@ -19,15 +32,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
  */
 public final class Cairnutl {
   static final String NAME = "cairnutl";
-
-  /** A command, stored in its specification. */
-  interface Command {
-    void run(ParseResult arguments, Terminal terminal) throws ToolException;
-  }
-
-  private static final String WRITE_OUT = "--write-out";
-  private static final String TIMEOUT = "--timeout";
-  private static final String TIMEOUT_DEFAULT = "10s";
 
   private final BackendSource backends;
   private final ClusterFounding founding;
@@ -48,8 +52,8 @@ public final class Cairnutl {
     CommandSpec root = CommandSpec.wrapWithoutInspection(this).name(NAME);
     root.usageMessage().description("Works on the files of a stopped member and on backups.");
     root.mixinStandardHelpOptions(false).addOption(help());
-    root.addOption(writeOut());
-    root.addOption(timeout());
+    root.addOption(GlobalOptions.writeOut());
+    root.addOption(GlobalOptions.timeout());
     root.addSubcommand(
         "archive", ArchiveCommands.specification(backends, founding, arguments, Cairnutl::help));
     if (Cairnutl.class.getResource("/io/cairn/tls/CertificateAuthority.class") != null) {
@@ -101,44 +105,6 @@ public final class Cairnutl {
     }
     command.run(last, terminal);
     return 0;
-  }
-
-  /** The requested output format. */
-  static String writeOut(ParseResult arguments) {
-    String given = arguments.commandSpec().findOption(WRITE_OUT).getValue();
-    return given == null ? "simple" : given;
-  }
-
-  /** How long to wait for a member that is stopping. */
-  static LockTimeout timeout(ParseResult arguments, Terminal terminal) throws ToolException {
-    String given = arguments.commandSpec().findOption(TIMEOUT).getValue();
-    long nanos;
-    try {
-      nanos = GoDuration.parse(given == null ? TIMEOUT_DEFAULT : given);
-    } catch (IllegalArgumentException e) {
-      throw new ToolException(
-          "invalid argument \"%s\" for \"--timeout\" flag: %s".formatted(given, e.getMessage()), e);
-    }
-    return new LockTimeout(nanos, terminal.err());
-  }
-
-  private static CommandLine.Model.OptionSpec timeout() {
-    return CommandLine.Model.OptionSpec.builder(TIMEOUT)
-        .type(String.class)
-        .paramLabel("DURATION")
-        .scopeType(CommandLine.ScopeType.INHERIT)
-        .description("How long to wait for a member that is stopping; default 10s, 0 for no limit.")
-        .build();
-  }
-
-  private static CommandLine.Model.OptionSpec writeOut() {
-    return CommandLine.Model.OptionSpec.builder("-w", WRITE_OUT)
-        .type(String.class)
-        .paramLabel("FORMAT")
-        .scopeType(CommandLine.ScopeType.INHERIT)
-        .completionCandidates(List.of("fields", "json", "simple", "table"))
-        .description("Output format: simple, fields, json or table.")
-        .build();
   }
 
   private static CommandLine.Model.OptionSpec help() {

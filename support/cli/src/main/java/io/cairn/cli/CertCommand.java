@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
-import static io.cairn.cli.SharedOptions.text;
+import static io.cairn.cli.command.SharedOptions.text;
 
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
 import io.cairn.environment.FileFailure;
 import io.cairn.tls.CertificateAuthority;
 import io.cairn.tls.CertificateAuthority.Purpose;
@@ -23,7 +26,7 @@ import picocli.CommandLine.ParseResult;
  * {@code cairnutl cert}: creates a CA, and certificates for members and clients. The CA is kept, so
  * running the command again renews the certificates.
  */
-final class CertCommand implements Cairnutl.Command {
+final class CertCommand implements Command {
   private static final String DIR = "--dir";
   private static final String CLIENT = "--client";
   private static final String DAYS = "--days";

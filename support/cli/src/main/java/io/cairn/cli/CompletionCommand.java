@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
 import java.util.List;
 import picocli.AutoComplete;
 import picocli.CommandLine.Model.CommandSpec;
@@ -8,7 +11,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code cairnutl completion}: prints a shell completion script. */
-final class CompletionCommand implements Cairnutl.Command {
+final class CompletionCommand implements Command {
   /** The script is written for bash. Under zsh it loads zsh's support for bash completion. */
   private static final List<String> SHELLS = List.of("bash", "zsh");
 

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -8,7 +11,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code cairnutl help [command]}: the same as {@code --help}. */
-final class HelpCommand implements Cairnutl.Command {
+final class HelpCommand implements Command {
   private HelpCommand() {}
 
   static CommandSpec specification() {

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.SharedOptions;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
 import io.cairn.spi.plugin.PluginDescriptor;
 import java.util.List;
 import java.util.Locale;
@@ -8,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code cairnutl plugins}: lists the plugins of this distribution and its drop-ins. */
-final class PluginsCommand implements Cairnutl.Command {
+final class PluginsCommand implements Command {
   private final BackendSource source;
 
   private PluginsCommand(BackendSource source) {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli;
 
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.Terminal;
 import io.cairn.spi.store.ApiVersion;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -9,7 +11,7 @@ import picocli.CommandLine.ParseResult;
  * {@code cairnutl version}: prints the version of etcdutl that this tool is compatible with, and
  * the Cairn version.
  */
-final class VersionCommand implements Cairnutl.Command {
+final class VersionCommand implements Command {
   private VersionCommand() {}
 
   static CommandSpec specification() {

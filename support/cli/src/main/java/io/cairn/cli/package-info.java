@@ -3,9 +3,10 @@
  * The command-line tools. {@code cairnutl} works on the files of a stopped member and on backups.
  * It never connects to a running member.
  *
- * <p>This package does not depend on any backend or consensus engine. The distribution provides
- * them ({@link io.cairn.cli.BackendSource}, {@link io.cairn.cli.ClusterFounding}), so its tool
- * supports exactly what its server supports. Start reading at {@link io.cairn.cli.Cairnutl}.
+ * <p>This module does not depend on any backend or consensus engine. The distribution provides them
+ * ({@link io.cairn.cli.command.BackendSource}, {@link io.cairn.cli.command.ClusterFounding}), so
+ * its tool supports exactly what its server supports. Start reading at {@link
+ * io.cairn.cli.Cairnutl}.
  */
 @NullMarked
 package io.cairn.cli;

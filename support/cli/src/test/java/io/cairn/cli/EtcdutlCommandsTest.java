@@ -3,6 +3,7 @@ package io.cairn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.cli.member.StoppedMember;
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.records.RevisionKey;

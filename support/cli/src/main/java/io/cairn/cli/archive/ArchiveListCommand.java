@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.archive;
+
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.GlobalOptions;
+import io.cairn.cli.command.ResultFormat;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
+import io.cairn.kernel.archive.Segment;
+import io.cairn.kernel.archive.Timeline;
+import io.cairn.kernel.replay.Catalog;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code cairnutl archive list}: prints the revisions that can be restored, and the gaps. */
+final class ArchiveListCommand implements Command {
+  private final BackendSource backends;
+
+  private ArchiveListCommand(BackendSource backends) {
+    this.backends = backends;
+  }
+
+  static CommandSpec specification(BackendSource backends) {
+    CommandSpec list = CommandSpec.wrapWithoutInspection(new ArchiveListCommand(backends));
+    list.usageMessage()
+        .description(
+            "Lists the revisions and times that can be restored, and the gaps between them. It"
+                + " reads only the names of objects; 'verify' reads their content.");
+    return list;
+  }
+
+  @Override
+  public void run(ParseResult arguments, Terminal terminal) throws ToolException {
+    boolean json = ResultFormat.isJson(GlobalOptions.writeOut(arguments));
+    OpenArchive.with(
+        arguments,
+        backends,
+        terminal,
+        archive -> {
+          List<String> entries = new ArrayList<>();
+          for (Timeline timeline : archive.timelines()) {
+            Catalog catalog = archive.reader(timeline).catalog();
+            long verified = timeline.verifiedMillis();
+            entries.add(
+                json ? json(timeline, catalog, verified) : text(timeline, catalog, verified));
+          }
+          terminal
+              .out()
+              .print(json ? "[" + String.join(",", entries) + "]\n" : String.join("\n", entries));
+        });
+  }
+
+  private static String text(Timeline timeline, Catalog catalog, long verifiedMillis) {
+    long bases =
+        catalog.segments().stream().filter(segment -> segment.kind() == Segment.Kind.BASE).count();
+    StringBuilder text =
+        new StringBuilder(
+            "timeline %s: %d MiB, bases: %d, deltas: %d, last verified: %s\n"
+                .formatted(
+                    timeline.name(),
+                    Math.ceilDiv(bytes(catalog), 1 << 20),
+                    bases,
+                    catalog.segments().size() - bases,
+                    verifiedMillis == 0 ? "never" : Instant.ofEpochMilli(verifiedMillis)));
+    long last = 0;
+    for (Catalog.Range range : catalog.ranges()) {
+      if (last > 0) {
+        text.append(gap(last + 1, range.firstRevision() - 1));
+      }
+      text.append(
+          "  restorable  revisions %d to %d, from %s to %s\n"
+              .formatted(
+                  range.firstRevision(),
+                  range.lastRevision(),
+                  Instant.ofEpochMilli(range.firstMillis()),
+                  Instant.ofEpochMilli(range.lastMillis())));
+      last = range.lastRevision();
+    }
+    if (last == 0) {
+      text.append("  nothing can be restored, because there is no complete base\n");
+    } else if (newest(catalog) > last) {
+      text.append(gap(last + 1, newest(catalog)));
+    }
+    return text.toString();
+  }
+
+  private static String gap(long first, long last) {
+    return "  gap         revisions %d to %d\n".formatted(first, last);
+  }
+
+  private static String json(Timeline timeline, Catalog catalog, long verifiedMillis) {
+    return "{\"timeline\":\"%s\",\"bytes\":%d,\"newestRevision\":%d,\"verified\":%s,\"ranges\":[%s]}"
+        .formatted(
+            timeline.name(),
+            bytes(catalog),
+            newest(catalog),
+            verifiedMillis == 0 ? "null" : "\"" + Instant.ofEpochMilli(verifiedMillis) + "\"",
+            catalog.ranges().stream()
+                .map(ArchiveListCommand::json)
+                .collect(Collectors.joining(",")));
+  }
+
+  private static String json(Catalog.Range range) {
+    return "{\"firstRevision\":%d,\"firstTime\":\"%s\",\"lastRevision\":%d,\"lastTime\":\"%s\"}"
+        .formatted(
+            range.firstRevision(),
+            Instant.ofEpochMilli(range.firstMillis()),
+            range.lastRevision(),
+            Instant.ofEpochMilli(range.lastMillis()));
+  }
+
+  private static long bytes(Catalog catalog) {
+    return catalog.segments().stream().mapToLong(Segment::bytes).sum();
+  }
+
+  private static long newest(Catalog catalog) {
+    return catalog.segments().isEmpty() ? 0 : catalog.segments().getLast().to().revision();
+  }
+}

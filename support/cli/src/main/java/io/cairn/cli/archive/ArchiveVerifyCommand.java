@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.archive;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.GlobalOptions;
+import io.cairn.cli.command.ResultFormat;
+import io.cairn.cli.command.SharedOptions;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
+import io.cairn.cli.snapshot.HashKvCommand;
+import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Timeline;
+import io.cairn.kernel.replay.ArchiveReader;
+import io.cairn.kernel.replay.ArchivedState;
+import io.cairn.kernel.restore.BackupHash;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.storage.StorageView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Function;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code cairnutl archive verify}: proves that an archived snapshot can be restored. */
+final class ArchiveVerifyCommand implements Command {
+  private static final String ALL = "--all";
+
+  private final BackendSource backends;
+
+  private ArchiveVerifyCommand(BackendSource backends) {
+    this.backends = backends;
+  }
+
+  static CommandSpec specification(BackendSource backends) {
+    CommandSpec verify = CommandSpec.wrapWithoutInspection(new ArchiveVerifyCommand(backends));
+    ScratchEngine.addOptions(OpenArchive.Selectors.TO.addTo(verify), "the temporary directory")
+        .addOption(
+            SharedOptions.flag(
+                ALL, "Also check objects that are not needed to restore this state."));
+    verify
+        .usageMessage()
+        .description(
+            "Restores a state into a temporary engine, checks all checksums, and prints the hash"
+                + " that 'etcdctl endpoint hashkv' prints for it. A success is recorded in the"
+                + " archive.");
+    return verify;
+  }
+
+  @Override
+  public void run(ParseResult arguments, Terminal terminal) throws ToolException {
+    Function<ResultFormat.Result, String> format =
+        ResultFormat.of(GlobalOptions.writeOut(arguments));
+    OpenArchive.with(
+        arguments,
+        backends,
+        terminal,
+        archive -> {
+          Timeline timeline = archive.timeline();
+          ArchiveReader reader = archive.reader(timeline);
+          Point point = archive.select(reader, OpenArchive.Selectors.TO).point();
+          Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+          boolean all = arguments.matchedOptionValue(ALL, false);
+          archive.progress().plan(all ? 4 : 3);
+          ResultFormat.Result result;
+          try (ScratchEngine scratch =
+                  new ScratchEngine(arguments, backends, temporary, archive.log());
+              ArchivedState state = archive.step("checking", () -> reader.open(point));
+              StorageView view = scratch.fill(state, archive)) {
+            result = result(state, state.hashKv(view));
+          }
+          List<String> damage =
+              all ? archive.step("checking all objects", reader::checkAllObjects) : reader.damage();
+          if (!damage.isEmpty()) {
+            archive.reportDamage(reader);
+            throw new ToolException(
+                "revision %d can be restored, but the archive is damaged: %s"
+                    .formatted(point.revision(), damage.getFirst()));
+          }
+          record(timeline, point, archive.log());
+          terminal.out().print(format.apply(result));
+        });
+  }
+
+  /**
+   * Records the verification. If recording fails, this logs only a warning, because the command may
+   * run with read-only credentials.
+   */
+  private static void record(Timeline timeline, Point point, EventLog log) {
+    log.info(
+        "verified the archive",
+        field("timeline", timeline.name()),
+        field("revision", point.revision()));
+    try {
+      timeline.markVerified(System.currentTimeMillis(), point.revision());
+    } catch (IOException e) {
+      log.warn(
+          "cannot record the verification, so the cluster's metrics will not show it",
+          field("error", String.valueOf(e.getMessage())));
+    }
+  }
+
+  private static ResultFormat.Result result(ArchivedState state, int hash) {
+    ResultFormat.Result result =
+        HashKvCommand.result(new BackupHash(hash, state.revision(), state.compactRevision()));
+    String time = Instant.ofEpochMilli(state.millis()).toString();
+    result.columns().put("TOTAL KEYS", Long.toString(state.keyCount()));
+    result.columns().put("TIME", time);
+    result.json().put("totalKey", state.keyCount());
+    result.json().put("time", time);
+    result.fields().put("Keys", state.keyCount());
+    result.fields().put("Time", time);
+    return result;
+  }
+}

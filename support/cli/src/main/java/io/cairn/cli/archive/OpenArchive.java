@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.archive;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.ConsoleLog;
+import io.cairn.cli.command.ProgressLine;
+import io.cairn.cli.command.SharedOptions;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
+import io.cairn.environment.FileFailure;
+import io.cairn.environment.SystemTime;
+import io.cairn.kernel.archive.ArchiveKeys;
+import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Timeline;
+import io.cairn.kernel.replay.ArchiveReader;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.storage.StorageException;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** The archive and the snapshot that a command's options select. */
+final class OpenArchive implements AutoCloseable {
+  /** The options with this prefix belong to the server or to its archive plugins. */
+  static final String SERVER_PREFIX = "--archive-";
+
+  private static final String TIMELINE = "--timeline";
+  private static final String ALLOW_UNENCRYPTED = "--allow-unencrypted";
+
+  /** The names of the options that select a snapshot by time and by revision. */
+  record Selectors(String time, String revision) {
+    static final Selectors TO = new Selectors("--to-time", "--to-revision");
+
+    CommandSpec addTo(CommandSpec command) {
+      return command
+          .addOption(
+              SharedOptions.text(
+                  time,
+                  "TIME",
+                  "The state at this time, such as '2026-12-26 14:05', '2026-12-26T13:05Z' or '10m"
+                      + " ago'."))
+          .addOption(
+              SharedOptions.text(
+                  revision, "N", "The state at this revision; by default the newest."));
+    }
+  }
+
+  /** The work of a command. */
+  @FunctionalInterface
+  interface Work {
+    void run(OpenArchive archive) throws IOException, ToolException;
+  }
+
+  /** Work that reads the archive. */
+  @FunctionalInterface
+  interface Pass<T> {
+    T run() throws IOException;
+  }
+
+  private final ParseResult arguments;
+  private final BackendSource.Archive archive;
+  private final EventLog log;
+  private final ProgressLine progress;
+  private final ExecutorService downloads =
+      Executors.newCachedThreadPool(Thread.ofPlatform().name("cairn-download").daemon().factory());
+
+  // The step under which the reader's progress is shown. The step begins when the reader reports
+  // its total.
+  private String stepName = "";
+  private ProgressLine.@Nullable Step step;
+
+  private OpenArchive(ParseResult arguments, BackendSource.Archive archive, Terminal terminal) {
+    this.arguments = arguments;
+    this.archive = archive;
+    this.log = new ConsoleLog(terminal.err());
+    this.progress = new ProgressLine(terminal.err(), new SystemTime());
+  }
+
+  /** Adds the options that all archive commands have. */
+  static CommandSpec addOptions(CommandSpec command) {
+    return command
+        .addOption(
+            SharedOptions.text(
+                "--archive-url",
+                "URL",
+                "The URL of the archive. The options of archive plugins and their environment"
+                    + " variables are accepted too, such as ETCD_ARCHIVE_URL."))
+        .addOption(
+            SharedOptions.text(
+                "--archive-key-file", "FILE", "The file with the keys of an encrypted archive."))
+        .addOption(
+            SharedOptions.flag(
+                ALLOW_UNENCRYPTED, "With a key file: accept unencrypted objects too."))
+        .addOption(SharedOptions.text(TIMELINE, "ID", "The timeline, if the archive has several."))
+        .addOption(SharedOptions.pluginsDir());
+  }
+
+  /** Opens the archive, runs {@code work}, and turns its failures into messages. */
+  static void with(ParseResult arguments, BackendSource source, Terminal terminal, Work work)
+      throws ToolException {
+    List<String> flags =
+        arguments.matchedOptions().stream()
+            .filter(option -> option.longestName().startsWith(SERVER_PREFIX))
+            .map(option -> option.longestName() + "=" + option.getValue())
+            .toList();
+    try (OpenArchive archive =
+        new OpenArchive(
+            arguments,
+            source.openArchive(flags, SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR)),
+            terminal)) {
+      work.run(archive);
+    } catch (FileSystemException e) {
+      throw new ToolException(FileFailure.describe(e), e);
+    } catch (IOException | StorageException | IllegalStateException e) {
+      throw new ToolException(e.getMessage(), e);
+    }
+  }
+
+  EventLog log() {
+    return log;
+  }
+
+  ProgressLine progress() {
+    return progress;
+  }
+
+  /** The timelines that the options allow. There is at least one. */
+  List<Timeline> timelines() throws IOException, ToolException {
+    List<String> names = Timeline.listNames(archive.store());
+    if (names.isEmpty()) {
+      throw new ToolException(
+          "there is no archive at '" + archive.url() + "'; use the --archive-url of the server");
+    }
+    String wanted = arguments.matchedOptionValue(TIMELINE, "");
+    if (!wanted.isEmpty() && !names.contains(wanted)) {
+      throw new ToolException("the archive has no timeline '" + wanted + "'; it has " + names);
+    }
+    ArchiveKeys keys =
+        arguments.matchedOptionValue(ALLOW_UNENCRYPTED, false)
+            ? archive.keys().withUnencrypted()
+            : archive.keys();
+    return (wanted.isEmpty() ? names : List.of(wanted))
+        .stream().map(name -> new Timeline(archive.store(), name, keys)).toList();
+  }
+
+  /**
+   * Returns the only timeline, and fails if there are several. The newest would not be a safe
+   * default, because it may come from a recovery drill.
+   */
+  Timeline timeline() throws IOException, ToolException {
+    List<Timeline> all = timelines();
+    if (all.size() > 1) {
+      throw new ToolException(
+          "several clusters have written to this archive; choose one of %s with --timeline ('cairnutl archive list' shows their times)"
+              .formatted(all.stream().map(Timeline::name).toList()));
+    }
+    return all.getFirst();
+  }
+
+  /** Lists {@code timeline}. */
+  ArchiveReader reader(Timeline timeline) throws IOException {
+    ArchiveReader reader = new ArchiveReader(timeline, downloads, this::advance);
+    for (String name : reader.catalog().foreign()) {
+      log.warn("ignoring an object that does not belong to the archive", field("object", name));
+    }
+    return reader;
+  }
+
+  /**
+   * A selected snapshot.
+   *
+   * @param option the command-line option that selects the same snapshot again
+   */
+  record Selection(Point point, String option) {}
+
+  /** The snapshot that the options select. */
+  Selection select(ArchiveReader reader, Selectors names) throws IOException, ToolException {
+    if (arguments.hasMatchedOption(names.time()) && arguments.hasMatchedOption(names.revision())) {
+      throw new ToolException(
+          names.time() + " and " + names.revision() + " exclude each other",
+          ToolException.ARGUMENTS);
+    }
+    if (arguments.hasMatchedOption(names.time())) {
+      Instant time = time(names.time());
+      Point point = reader.atTime(time.toEpochMilli());
+      long endMillis = reader.catalog().segments().getLast().millis();
+      if (endMillis < time.toEpochMilli()) {
+        log.warn(
+            "the archive has no change after this time; the cluster was idle, or it stopped"
+                + " archiving",
+            field("time", Instant.ofEpochMilli(endMillis)));
+      }
+      return new Selection(point, names.time() + " " + time);
+    }
+    Point point =
+        arguments.hasMatchedOption(names.revision())
+            ? reader.atRevision(SharedOptions.number(arguments, names.revision(), 0))
+            : reader.newest();
+    return new Selection(point, names.revision() + " " + point.revision());
+  }
+
+  /** Runs a pass over the archive as a step of the command. */
+  <T> T step(String name, Pass<T> pass) throws IOException {
+    stepName = name;
+    T result = pass.run();
+    if (step != null) {
+      step.end();
+      step = null;
+    }
+    return result;
+  }
+
+  /** Warns of the damaged objects that {@code reader} has bypassed. */
+  void reportDamage(ArchiveReader reader) {
+    reader
+        .damage()
+        .forEach(problem -> log.warn("the archive is damaged", field("problem", problem)));
+  }
+
+  @Override
+  public void close() {
+    downloads.shutdown();
+    archive.store().close();
+  }
+
+  private void advance(long bytes, long totalBytes) {
+    if (step == null) {
+      step = progress.bytes(stepName, totalBytes);
+    }
+    step.at(bytes);
+  }
+
+  private Instant time(String option) throws ToolException {
+    String given = arguments.matchedOptionValue(option, "");
+    try {
+      return TimeArgument.parse(
+          given, Instant.now().truncatedTo(ChronoUnit.MILLIS), ZoneId.systemDefault());
+    } catch (IllegalArgumentException e) {
+      throw new ToolException(
+          "invalid argument \"%s\" for \"%s\" flag: %s".formatted(given, option, e.getMessage()),
+          e);
+    }
+  }
+}

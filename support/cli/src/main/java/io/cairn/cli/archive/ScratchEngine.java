@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.archive;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.SharedOptions;
+import io.cairn.cli.command.ToolException;
+import io.cairn.cli.member.RestoredMember;
+import io.cairn.cli.member.StoppedMember;
+import io.cairn.environment.FileDisk;
+import io.cairn.kernel.cluster.MemberChange;
+import io.cairn.kernel.replay.ArchivedState;
+import io.cairn.kernel.restore.Restoration;
+import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageView;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** A temporary engine that holds an archived snapshot. Only the directory's owner can read it. */
+final class ScratchEngine implements AutoCloseable {
+  private static final String DIRECTORY = "--scratch-dir";
+
+  /**
+   * A placeholder member, because a backup file must name at least one. A restore replaces the
+   * placeholder.
+   */
+  private static final List<ConfigurationChange> FOUNDERS =
+      List.of(
+          MemberChange.ofInitialMember(1, "default", List.of("http://localhost:2380")).encode());
+
+  private final Path directory;
+  private final StorageBackend backend;
+  private final EventLog log;
+
+  /** Removes the unencrypted data if the process is interrupted. */
+  private final Thread cleanup = new Thread(this::remove);
+
+  private @Nullable StorageEngine engine;
+
+  /** Creates the directory early, so that a failure is reported before the archive is read. */
+  ScratchEngine(ParseResult arguments, BackendSource backends, Path defaultParent, EventLog log)
+      throws IOException, ToolException {
+    this.backend =
+        backends.require(
+            arguments.matchedOptionValue(RestoredMember.BACKEND, ""),
+            SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
+    Path parent = SharedOptions.path(arguments, DIRECTORY).orElse(defaultParent).toAbsolutePath();
+    if (!Files.isDirectory(parent)) {
+      throw new ToolException("the directory '" + parent + "' does not exist");
+    }
+    this.directory = Files.createTempDirectory(parent, "cairn-scratch-");
+    this.log = log;
+    Runtime.getRuntime().addShutdownHook(cleanup);
+  }
+
+  static CommandSpec addOptions(CommandSpec command, String defaultParent) {
+    return command
+        .addOption(
+            SharedOptions.text(
+                DIRECTORY,
+                "DIR",
+                "Where a temporary copy of the store is kept; by default " + defaultParent + "."))
+        .addOption(
+            SharedOptions.text(
+                RestoredMember.BACKEND, "BACKEND", "The storage backend of the temporary copy."));
+  }
+
+  /**
+   * Writes {@code state} to the engine, verifies it by reading it back, and opens a view of the
+   * engine.
+   */
+  StorageView fill(ArchivedState state, OpenArchive archive) throws IOException {
+    FileDisk disk = new FileDisk(directory);
+    disk.createDirectories("engine");
+    StorageEngine opened = StoppedMember.open(disk, backend, "engine");
+    engine = opened;
+    Restoration.Content content =
+        archive.step(
+            "restoring",
+            () -> new Restoration(state.withHistory(), FOUNDERS, 0).fill(opened, (_, _) -> {}));
+    RestoredMember.compare(opened, content, directory.toString(), archive.progress());
+    return opened.view();
+  }
+
+  @Override
+  public void close() {
+    try {
+      if (engine != null) {
+        engine.close();
+      }
+    } finally {
+      remove();
+      var _ = Runtime.getRuntime().removeShutdownHook(cleanup);
+    }
+  }
+
+  private void remove() {
+    try (Stream<Path> files = Files.walk(directory)) {
+      for (Path file : files.toList().reversed()) {
+        var _ = Files.deleteIfExists(file);
+      }
+    } catch (IOException | UncheckedIOException e) {
+      log.warn(
+          "cannot remove the temporary copy of the store",
+          field("directory", directory.toString()),
+          field("error", e.toString()));
+    }
+  }
+}

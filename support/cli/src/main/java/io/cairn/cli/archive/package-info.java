@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The subcommands of {@code archive}, which read a continuous backup.
+ *
+ * <p>This package knows no particular object store. Start reading at {@link
+ * io.cairn.cli.archive.ArchiveCommands}.
+ */
+@NullMarked
+package io.cairn.cli.archive;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.command;
+
+import io.cairn.spi.environment.TimeSource;
+import java.io.PrintStream;
+import java.util.Locale;
+
+/**
+ * Prints the progress of a command's steps. A step prints its first report, then at most one line a
+ * second, and a last line when it ends.
+ */
+public final class ProgressLine {
+  private static final long SECOND_NANOS = 1_000_000_000;
+
+  private final PrintStream out;
+  private final TimeSource time;
+  private int steps;
+  private int stepsBegun;
+  private long dueNanos;
+
+  public ProgressLine(PrintStream out, TimeSource time) {
+    this.out = out;
+    this.time = time;
+  }
+
+  /** Announces that the command has {@code steps} steps. */
+  public void plan(int steps) {
+    this.steps = steps;
+    this.dueNanos = time.nanos() + SECOND_NANOS;
+  }
+
+  /** Reports the row count so far, if counting the rows before the first step takes a long time. */
+  public void counted(long rows) {
+    if (isDue()) {
+      out.println("counting: " + rows + " rows so far");
+    }
+  }
+
+  /** Begins a step that processes {@code total} rows. */
+  public Step rows(String name, long total) {
+    return new Step(name, total, 1, "rows");
+  }
+
+  /** Begins a step that reads at most {@code total} bytes. */
+  public Step bytes(String name, long total) {
+    return total < 10 << 20
+        ? new Step(name, total, 1 << 10, "KiB")
+        : new Step(name, total, 1 << 20, "MiB");
+  }
+
+  private boolean isDue() {
+    long now = time.nanos();
+    if (now - dueNanos < 0) {
+      return false;
+    }
+    dueNanos = now + SECOND_NANOS;
+    return true;
+  }
+
+  /** One step of a command. */
+  public final class Step {
+    private final String name;
+    private final long total;
+    private final long unitSize;
+    private final String unit;
+    private final int number = ++stepsBegun;
+    private final long beganNanos = time.nanos();
+    private long done;
+
+    private Step(String name, long total, long unitSize, String unit) {
+      this.name = name;
+      this.total = total;
+      this.unitSize = unitSize;
+      this.unit = unit;
+      dueNanos = beganNanos;
+    }
+
+    /** Reports the amount that is done. */
+    public void at(long amount) {
+      done = amount;
+      if (done > 0 && done < total && isDue()) {
+        print(done, estimate());
+      }
+    }
+
+    /** Reports that {@code amount} more is done. */
+    public void add(long amount) {
+      at(done + amount);
+    }
+
+    public void end() {
+      print(total, "");
+    }
+
+    private String estimate() {
+      double seconds = (double) (time.nanos() - beganNanos) / SECOND_NANOS;
+      return seconds < 1
+          ? ""
+          : ", about " + (long) Math.ceil(seconds * (total - done) / done) + " s left";
+    }
+
+    private void print(long amount, String estimate) {
+      out.printf(
+          Locale.ROOT,
+          "%s: %d of %d %s (%d%%), step %d of %d%s%n",
+          name,
+          amount / unitSize,
+          total / unitSize,
+          unit,
+          amount == total ? 100 : 100 * amount / total,
+          number,
+          steps,
+          estimate);
+    }
+  }
+}

@@ -1,0 +1,83 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.command;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/** The data directory options that several commands share, and helpers for reading options. */
+public final class SharedOptions {
+  public static final String DATA_DIR = "--data-dir";
+  public static final String PLUGINS_DIR = "--plugins-dir";
+
+  private SharedOptions() {}
+
+  /** A switch, which may be followed by true or false. */
+  public static OptionSpec flag(String name, String description) {
+    return OptionSpec.builder(name)
+        .type(Boolean.class)
+        .arity("0..1")
+        .fallbackValue("true")
+        .paramLabel("true|false")
+        .description(description)
+        .build();
+  }
+
+  /** The non-negative integer that an option gives, or {@code absent}. */
+  public static long number(ParseResult arguments, String name, long absent) throws ToolException {
+    if (!arguments.hasMatchedOption(name)) {
+      return absent;
+    }
+    String given = arguments.matchedOptionValue(name, "");
+    long number;
+    try {
+      number = Long.parseLong(given);
+    } catch (NumberFormatException e) {
+      number = -1;
+    }
+    if (number < 0) {
+      throw new ToolException(
+          "invalid argument \"%s\" for \"%s\" flag: it must be a non-negative integer"
+              .formatted(given, name));
+    }
+    return number;
+  }
+
+  public static OptionSpec dataDir() {
+    return text(DATA_DIR, "DIR", "The data directory of the member.");
+  }
+
+  public static OptionSpec pluginsDir() {
+    return text(PLUGINS_DIR, "DIR", "The directory of plugin jars.");
+  }
+
+  /** An option whose value is called {@code value} in the help. */
+  public static OptionSpec text(String name, String value, String description) {
+    return OptionSpec.builder(name)
+        .type(String.class)
+        .paramLabel(value)
+        .description(description)
+        .build();
+  }
+
+  /** Fails if any of these options is missing. The message is that of etcd's tools. */
+  public static void require(ParseResult arguments, String... names) throws ToolException {
+    String missing =
+        List.of(names).stream()
+            .filter(name -> arguments.matchedOptionValue(name, "").isEmpty())
+            .map(name -> '"' + name.substring(2) + '"')
+            .collect(Collectors.joining(", "));
+    if (!missing.isEmpty()) {
+      throw new ToolException("required flag(s) " + missing + " not set");
+    }
+  }
+
+  /** The path that an option names; none if it is missing or empty. */
+  public static Optional<Path> path(ParseResult arguments, String name) {
+    String given = arguments.matchedOptionValue(name, "");
+    return given.isEmpty() ? Optional.empty() : Optional.of(Path.of(given));
+  }
+}

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.command;
+
+import org.jspecify.annotations.Nullable;
+
+/** A tool has failed. The message is one line with the cause and what to do. */
+public final class ToolException extends Exception {
+  /** The exit code for an unknown output format. */
+  static final int FORMAT = 4;
+
+  /** The exit code for invalid arguments. */
+  public static final int ARGUMENTS = 128;
+
+  private static final long serialVersionUID = 1L;
+  private static final int GENERAL = 1;
+
+  private final int exitCode;
+
+  /** Creates an exception with the general exit code. */
+  public ToolException(String message) {
+    this(message, GENERAL);
+  }
+
+  public ToolException(String message, int exitCode) {
+    super(message);
+    this.exitCode = exitCode;
+  }
+
+  /**
+   * Creates an exception with a cause. If {@code message} is null, the message is taken from the
+   * cause.
+   */
+  public ToolException(@Nullable String message, Throwable cause) {
+    super(message == null ? cause.toString() : message, cause);
+    this.exitCode = GENERAL;
+  }
+
+  /** The exit code of the process, as in etcd's tools. */
+  public int exitCode() {
+    return exitCode;
+  }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.member;
+
+import static io.cairn.cli.command.SharedOptions.text;
+
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.ConsoleLog;
+import io.cairn.cli.command.GlobalOptions;
+import io.cairn.cli.command.ProgressLine;
+import io.cairn.cli.command.SharedOptions;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
+import io.cairn.environment.SystemTime;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.store.ApiVersion;
+import java.nio.file.Path;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * {@code cairnutl migrate}: changes the backend of a stopped member.
+ *
+ * <p>In etcdutl, this command changes the version of etcd's storage. Cairn recognizes etcdutl's
+ * flags: a request for the current version succeeds, and others are refused with an explanation.
+ */
+public final class MigrateCommand implements Command {
+  private static final String FROM = "--from";
+  private static final String TO = "--to";
+  private static final String TARGET_VERSION = "--target-version";
+  private static final String FORCE = "--force";
+
+  private final BackendSource backends;
+
+  private MigrateCommand(BackendSource backends) {
+    this.backends = backends;
+  }
+
+  public static CommandSpec specification(BackendSource backends) {
+    CommandSpec migrate =
+        CommandSpec.wrapWithoutInspection(new MigrateCommand(backends))
+            .addOption(SharedOptions.dataDir())
+            .addOption(text(FROM, "BACKEND", "The current backend."))
+            .addOption(text(TO, "BACKEND", "The new backend."))
+            .addOption(SharedOptions.pluginsDir())
+            .addOption(OptionSpec.builder(TARGET_VERSION).type(String.class).hidden(true).build())
+            .addOption(OptionSpec.builder(FORCE).hidden(true).build());
+    migrate
+        .usageMessage()
+        .description(
+            "Changes the storage backend of a stopped member. The old engine is kept until the new"
+                + " one is complete, verified and durable; an interrupted migration can be"
+                + " repeated. Run it as the user that runs the server.");
+    return migrate;
+  }
+
+  @Override
+  public void run(ParseResult arguments, Terminal terminal) throws ToolException {
+    if (arguments.hasMatchedOption(TARGET_VERSION) || arguments.hasMatchedOption(FORCE)) {
+      keepVersion(arguments, terminal);
+      return;
+    }
+    SharedOptions.require(arguments, SharedOptions.DATA_DIR, FROM, TO);
+    String from = arguments.matchedOptionValue(FROM, "");
+    String to = arguments.matchedOptionValue(TO, "");
+    ProgressLine progress = new ProgressLine(terminal.err(), new SystemTime());
+    Migration migration =
+        new Migration(
+            Path.of(arguments.matchedOptionValue(SharedOptions.DATA_DIR, "")),
+            GlobalOptions.timeout(arguments, terminal),
+            backends,
+            SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR),
+            progress);
+    String done = migration.run(from, to);
+    terminal.out().println(done);
+  }
+
+  /**
+   * Handles etcdutl's form of the command, which asks for a directory of a given storage version.
+   */
+  private static void keepVersion(ParseResult arguments, Terminal terminal) throws ToolException {
+    String dataDir = arguments.matchedOptionValue(SharedOptions.DATA_DIR, "");
+    String version = arguments.matchedOptionValue(TARGET_VERSION, "");
+    if (dataDir.isEmpty() || !ApiVersion.STORAGE.equals(version + ".0")) {
+      throw new ToolException(
+          "--target-version and --force select a version of etcd's storage format, which "
+              + "Cairn does not use; to change the storage backend, use --from and --to");
+    }
+    StoppedMember member =
+        new StoppedMember(Path.of(dataDir), GlobalOptions.timeout(arguments, terminal));
+    var _ = member.locked(member::identity);
+    new ConsoleLog(terminal.err())
+        .info("storage version up-to-date", EventLog.field("storage-version", version));
+  }
+}

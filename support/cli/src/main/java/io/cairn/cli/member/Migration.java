@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.member;
+
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.LockTimeout;
+import io.cairn.cli.command.ProgressLine;
+import io.cairn.cli.command.ToolException;
+import io.cairn.kernel.directory.EngineSwap;
+import io.cairn.kernel.migration.EngineCopy;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Changes the backend of a stopped member's data directory.
+ *
+ * <p>The consensus log stays unchanged: it continues after the engine's applied index, which is the
+ * same in the new engine. {@link EngineSwap} lists the outcome of a crash at each step.
+ */
+final class Migration {
+  private final Path dataDir;
+  private final StoppedMember member;
+  private final BackendSource backends;
+  private final Optional<Path> pluginsDir;
+  private final ProgressLine progress;
+
+  Migration(
+      Path dataDir,
+      LockTimeout timeout,
+      BackendSource backends,
+      Optional<Path> pluginsDir,
+      ProgressLine progress) {
+    this.dataDir = dataDir;
+    this.member = new StoppedMember(dataDir, timeout);
+    this.backends = backends;
+    this.pluginsDir = pluginsDir;
+    this.progress = progress;
+  }
+
+  /** Returns a line with the result. */
+  String run(String from, String to) throws ToolException {
+    if (from.equals(to)) {
+      throw new ToolException("--from and --to both name the backend '" + from + "'");
+    }
+    StorageBackend source = durable(from);
+    StorageBackend target = durable(to);
+    return member.locked(() -> {
+      EngineSwap engines = member.engines();
+      String resumed = engines.resume();
+      String written = member.identity().backend();
+      if (to.equals(resumed)) {
+        return "finished an earlier migration: '%s' now uses backend '%s'".formatted(dataDir, to);
+      }
+      if (!written.equals(from)) {
+        throw new ToolException(
+            "the data directory '%s' was written by backend '%s', not by '%s'"
+                .formatted(dataDir, written, from));
+      }
+      EngineCopy.Content content = exchange(engines, source, target);
+      return "migrated '%s' from '%s' to '%s': %d rows, %d MiB, revision %d"
+          .formatted(dataDir, from, to, content.rows(), content.bytes() >> 20, content.revision());
+    });
+  }
+
+  private StorageBackend durable(String name) throws ToolException {
+    StorageBackend backend = backends.require(name, pluginsDir);
+    if (!backend.descriptor().offers(StorageBackend.DURABLE)) {
+      throw new ToolException(
+          "the backend '" + name + "' keeps no data when a member stops, so it cannot be migrated");
+    }
+    return backend;
+  }
+
+  private EngineCopy.Content exchange(
+      EngineSwap exchange, StorageBackend source, StorageBackend target) throws IOException {
+    EngineCopy.Content content;
+    try (StorageEngine present = member.open(source, exchange.current())) {
+      content = copy(exchange, present, target);
+    }
+    exchange.complete(target.descriptor().name());
+    return content;
+  }
+
+  private EngineCopy.Content copy(EngineSwap exchange, StorageEngine present, StorageBackend target)
+      throws IOException {
+    String directory = exchange.begin();
+    try {
+      EngineCopy.Content copied;
+      progress.plan(2);
+      long total = EngineCopy.countRows(present, progress::counted);
+      ProgressLine.Step copying = progress.rows("copying", total);
+      try (StorageEngine next = member.open(target, directory)) {
+        copied = EngineCopy.copy(present, next, (rows, _) -> copying.at(rows));
+      }
+      copying.end();
+      // Reopen the engine, so that the comparison sees what the member will see at its next start.
+      ProgressLine.Step comparing = progress.rows("comparing", total);
+      try (StorageEngine next = member.open(target, directory)) {
+        var _ = EngineCopy.compare(present, next, (rows, _) -> comparing.at(rows));
+      }
+      comparing.end();
+      return copied;
+    } catch (StorageException | IllegalStateException failure) {
+      discard(exchange, failure);
+      throw failure;
+    }
+  }
+
+  /** Removes the incomplete copy, since the disk may be full. */
+  private static void discard(EngineSwap exchange, RuntimeException failure) {
+    try {
+      exchange.discard();
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+    }
+  }
+}

@@ -1,0 +1,301 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.member;
+
+import static io.cairn.cli.command.SharedOptions.text;
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.ClusterFounding;
+import io.cairn.cli.command.ProgressLine;
+import io.cairn.cli.command.SharedOptions;
+import io.cairn.cli.command.ToolException;
+import io.cairn.environment.FileDisk;
+import io.cairn.environment.FileFailure;
+import io.cairn.kernel.cluster.MemberChange;
+import io.cairn.kernel.cluster.MemberIds;
+import io.cairn.kernel.directory.MemberDirectory;
+import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.kernel.directory.NewDirectory;
+import io.cairn.kernel.restore.Restoration;
+import io.cairn.spi.consensus.AppliedPoint;
+import io.cairn.spi.consensus.Configuration;
+import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.files.DirectoryLock;
+import io.cairn.spi.store.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * The data directory that a restore creates for a member of a new cluster. After a crash, the
+ * server refuses the incomplete directory ({@link NewDirectory}). After any other failure, the
+ * directory is removed.
+ */
+public final class RestoredMember {
+  public static final String BACKEND = "--backend";
+
+  private static final String WAL_DIR = "--wal-dir";
+  private static final String NAME = "--name";
+  private static final String CLUSTER = "--initial-cluster";
+  private static final String TOKEN = "--initial-cluster-token";
+  private static final String ADVERTISED = "--initial-advertise-peer-urls";
+
+  /** Writes the restored content to an empty engine. */
+  @FunctionalInterface
+  public interface Filling {
+    Restoration.Content fill(StorageEngine engine) throws IOException;
+  }
+
+  private final ClusterFounding founding;
+  private final EventLog log;
+  private final ProgressLine progress;
+  private final ClusterFounding.Founders founders;
+  private final String backendName;
+  private final StorageBackend backend;
+  private final Path dataDir;
+  private final Optional<Path> walDir;
+  private final FileDisk disk;
+
+  /** Reads and checks the options. It creates nothing yet. */
+  public RestoredMember(
+      ParseResult arguments,
+      BackendSource backends,
+      ClusterFounding founding,
+      EventLog log,
+      ProgressLine progress)
+      throws ToolException {
+    this.founding = founding;
+    this.log = log;
+    this.progress = progress;
+    String name = arguments.matchedOptionValue(NAME, "default");
+    this.founders =
+        founding.decide(
+            new ClusterFounding.Origin(
+                name,
+                arguments.matchedOptionValue(CLUSTER, "default=http://localhost:2380"),
+                arguments.matchedOptionValue(TOKEN, "etcd-cluster"),
+                arguments.matchedOptionValue(ADVERTISED, "http://localhost:2380")));
+    String chosen = arguments.matchedOptionValue(BACKEND, "");
+    this.backend =
+        backends.require(chosen, SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
+    this.backendName = chosen.isEmpty() ? backend.descriptor().name() : chosen;
+    if (!backend.descriptor().offers(StorageBackend.DURABLE)) {
+      throw new ToolException(
+          "the backend '"
+              + backendName
+              + "' keeps no data when a member stops, so nothing can be restored into it");
+    }
+    this.dataDir =
+        SharedOptions.path(arguments, SharedOptions.DATA_DIR).orElse(Path.of(name + ".etcd"));
+    this.walDir = SharedOptions.path(arguments, WAL_DIR);
+    this.disk = new FileDisk(dataDir.toAbsolutePath());
+    refuseContent("data-dir", dataDir);
+    if (walDir.isPresent()) {
+      refuseContent("wal-dir", walDir.get());
+    }
+  }
+
+  /** Adds the options that describe the member. */
+  public static CommandSpec addOptions(CommandSpec command) {
+    return command
+        .addOption(
+            text(SharedOptions.DATA_DIR, "DIR", "The directory to create; default <name>.etcd."))
+        .addOption(text(WAL_DIR, "DIR", "The directory of the write-ahead log."))
+        .addOption(text(NAME, "NAME", "The member's name; default 'default'."))
+        .addOption(text(CLUSTER, "NAME=URL,...", "All members of the new cluster."))
+        .addOption(text(TOKEN, "TOKEN", "The new cluster's token."))
+        .addOption(text(ADVERTISED, "URL,...", "The member's own peer URLs."))
+        .addOption(
+            text(BACKEND, "BACKEND", "The storage backend; by default, the server's default."));
+  }
+
+  /**
+   * Checks that reading {@code engine} yields exactly {@code content}. Errors name {@code place} as
+   * the engine's location.
+   */
+  public static void compare(
+      StorageEngine engine, Restoration.Content content, String place, ProgressLine progress) {
+    ProgressLine.Step comparing = progress.rows("comparing", content.rows());
+    if (!Restoration.digest(engine, (rows, _) -> comparing.at(rows)).equals(content.digest())) {
+      throw new IllegalStateException(
+          "the storage in '"
+              + place
+              + "' returned different data than was written; check the disk");
+    }
+    comparing.end();
+  }
+
+  public Path dataDir() {
+    return dataDir;
+  }
+
+  public String backendName() {
+    return backendName;
+  }
+
+  /** The entries with which the log of the new cluster begins. */
+  public List<ConfigurationChange> founders() {
+    return founders.members().stream()
+        .map(member ->
+            MemberChange.ofInitialMember(member.id(), member.name(), member.peerUrls()).encode())
+        .toList();
+  }
+
+  /** Creates the directory, and returns what {@code filling} has written. */
+  public Restoration.Content create(Filling filling) throws IOException, ToolException {
+    boolean existed = disk.exists("");
+    boolean makesWalDir = walDir.isPresent() && !Files.exists(walDir.get());
+    try (DirectoryLock _ = lock()) {
+      requireUntouched();
+      try {
+        return write(filling);
+      } catch (IOException | ToolException | RuntimeException failure) {
+        discard(existed, makesWalDir, failure);
+        throw failure;
+      }
+    }
+  }
+
+  /**
+   * Requires an existing directory to be empty, because a failed restore would delete its contents.
+   */
+  private static void refuseContent(String option, Path directory) throws ToolException {
+    if (!Files.exists(directory)) {
+      return;
+    }
+    String refusal = option + " \"" + directory + "\" not empty or could not be read";
+    try (Stream<Path> content = Files.list(directory)) {
+      if (content.findAny().isPresent()) {
+        throw new ToolException(refusal + "; choose another directory, or empty this one");
+      }
+    } catch (IOException e) {
+      throw new ToolException(refusal + ": " + FileFailure.describe(e), e);
+    }
+  }
+
+  /**
+   * Locks the directory as a member does. Reading a large backup takes minutes, during which a
+   * server or another restore may have started in this directory.
+   */
+  private DirectoryLock lock() throws IOException {
+    disk.createDirectories(MemberDirectory.MEMBER);
+    try {
+      return DirectoryLock.acquire(disk.resolve(MemberDirectory.MEMBER));
+    } catch (StorageException.Failed failure) {
+      // Remove empty directories, which would block the next attempt.
+      if (disk.list(MemberDirectory.MEMBER).isEmpty()) {
+        disk.remove(MemberDirectory.MEMBER);
+      }
+      throw failure;
+    }
+  }
+
+  private void requireUntouched() throws IOException, ToolException {
+    if (!disk.list("").equals(List.of(MemberDirectory.MEMBER))
+        || !disk.list(MemberDirectory.MEMBER).equals(List.of("LOCK"))) {
+      throw new ToolException(
+          ("data-dir \"%s\" was empty, but another process has written to it since; it "
+                  + "was left unchanged")
+              .formatted(dataDir));
+    }
+  }
+
+  private Restoration.Content write(Filling filling) throws IOException, ToolException {
+    NewDirectory directory = newDirectory();
+    Restoration.Content content = fill(filling, directory.begin());
+    List<Long> voters = founders.members().stream().map(Member::id).toList();
+    MemberIdentity identity =
+        new MemberIdentity(
+            backendName,
+            MemberIds.ofRestoredCluster(voters, content.digest()),
+            founders.self(),
+            new SecureRandom().nextLong(),
+            1);
+    if (walDir.isPresent()) {
+      founding.placeLog(dataDir, disk, walDir.get());
+    }
+    beginLog(
+        identity,
+        new AppliedPoint(voters.size(), Restoration.TERM, new Configuration(voters, List.of())));
+    directory.complete(identity);
+    syncParent();
+    for (Member member : founders.members()) {
+      log.info(
+          "added member",
+          field("cluster-id", MemberIds.text(identity.clusterId())),
+          field("local-member-id", MemberIds.text(identity.memberId())),
+          field("added-peer-id", MemberIds.text(member.id())),
+          field("added-peer-peer-urls", member.peerUrls()));
+    }
+    return content;
+  }
+
+  /**
+   * Creates the log. On failure, this adds the directory to the error message, because the log
+   * reports only the cause.
+   */
+  private void beginLog(MemberIdentity identity, AppliedPoint point) throws ToolException {
+    try {
+      founding.beginLog(disk, identity, point, log);
+    } catch (ToolException e) {
+      throw new ToolException(
+          "cannot restore into '" + walDir.orElse(dataDir) + "': " + e.getMessage(), e);
+    }
+  }
+
+  private NewDirectory newDirectory() {
+    return new NewDirectory(disk, new MemberDirectory(disk, dataDir.toString()));
+  }
+
+  /** Removes what this restore has written. */
+  private void discard(boolean existed, boolean makesWalDir, Exception failure) {
+    try {
+      newDirectory().discard();
+      remove(StoppedMember.NATIVES);
+      if (!existed) {
+        disk.remove("");
+      }
+      if (makesWalDir) {
+        var _ = Files.deleteIfExists(walDir.orElseThrow());
+      }
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+    }
+  }
+
+  private Restoration.Content fill(Filling filling, String folder) throws IOException {
+    Restoration.Content content;
+    try (StorageEngine engine = StoppedMember.open(disk, backend, folder)) {
+      content = filling.fill(engine);
+    }
+    // Reopen the engine, so that the comparison sees what the member will see at its first start.
+    try (StorageEngine engine = StoppedMember.open(disk, backend, folder)) {
+      compare(engine, content, folder, progress);
+    }
+    return content;
+  }
+
+  private void remove(String path) throws IOException {
+    for (String name : disk.list(path)) {
+      remove(path + "/" + name);
+    }
+    disk.remove(path);
+  }
+
+  private void syncParent() throws IOException {
+    Path parent = dataDir.toAbsolutePath().getParent();
+    if (parent != null) {
+      new FileDisk(parent).syncDirectory("");
+    }
+  }
+}

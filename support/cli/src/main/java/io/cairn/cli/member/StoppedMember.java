@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.member;
+
+import io.cairn.cli.command.LockTimeout;
+import io.cairn.cli.command.ToolException;
+import io.cairn.environment.FileDisk;
+import io.cairn.environment.FileFailure;
+import io.cairn.kernel.directory.EngineSwap;
+import io.cairn.kernel.directory.MemberDirectory;
+import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.kernel.state.Tables;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageOptions;
+import io.cairn.spi.storage.files.DirectoryLock;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The data directory of a member that is not running. */
+public final class StoppedMember {
+  /** Where engines put their native libraries. */
+  static final String NATIVES = "natives";
+
+  private static final long ENGINE_BYTES = 64 << 20;
+
+  private final Path dataDir;
+  private final FileDisk disk;
+  private final MemberDirectory directory;
+  private final LockTimeout timeout;
+
+  /** A command's work on the directory. */
+  @FunctionalInterface
+  interface Work<R> {
+    R run() throws IOException, ToolException;
+  }
+
+  StoppedMember(Path dataDir, LockTimeout timeout) {
+    this.dataDir = dataDir;
+    this.disk = new FileDisk(dataDir);
+    this.directory = new MemberDirectory(disk, dataDir.toString());
+    this.timeout = timeout;
+  }
+
+  /** Does {@code work} while no member can open the directory. */
+  <R> R locked(Work<R> work) throws ToolException {
+    try {
+      // Check the identity first. Locking creates a file, which must happen only in a Cairn data
+      // directory.
+      var _ = identity();
+      try (DirectoryLock _ = timeout.acquire(disk.resolve(MemberDirectory.MEMBER))) {
+        return work.run();
+      }
+    } catch (AccessDeniedException e) {
+      throw new ToolException(
+          ("cannot use the data directory '%s': permission denied for '%s'; run this "
+                  + "command as the user that runs the server")
+              .formatted(dataDir, e.getFile()),
+          e);
+    } catch (IOException e) {
+      throw new ToolException(
+          "cannot use the data directory '" + dataDir + "': " + FileFailure.describe(e), e);
+    } catch (StorageException | IllegalStateException e) {
+      throw new ToolException(e.getMessage(), e);
+    }
+  }
+
+  /** The member and its present backend. */
+  MemberIdentity identity() throws IOException, ToolException {
+    Optional<MemberIdentity> found = directory.read();
+    return found.orElseThrow(
+        () -> new ToolException("there is no member in the data directory '" + dataDir + "'"));
+  }
+
+  /** The engines of the directory. */
+  EngineSwap engines() {
+    return new EngineSwap(disk, directory);
+  }
+
+  /** Opens an engine of the directory. */
+  StorageEngine open(StorageBackend backend, String folder) throws IOException {
+    return open(disk, backend, folder);
+  }
+
+  /** Opens an engine of the data directory on {@code disk}. */
+  public static StorageEngine open(FileDisk disk, StorageBackend backend, String folder)
+      throws IOException {
+    disk.createDirectories(NATIVES);
+    return backend.open(
+        new StorageOptions(disk.resolve(folder), Tables.ALL, ENGINE_BYTES, disk.resolve(NATIVES)));
+  }
+}

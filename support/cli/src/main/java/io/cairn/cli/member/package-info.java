@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The data directory of a stopped member: migration, defragmentation, and creation by a restore.
+ *
+ * <p>This package does not know the source of a restore. Start reading at {@link
+ * io.cairn.cli.member.StoppedMember}.
+ */
+@NullMarked
+package io.cairn.cli.member;
+
+import org.jspecify.annotations.NullMarked;

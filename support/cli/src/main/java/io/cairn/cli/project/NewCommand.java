@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.project;
+
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
+import io.cairn.environment.FileFailure;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code cairnutl new}: writes a Maven project for a distribution or a plugin. */
+public final class NewCommand implements Command {
+  private static final String DISTRIBUTION = "distribution";
+  private static final List<String> KINDS =
+      List.of("backend", "consensus", DISTRIBUTION, "login", "transport");
+  private static final String WITH = "--with";
+  private static final String DIR = "--dir";
+
+  /** The name becomes part of an artifact, a package, class names and options. */
+  private static final String NAME = "(?=.{1,40}$)[a-z][a-z0-9]*(-[a-z0-9]+)*";
+
+  private NewCommand() {}
+
+  public static CommandSpec specification() {
+    CommandSpec command =
+        CommandSpec.wrapWithoutInspection(new NewCommand())
+            .addPositional(
+                PositionalParamSpec.builder()
+                    .index("0")
+                    .required(true)
+                    .paramLabel("KIND")
+                    .completionCandidates(KINDS)
+                    .description("One of " + String.join(", ", KINDS) + ".")
+                    .build())
+            .addPositional(
+                PositionalParamSpec.builder()
+                    .index("1")
+                    .required(true)
+                    .paramLabel("NAME")
+                    .description("The name of the distribution or plugin.")
+                    .build())
+            .addOption(
+                OptionSpec.builder(WITH)
+                    .type(List.class)
+                    .auxiliaryTypes(String.class)
+                    .splitRegex(",")
+                    .paramLabel("PLUGIN")
+                    .description(
+                        "The plugins of a distribution: GROUP:ARTIFACT:VERSION, or one of "
+                            + String.join(", ", DistributionProject.PLUGINS.keySet())
+                            + ".")
+                    .build())
+            .addOption(
+                OptionSpec.builder(DIR)
+                    .type(String.class)
+                    .paramLabel("DIR")
+                    .description("The directory to create; NAME if not given.")
+                    .build());
+    command.usageMessage().description("Writes a Maven project for a distribution or a plugin.");
+    return command;
+  }
+
+  @Override
+  public void run(ParseResult arguments, Terminal terminal) throws ToolException {
+    String kind = arguments.matchedPositionalValue(0, "");
+    String name = arguments.matchedPositionalValue(1, "");
+    List<String> plugins = arguments.matchedOptionValue(WITH, List.of());
+    Path directory = Path.of(arguments.matchedOptionValue(DIR, name));
+    if (!KINDS.contains(kind)) {
+      throw invalid("no kind of project '%s'; there are %s".formatted(kind, KINDS));
+    }
+    if (!name.matches(NAME)) {
+      throw invalid(
+          ("invalid name '%s'; use at most 40 lower-case letters, digits and single hyphens, and"
+                  + " begin with a letter")
+              .formatted(name));
+    }
+    boolean isDistribution = kind.equals(DISTRIBUTION);
+    if (!isDistribution && !plugins.isEmpty()) {
+      throw invalid(WITH + " applies only to a distribution");
+    }
+    try {
+      write(
+          directory,
+          isDistribution
+              ? DistributionProject.files(name, plugins)
+              : PluginProject.files(kind, name));
+    } catch (FileAlreadyExistsException e) {
+      throw new ToolException(
+          "'%s' already exists; choose another name or %s".formatted(e.getFile(), DIR), e);
+    } catch (IOException e) {
+      throw new ToolException("cannot write the project: " + FileFailure.describe(e), e);
+    }
+    terminal.out().printf("wrote the project to '%s'; run 'mvn package' there%n", directory);
+    terminal
+        .out()
+        .println(
+            isDistribution
+                ? "it builds target/cairn/bin/cairn and an archive"
+                : "it tests the plugin with its conformance kit and builds target/%s-1.0.jar"
+                    .formatted(name));
+  }
+
+  static ToolException invalid(String message) {
+    return new ToolException(message, ToolException.ARGUMENTS);
+  }
+
+  private static void write(Path directory, Map<String, String> files) throws IOException {
+    Files.createDirectories(directory.toAbsolutePath().resolve("..").normalize());
+    Files.createDirectory(directory);
+    Files.writeString(directory.resolve(".gitignore"), "target/\n");
+    for (Map.Entry<String, String> file : files.entrySet()) {
+      Path path = directory.resolve(file.getKey());
+      Files.createDirectories(Objects.requireNonNull(path.getParent()));
+      Files.writeString(path, file.getValue());
+    }
+  }
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.project;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.JarURLConnection;
+import java.net.URI;
+import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.jar.JarEntry;
+import java.util.stream.Stream;
+
+/** The resources from which {@link NewCommand} writes projects. */
+final class Templates {
+  private static final String ROOT = "io/cairn/cli/templates/";
+
+  private Templates() {}
+
+  /** Returns a project's POM. All arguments but the name are lines of XML. */
+  static String pom(String name, String properties, String dependencies, String plugins)
+      throws IOException {
+    return read("project.xml")
+        .replace("{{name}}", name)
+        .replace("{{version}}", "${cairn.version}")
+        .replace("{{properties}}\n", properties)
+        .replace("{{dependencies}}\n", dependencies)
+        .replace("{{plugins}}\n", plugins);
+  }
+
+  static String read(String name) throws IOException {
+    try (InputStream in = find(name).openStream()) {
+      return new String(in.readAllBytes(), UTF_8);
+    }
+  }
+
+  /** Returns the paths of the files below a directory, relative to that directory. */
+  static List<String> list(String directory) throws IOException {
+    URL url = find(directory);
+    if (url.openConnection() instanceof JarURLConnection connection) {
+      String prefix = ROOT + directory + "/";
+      // Leave the jar open, because the class loader also uses it.
+      return connection.getJarFile().stream()
+          .filter(entry -> !entry.isDirectory() && entry.getName().startsWith(prefix))
+          .map(JarEntry::getName)
+          .map(name -> name.substring(prefix.length()))
+          .toList();
+    }
+    Path root = Path.of(URI.create(url.toString()));
+    try (Stream<Path> paths = Files.walk(root)) {
+      return paths.filter(Files::isRegularFile).map(root::relativize).map(Path::toString).toList();
+    }
+  }
+
+  private static URL find(String name) throws FileNotFoundException {
+    URL url = Templates.class.getResource("/" + ROOT + name);
+    if (url == null) {
+      throw new FileNotFoundException("this build of cairnutl lacks the template '" + name + "'");
+    }
+    return url;
+  }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.snapshot;
+
+import io.cairn.cli.command.ToolException;
+import io.cairn.kernel.backup.DatabaseBytes;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.function.LongConsumer;
+
+/** A backup file on a local disk, opened for reading. */
+final class BackupFile implements DatabaseBytes, AutoCloseable {
+  private final FileChannel channel;
+  private LongConsumer reads = _ -> {};
+
+  private BackupFile(FileChannel channel) {
+    this.channel = channel;
+  }
+
+  static BackupFile open(String file) throws ToolException {
+    Path path = Path.of(file);
+    if (Files.isDirectory(path)) {
+      throw new ToolException("open " + file + ": is a directory; specify a backup file");
+    }
+    try {
+      return new BackupFile(FileChannel.open(path, StandardOpenOption.READ));
+    } catch (NoSuchFileException e) {
+      throw new ToolException("open " + file + ": no such file or directory", e);
+    } catch (AccessDeniedException e) {
+      throw new ToolException("open " + file + ": permission denied", e);
+    } catch (IOException e) {
+      throw new ToolException("open " + file + ": " + e.getMessage(), e);
+    }
+  }
+
+  /** Passes the length of each later read to {@code listener}. Any earlier listener is replaced. */
+  void onRead(LongConsumer listener) {
+    reads = listener;
+  }
+
+  @Override
+  public long size() throws IOException {
+    return channel.size();
+  }
+
+  @Override
+  public void read(long at, ByteBuffer target) throws IOException {
+    for (long next = at; target.hasRemaining(); ) {
+      int count = channel.read(target, next);
+      if (count < 0) {
+        throw new EOFException("the file was truncated while it was being read");
+      }
+      next += count;
+      reads.accept(count);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+}

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.snapshot;
+
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.GlobalOptions;
+import io.cairn.cli.command.ResultFormat;
+import io.cairn.cli.command.ResultFormat.Result;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
+import io.cairn.kernel.backup.DatabaseReader;
+import io.cairn.kernel.restore.Backup;
+import io.cairn.kernel.restore.BackupHash;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * {@code cairnutl hashkv}: prints the hash of a backup's history. {@code etcdctl endpoint hashkv}
+ * prints the same hash for a member with the same content.
+ */
+public final class HashKvCommand implements Command {
+  private static final String REVISION = "--rev";
+
+  private HashKvCommand() {}
+
+  public static CommandSpec specification() {
+    CommandSpec hash =
+        CommandSpec.wrapWithoutInspection(new HashKvCommand())
+            .addPositional(SnapshotArguments.file())
+            .addOption(
+                OptionSpec.builder(REVISION)
+                    .type(String.class)
+                    .paramLabel("N")
+                    .description("The last revision to hash; default the newest.")
+                    .build());
+    hash.usageMessage()
+        .description(
+            "Prints the hash of a backup's keys and their history. It equals that of 'etcdctl"
+                + " endpoint hashkv' on a member with the same content.");
+    return hash;
+  }
+
+  @Override
+  public void run(ParseResult arguments, Terminal terminal) throws ToolException {
+    List<String> files = arguments.matchedPositionalValue(0, List.of());
+    if (files.size() != 1) {
+      throw new ToolException("accepts 1 arg(s), received " + files.size());
+    }
+    long revision = revision(arguments.matchedOptionValue(REVISION, "0"));
+    Function<Result, String> format = ResultFormat.of(GlobalOptions.writeOut(arguments));
+    try (BackupFile file = BackupFile.open(files.getFirst())) {
+      DatabaseReader database = DatabaseReader.open(file);
+      terminal.out().print(format.apply(result(BackupHash.of(Backup.open(database), revision))));
+    } catch (StoreException e) {
+      throw new ToolException(
+          e.reason() instanceof Reason.Compacted
+              ? "mvcc: required revision has been compacted"
+              : "mvcc: required revision is a future revision",
+          e);
+    } catch (IOException e) {
+      throw new ToolException("cannot read '" + files.getFirst() + "': " + e.getMessage(), e);
+    }
+  }
+
+  private static long revision(String given) throws ToolException {
+    try {
+      return Long.parseLong(given);
+    } catch (NumberFormatException e) {
+      throw new ToolException(
+          "invalid argument \"" + given + "\" for \"--rev\" flag: it is not a number", e);
+    }
+  }
+
+  public static Result result(BackupHash hash) {
+    long value = Integer.toUnsignedLong(hash.hash());
+    SequencedMap<String, String> columns = new LinkedHashMap<>();
+    columns.put("HASH", Long.toString(value));
+    columns.put("HASH REVISION", Long.toString(hash.hashRevision()));
+    columns.put("COMPACT REVISION", Long.toString(hash.compactRevision()));
+    SequencedMap<String, Object> json = new LinkedHashMap<>();
+    json.put("hash", value);
+    json.put("hashRevision", hash.hashRevision());
+    json.put("compactRevision", hash.compactRevision());
+    SequencedMap<String, Object> fields = new LinkedHashMap<>();
+    fields.put("Hash", value);
+    fields.put("Hash revision", hash.hashRevision());
+    fields.put("Compact revision", hash.compactRevision());
+    return new Result(columns, json, fields);
+  }
+}

@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.snapshot;
+
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.GlobalOptions;
+import io.cairn.cli.command.ResultFormat;
+import io.cairn.cli.command.ResultFormat.Result;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
+import io.cairn.kernel.backup.BackupException;
+import io.cairn.kernel.backup.DatabaseReader;
+import io.cairn.kernel.restore.Backup;
+import io.cairn.kernel.restore.BackupStatus;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code cairnutl snapshot status}: verifies a backup and prints its status. */
+public final class SnapshotStatusCommand implements Command {
+  private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB", "PB", "EB");
+
+  private SnapshotStatusCommand() {}
+
+  public static CommandSpec specification() {
+    CommandSpec status =
+        CommandSpec.wrapWithoutInspection(new SnapshotStatusCommand())
+            .addPositional(SnapshotArguments.file());
+    status
+        .usageMessage()
+        .description(
+            "Verifies a backup of Cairn or etcd; prints its hash, revision, keys and size.");
+    return status;
+  }
+
+  @Override
+  public void run(ParseResult arguments, Terminal terminal) throws ToolException {
+    List<String> files = arguments.matchedPositionalValue(0, List.of());
+    if (files.size() != 1) {
+      throw new ToolException(
+          "snapshot status requires exactly one argument", ToolException.ARGUMENTS);
+    }
+    Function<Result, String> format = ResultFormat.of(GlobalOptions.writeOut(arguments));
+    try (BackupFile file = BackupFile.open(files.getFirst())) {
+      DatabaseReader database = DatabaseReader.open(file);
+      database.checkDigest();
+      terminal.out().print(format.apply(result(BackupStatus.of(Backup.open(database)))));
+    } catch (BackupException e) {
+      throw new ToolException(
+          "snapshot file integrity check failed. 1 errors found.\n" + e.getMessage(), e);
+    } catch (IOException e) {
+      throw new ToolException("cannot read '" + files.getFirst() + "': " + e.getMessage(), e);
+    }
+  }
+
+  private static Result result(BackupStatus status) {
+    long hash = Integer.toUnsignedLong(status.hash());
+    SequencedMap<String, String> columns = new LinkedHashMap<>();
+    columns.put("HASH", Long.toHexString(hash));
+    columns.put("REVISION", Long.toString(status.revision()));
+    columns.put("TOTAL KEYS", Long.toString(status.keys()));
+    columns.put("TOTAL SIZE", size(status.bytes()));
+    columns.put("VERSION", status.version());
+    SequencedMap<String, Object> json = new LinkedHashMap<>();
+    json.put("hash", hash);
+    json.put("revision", status.revision());
+    json.put("totalKey", status.keys());
+    json.put("totalSize", status.bytes());
+    json.put("version", status.version());
+    SequencedMap<String, Object> fields = new LinkedHashMap<>();
+    fields.put("Hash", hash);
+    fields.put("Revision", status.revision());
+    fields.put("Keys", status.keys());
+    fields.put("Size", status.bytes());
+    fields.put("Version", status.version());
+    return new Result(columns, json, fields);
+  }
+
+  /** Formats a size with decimal units and at least two digits. */
+  static String size(long bytes) {
+    double value = bytes;
+    int unit = 0;
+    while (value >= 1000 && unit < UNITS.size() - 1) {
+      value /= 1000;
+      unit++;
+    }
+    double rounded = Math.floor(value * 10 + 0.5) / 10;
+    String digits = unit == 0 || rounded >= 10 ? "%.0f" : "%.1f";
+    return String.format(Locale.ROOT, digits, rounded) + " " + UNITS.get(unit);
+  }
+}

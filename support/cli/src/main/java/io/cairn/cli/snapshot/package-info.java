@@ -1,0 +1,11 @@
+// SPDX-License-Identifier: Apache-2.0
+/**
+ * The commands that read a backup file: {@code snapshot} and {@code hashkv}.
+ *
+ * <p>This package knows nothing of archives. Start reading at {@link
+ * io.cairn.cli.snapshot.SnapshotRestoreCommand}.
+ */
+@NullMarked
+package io.cairn.cli.snapshot;
+
+import org.jspecify.annotations.NullMarked;
