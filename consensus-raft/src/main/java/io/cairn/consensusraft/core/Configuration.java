@@ -31,15 +31,6 @@ public final class Configuration {
    */
   public record Member(long id, boolean learner, long incarnation) {}
 
-  /** A configuration of unbound voters. */
-  public static Configuration ofVoters(long... ids) {
-    Configuration configuration = EMPTY;
-    for (long id : ids) {
-      configuration = configuration.with(new Member(id, false, 0));
-    }
-    return configuration;
-  }
-
   /** Returns a copy with {@code member}, which replaces any member with the same id. */
   public Configuration with(Member member) {
     List<Member> result = new ArrayList<>(without(member.id).members);

@@ -23,10 +23,4 @@ public record Recovered(
     long applied,
     long appliedTerm,
     long cut,
-    List<Entry> entries) {
-
-  /** The state of a new member in a cluster with the given voters. */
-  public static Recovered fresh(long self, Configuration configuration) {
-    return new Recovered(self, 0, HardState.INITIAL, configuration, 0, 0, 0, List.of());
-  }
-}
+    List<Entry> entries) {}

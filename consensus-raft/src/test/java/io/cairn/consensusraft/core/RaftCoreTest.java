@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.core;
 
+import static io.cairn.consensusraft.core.CoreStates.freshMember;
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * rarely.
  */
 final class RaftCoreTest {
-  private static final Configuration THREE = Configuration.ofVoters(1, 2, 3);
+  private static final Configuration THREE = votersOf(1, 2, 3);
 
   private static RaftCore follower(HardState state, Entry... entries) {
     return RaftCore.start(
@@ -142,9 +144,7 @@ final class RaftCoreTest {
 
   @Test
   void copyIsIndependent() {
-    RaftCore core =
-        RaftCore.start(
-            Recovered.fresh(1, Configuration.ofVoters(1)), Settings.of(10), new TestRng(0));
+    RaftCore core = RaftCore.start(freshMember(1, votersOf(1)), Settings.of(10), new TestRng(0));
     core.step(List.of());
     RaftCore copy = core.copy(new TestRng(0));
     long before = core.fingerprint();
@@ -159,9 +159,7 @@ final class RaftCoreTest {
 
   @Test
   void originsAreReturnedOnlyByProposer() {
-    RaftCore core =
-        RaftCore.start(
-            Recovered.fresh(1, Configuration.ofVoters(1)), Settings.of(10), new TestRng(0));
+    RaftCore core = RaftCore.start(freshMember(1, votersOf(1)), Settings.of(10), new TestRng(0));
     Object origin = new Object();
     core.step(List.of());
     core.step(List.of(new Input.Persisted(1)));

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.identity;
 
+import static io.cairn.consensusraft.core.CoreStates.freshMember;
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.RaftCore;
-import io.cairn.consensusraft.core.Recovered;
 import io.cairn.consensusraft.core.Settings;
 import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.spi.environment.Lane;
@@ -44,9 +44,7 @@ final class IncarnationGuardTest {
     IncarnationGuard guard =
         new IncarnationGuard(
             RaftCore.start(
-                Recovered.fresh(1, Configuration.ofVoters(1, 2, 3)),
-                Settings.of(10),
-                new VirtualTime(1).newRng()),
+                freshMember(1, votersOf(1, 2, 3)), Settings.of(10), new VirtualTime(1).newRng()),
             7,
             records,
             Records::new,

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.identity;
 
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.wire.FrameCodec.Sender;
 import io.cairn.virtualtime.VirtualDisk;
@@ -20,7 +20,7 @@ final class PeerIncarnationsTest {
   private PeerIncarnations open() throws IOException {
     PeerIncarnations records =
         PeerIncarnations.open(new PeerIncarnationsFile(disk, "wal"), log, null);
-    records.know(Configuration.ofVoters(1, 2, 3));
+    records.know(votersOf(1, 2, 3));
     return records;
   }
 

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.identity;
 
+import static io.cairn.consensusraft.core.CoreStates.freshMember;
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.RaftCore;
-import io.cairn.consensusraft.core.Recovered;
 import io.cairn.consensusraft.core.Settings;
 import io.cairn.virtualtime.VirtualNetwork;
 import io.cairn.virtualtime.ZeroRng;
@@ -18,13 +19,13 @@ final class PeerInquiryTest {
   private final VirtualNetwork.Endpoint self = network.endpoint(1);
 
   private PeerInquiry inquiryOf(Configuration members) {
-    RaftCore core = RaftCore.start(Recovered.fresh(1, members), Settings.of(TICKS), new ZeroRng());
+    RaftCore core = RaftCore.start(freshMember(1, members), Settings.of(TICKS), new ZeroRng());
     return new PeerInquiry(core, TICKS, self);
   }
 
   @Test
   void inquiryIsOverOnceAllOtherMembersAreConnected() {
-    PeerInquiry inquiry = inquiryOf(Configuration.ofVoters(1, 2, 3));
+    PeerInquiry inquiry = inquiryOf(votersOf(1, 2, 3));
     network.endpoint(2);
     network.connectAll();
     boolean withOne = inquiry.isOver();
@@ -41,7 +42,7 @@ final class PeerInquiryTest {
 
   @Test
   void unreachableMembersAreAwaitedForHalfElectionTimeout() {
-    PeerInquiry inquiry = inquiryOf(Configuration.ofVoters(1, 2, 3));
+    PeerInquiry inquiry = inquiryOf(votersOf(1, 2, 3));
     for (int i = 1; i < TICKS / 2; i++) {
       inquiry.tick();
     }
@@ -55,6 +56,6 @@ final class PeerInquiryTest {
 
   @Test
   void singleMemberNeedsNoInquiry() {
-    assertThat(inquiryOf(Configuration.ofVoters(1)).isOver()).isTrue();
+    assertThat(inquiryOf(votersOf(1)).isOver()).isTrue();
   }
 }

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.runtime;
 
+import static io.cairn.consensusraft.core.CoreStates.freshMember;
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.Effects.RoleKind;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.RaftCore;
-import io.cairn.consensusraft.core.Recovered;
 import io.cairn.consensusraft.core.Settings;
 import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.runtime.RaftCluster.Member;
@@ -30,8 +30,7 @@ final class ElectionTickAdvanceTest {
   private final VirtualNetwork network = new VirtualNetwork();
   private final VirtualNetwork.Endpoint self = network.endpoint(1);
   private final RaftCore core =
-      RaftCore.start(
-          Recovered.fresh(1, Configuration.ofVoters(1, 2, 3)), Settings.of(TICKS), new ZeroRng());
+      RaftCore.start(freshMember(1, votersOf(1, 2, 3)), Settings.of(TICKS), new ZeroRng());
   private final ElectionTickAdvance electionTickAdvance =
       ElectionTickAdvance.of(core, TICKS, hastening(), self, new SilentLog());
 

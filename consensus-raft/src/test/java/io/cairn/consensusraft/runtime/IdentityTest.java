@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.runtime;
 
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.identity.DirectoryEvidence;
 import io.cairn.consensusraft.identity.PeerIncarnations;
@@ -334,7 +334,7 @@ final class IdentityTest {
     VirtualDisk disk = new VirtualDisk();
     PeerIncarnationsFile file = new PeerIncarnationsFile(disk, "member/wal");
     PeerIncarnations records = PeerIncarnations.open(file, new SilentLog(), null);
-    records.know(Configuration.ofVoters(1, 2, 3));
+    records.know(votersOf(1, 2, 3));
     boolean first = records.admits(new Sender(2, 7, 5, 0));
     records.acknowledged(2, 100);
     records.save();

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.runtime;
 
+import static io.cairn.consensusraft.core.CoreStates.freshMember;
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.Effects;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.Message;
 import io.cairn.consensusraft.core.RaftCore;
-import io.cairn.consensusraft.core.Recovered;
 import io.cairn.consensusraft.core.Settings;
 import io.cairn.consensusraft.fakes.ManualLane;
 import io.cairn.consensusraft.fakes.SilentLog;
@@ -42,8 +42,7 @@ final class LogCompactorTest {
   private final VirtualDisk disk = new VirtualDisk();
   private final ManualLane lane = new ManualLane();
   private final RaftCore core =
-      RaftCore.start(
-          Recovered.fresh(1, Configuration.ofVoters(1, 2, 3)), Settings.of(3), world.newRng());
+      RaftCore.start(freshMember(1, votersOf(1, 2, 3)), Settings.of(3), world.newRng());
   private final Wal wal;
   private final LogWork log;
   private final LogCompactor compactor;

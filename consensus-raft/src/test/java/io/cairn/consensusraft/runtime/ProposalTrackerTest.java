@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.runtime;
 
+import static io.cairn.consensusraft.core.CoreStates.freshMember;
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.Effects;
 import io.cairn.consensusraft.core.Effects.Dropped;
 import io.cairn.consensusraft.core.Entry;
@@ -12,7 +13,6 @@ import io.cairn.consensusraft.core.Forwarded;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.Message;
 import io.cairn.consensusraft.core.RaftCore;
-import io.cairn.consensusraft.core.Recovered;
 import io.cairn.consensusraft.core.Settings;
 import io.cairn.consensusraft.fakes.ManualLane;
 import io.cairn.consensusraft.inbox.Inbox;
@@ -35,8 +35,7 @@ final class ProposalTrackerTest {
 
   private final VirtualTime world = new VirtualTime(1);
   private final RaftCore core =
-      RaftCore.start(
-          Recovered.fresh(1, Configuration.ofVoters(1, 2, 3)), Settings.of(10), world.newRng());
+      RaftCore.start(freshMember(1, votersOf(1, 2, 3)), Settings.of(10), world.newRng());
   private final Inbox inbox = new Inbox(new ManualLane(), () -> {}, 1 << 20, 100);
   private final ProposalTracker own =
       new ProposalTracker(

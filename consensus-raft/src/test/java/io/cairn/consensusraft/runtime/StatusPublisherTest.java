@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.runtime;
 
+import static io.cairn.consensusraft.core.CoreStates.freshMember;
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.consensusraft.core.Configuration;
@@ -8,7 +10,6 @@ import io.cairn.consensusraft.core.Effects;
 import io.cairn.consensusraft.core.Input;
 import io.cairn.consensusraft.core.Message;
 import io.cairn.consensusraft.core.RaftCore;
-import io.cairn.consensusraft.core.Recovered;
 import io.cairn.consensusraft.core.Settings;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.store.Bytes;
@@ -18,13 +19,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which state a member may read without contacting its peers. */
 final class StatusPublisherTest {
-  private static final Configuration ONE = Configuration.ofVoters(1);
+  private static final Configuration ONE = votersOf(1);
 
   private final RaftCore core =
-      RaftCore.start(
-          Recovered.fresh(1, Configuration.ofVoters(1, 2)),
-          Settings.of(3),
-          new VirtualTime(1).newRng());
+      RaftCore.start(freshMember(1, votersOf(1, 2)), Settings.of(3), new VirtualTime(1).newRng());
   private final StatusPublisher status = new StatusPublisher(core);
 
   /** Steps the core as the raft lane does, with a disk that is never slow. */

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.snapshot;
 
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.consensusraft.fakes.HandPlayedNetwork;
 import io.cairn.consensusraft.fakes.SilentLog;
@@ -92,7 +92,7 @@ final class SnapshotSenderTest {
 
     @Override
     public SnapshotPoint describe(AppliedPoint point) {
-      return new SnapshotPoint(point.index(), point.term(), Configuration.ofVoters(1, 2));
+      return new SnapshotPoint(point.index(), point.term(), votersOf(1, 2));
     }
   }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.wal;
 
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
+
 import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.Effects.Persist;
 import io.cairn.consensusraft.core.Entry;
@@ -24,7 +26,7 @@ import java.util.TreeMap;
 final class LogScript {
   static final WalIdentity IDENTITY = new WalIdentity(1, 2, 3);
   static final WalOptions OPTIONS = new WalOptions("wal", 8192, 2);
-  static final Configuration MEMBERS = Configuration.ofVoters(2, 5);
+  static final Configuration MEMBERS = votersOf(2, 5);
 
   /** The content of a log. */
   static final class Model {

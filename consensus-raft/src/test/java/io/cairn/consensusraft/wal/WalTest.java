@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.wal;
 
+import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -102,7 +103,7 @@ final class WalTest {
   void entriesBehindSnapshotReplaceEarlierOnes() throws IOException {
     try (Wal wal = open(0)) {
       append(wal, 7, 1, 1, 2, 3, 4, 5);
-      SnapshotPoint point = new SnapshotPoint(3, 2, Configuration.ofVoters(2));
+      SnapshotPoint point = new SnapshotPoint(3, 2, votersOf(2));
       wal.append(new Persist(++token, new HardState(2, 7, 3), point, 0, List.of()));
       append(wal, 7, 2, 4, 5);
       wal.sync();
@@ -140,7 +141,7 @@ final class WalTest {
     wal.sync();
     // This persist shares its sync with that of the snapshot.
     wal.append(new Persist(++token, new HardState(2, 0, 0), null, 0, List.of()));
-    SnapshotPoint point = new SnapshotPoint(9, 2, Configuration.ofVoters(2));
+    SnapshotPoint point = new SnapshotPoint(9, 2, votersOf(2));
     crashAfterFirstWrite(wal, new Persist(++token, new HardState(2, 0, 9), point, 0, List.of()));
 
     assertThat(open(0).recovered().hardState()).isEqualTo(new HardState(2, 0, 0));
@@ -163,7 +164,7 @@ final class WalTest {
     try (Wal wal = open(0)) {
       Entry binding = Entry.of(1, 1, EntryKind.BINDING, new Binding(2, 9).encode());
       wal.append(new Persist(++token, new HardState(1, 7, 0), null, 0, List.of(binding)));
-      SnapshotPoint point = new SnapshotPoint(3, 2, Configuration.ofVoters(2));
+      SnapshotPoint point = new SnapshotPoint(3, 2, votersOf(2));
       wal.append(new Persist(++token, new HardState(2, 7, 3), point, 0, List.of()));
       wal.sync();
     }
@@ -181,7 +182,7 @@ final class WalTest {
       appendLarge(wal, 2, 101, new SnapshotPoint(100, 2, ofSnapshot));
       wal.sync();
 
-      wal.cut(1, Configuration.ofVoters(2));
+      wal.cut(1, votersOf(2));
       wal.sync();
     }
 
@@ -232,7 +233,7 @@ final class WalTest {
         wal.sync();
         background.runAll();
         if (i % 100 == 99) {
-          wal.cut(index - 1, Configuration.ofVoters(2));
+          wal.cut(index - 1, votersOf(2));
         }
       }
 
@@ -250,7 +251,7 @@ final class WalTest {
     try (Wal wal = open(0)) {
       long last = fillSegments(wal);
       first = disk.content("wal/0000000000000001.wal");
-      wal.cut(last, Configuration.ofVoters(2));
+      wal.cut(last, votersOf(2));
       wal.sync();
       background.runAll();
     }
@@ -362,7 +363,7 @@ final class WalTest {
     Wal wal = open(0);
     background.clear();
     long last = fillSegments(wal);
-    wal.cut(last, Configuration.ofVoters(2));
+    wal.cut(last, votersOf(2));
     wal.sync();
     wal.close();
     List<String> left = disk.paths();

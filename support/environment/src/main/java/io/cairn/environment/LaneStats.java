@@ -10,8 +10,5 @@ package io.cairn.environment;
  *     size
  * @param busyNanos time spent between waking up and becoming idle
  * @param waiting tasks submitted and not started
- * @param oldestNanos how long the lane has been busy without becoming idle, an upper bound of the
- *     age of waiting tasks; 0 when idle
  */
-public record LaneStats(
-    String name, long tasks, long wakeUps, long busyNanos, int waiting, long oldestNanos) {}
+public record LaneStats(String name, long tasks, long wakeUps, long busyNanos, int waiting) {}

@@ -32,7 +32,9 @@ final class ThreadLane implements Lane {
   private volatile long tasks;
   private volatile long wakeUps;
   private volatile long busyNanos;
-  private volatile long busySince;
+
+  // Only the lane's thread uses this field.
+  private long busySince;
 
   ThreadLane(String name, ProcessExit exit) {
     this.name = name;
@@ -87,14 +89,7 @@ final class ThreadLane implements Lane {
   }
 
   LaneStats stats() {
-    long since = busySince;
-    return new LaneStats(
-        name,
-        tasks,
-        wakeUps,
-        busyNanos,
-        queue.size(),
-        since == 0 ? 0 : Math.max(0, System.nanoTime() - since));
+    return new LaneStats(name, tasks, wakeUps, busyNanos, queue.size());
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes the counters.
@@ -117,7 +112,6 @@ final class ThreadLane implements Lane {
   @SuppressWarnings("NonAtomicVolatileUpdate") // Only this thread writes the counters.
   private void idle() {
     busyNanos += System.nanoTime() - busySince;
-    busySince = 0;
     parked = true;
     while (queue.isEmpty() && !stopping) {
       LockSupport.park(this);

@@ -94,17 +94,6 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
     this.tls = new PeerTls(tls.orElse(TlsProvider.NONE));
   }
 
-  /** Creates a network without TLS. */
-  public GrpcPeerNetwork(
-      PeerNetworkOptions options,
-      Scheduler scheduler,
-      TimeSource time,
-      Rng rng,
-      EventLog log,
-      ProcessExit exit) {
-    this(options, scheduler, time, rng, log, exit, Optional.empty(), Optional.empty());
-  }
-
   /**
    * Listens on {@code addresses} in plain text. This may be called only once.
    *
