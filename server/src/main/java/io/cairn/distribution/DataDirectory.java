@@ -314,7 +314,7 @@ final class DataDirectory implements AutoCloseable {
         false,
         SNAPSHOT_BYTES_PER_SECOND_MAX,
         cluster.forceNew(),
-        cluster.hastensFirstElection());
+        cluster.initialElectionTickAdvance());
   }
 
   /** etcd's request timeout: five seconds and two election timeouts. */

@@ -126,7 +126,7 @@ public final class LogOpening {
       }
       check(wal, log, applied);
       ForceNewCluster.Result from =
-          options.goesOnAlone() && log.lastIndex() > 0
+          options.forceNewCluster() && log.lastIndex() > 0
               ? ForceNewCluster.removeOthers(wal, log, options, applied, events)
               : new ForceNewCluster.Result(log.hardState(), log.entries());
       return new Opened(

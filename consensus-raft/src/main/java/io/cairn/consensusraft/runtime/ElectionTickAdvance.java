@@ -57,7 +57,7 @@ final class ElectionTickAdvance {
       ConsensusOptions options,
       PeerNetwork network,
       EventLog events) {
-    int silentTicks = options.hastensFirstElection() ? electionTicks - TICKS_LEFT : 0;
+    int silentTicks = options.initialElectionTickAdvance() ? electionTicks - TICKS_LEFT : 0;
     return new ElectionTickAdvance(core, silentTicks, network, events);
   }
 

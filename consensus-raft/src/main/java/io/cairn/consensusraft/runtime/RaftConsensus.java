@@ -432,7 +432,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
   /** Fails if other members have refused this data directory before. */
   private void checkOwnDirectory(PeerIncarnations records) {
     long self = options.memberId();
-    if (options.goesOnAlone()) {
+    if (options.forceNewCluster()) {
       records.own(self);
       records.save();
     } else if (records.refuses(self, options.incarnation(), options.boot()) != null) {

@@ -80,7 +80,8 @@ public record ServerConfig(
    * @param corruptionAlarms whether an alarm blocks writes when members have different data
    * @param dialsFromAdvertisedAddress whether connections to other members come from the address
    *     that the advertised peer URLs name
-   * @param hastensFirstElection whether a member shortens its first election timeout after a start
+   * @param initialElectionTickAdvance whether a member shortens its first election timeout after a
+   *     start
    * @param comparesAtStart whether a member compares its data with its peers' data before it serves
    * @param comparisons how often the leader compares the members' data
    */
@@ -95,7 +96,7 @@ public record ServerConfig(
       boolean leaseCheckpoints,
       boolean corruptionAlarms,
       boolean dialsFromAdvertisedAddress,
-      boolean hastensFirstElection,
+      boolean initialElectionTickAdvance,
       boolean comparesAtStart,
       KernelOptions.Comparisons comparisons) {}
 

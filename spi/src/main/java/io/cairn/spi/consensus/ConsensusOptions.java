@@ -84,4 +84,17 @@ public record ConsensusOptions(
         false,
         true);
   }
+
+  /** Whether {@code --force-new-cluster} is set. Prefer this name to {@link #goesOnAlone}. */
+  public boolean forceNewCluster() {
+    return goesOnAlone;
+  }
+
+  /**
+   * Whether {@code --initial-election-tick-advance} is set. Prefer this name to {@link
+   * #hastensFirstElection}.
+   */
+  public boolean initialElectionTickAdvance() {
+    return hastensFirstElection;
+  }
 }

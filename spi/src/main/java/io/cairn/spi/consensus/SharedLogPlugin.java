@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>The server ignores {@code --initial-cluster} for such an engine, and passes no initial
  * members. A new member draws a random id and adds itself by {@link Consensus#proposeChange}. With
- * {@link ConsensusOptions#goesOnAlone}, the engine creates a missing log from the member's state.
+ * {@link ConsensusOptions#forceNewCluster}, the engine creates a missing log from the member's
+ * state.
  */
 @ThreadSafe
 public interface SharedLogPlugin extends ConsensusPlugin {
