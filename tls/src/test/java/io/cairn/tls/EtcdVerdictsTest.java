@@ -25,19 +25,19 @@ import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Cairn accepts the certificates that etcd accepts, and refuses the others.
  *
  * <p>Two tables among the resources hold the verdicts of etcd 3.7.1. With {@code
- * -Dcairn.etcd=PROGRAM} the tables are regenerated from that program and written to {@code target}.
+ * -Dcairn.etcd=PROGRAM} each test first records the verdicts of that program in {@code target} and
+ * compares them with the table.
  */
 @Timeout(600)
 @Tag("slow")
 final class EtcdVerdictsTest {
-  private static final String ETCD = "cairn.etcd";
+  private static final String ETCD = System.getProperty("cairn.etcd", "");
   private static final String CHAINS = "etcd-chain-verdicts.txt";
   private static final String HOSTS = "etcd-host-verdicts.txt";
 
@@ -86,6 +86,9 @@ final class EtcdVerdictsTest {
 
   @Test
   void chainsGetTheVerdictsOfEtcd() throws IOException {
+    if (!ETCD.isEmpty()) {
+      recordChainVerdicts(Path.of(ETCD));
+    }
     Map<String, TestChain> chains = ChainCases.generate();
     Path caFile = TestChain.writeTrusted(chains.values(), directory.resolve("ca.crt"));
     PemTlsProvider member = trusting(caFile);
@@ -111,6 +114,9 @@ final class EtcdVerdictsTest {
 
   @Test
   void hostNamesMatchAsInEtcd() throws IOException, CertificateException {
+    if (!ETCD.isEmpty()) {
+      recordHostVerdicts(Path.of(ETCD));
+    }
     List<String> verdicts = new ArrayList<>();
     for (String altName : ALT_NAMES) {
       CertificateNames names = CertificateNames.of(Draft.leaf().names(altName).certificate());
@@ -120,10 +126,7 @@ final class EtcdVerdictsTest {
     assertSameRows(verdicts, table(HOSTS));
   }
 
-  @Test
-  @EnabledIfSystemProperty(named = ETCD, matches = ".+")
-  void chainTableHoldsTheVerdictsOfEtcd() throws IOException {
-    Path program = Path.of(System.getProperty(ETCD));
+  private void recordChainVerdicts(Path program) throws IOException {
     Map<String, TestChain> chains = ChainCases.generate();
     Path caFile = TestChain.writeTrusted(chains.values(), directory.resolve("ca.crt"));
 
@@ -142,9 +145,7 @@ final class EtcdVerdictsTest {
     assertSameRows(verdicts, table(CHAINS));
   }
 
-  @Test
-  @EnabledIfSystemProperty(named = ETCD, matches = ".+")
-  void hostTableHoldsTheVerdictsOfEtcd() throws IOException {
+  private void recordHostVerdicts(Path program) throws IOException {
     Map<String, TestChain> chains = new LinkedHashMap<>();
     for (String altName : ALT_NAMES) {
       TestChain chain = new TestChain();
@@ -155,8 +156,7 @@ final class EtcdVerdictsTest {
 
     Map<String, List<String>> matches = new LinkedHashMap<>();
     for (String host : HOST_NAMES) {
-      try (EtcdProcess etcd =
-          EtcdProcess.listening(Path.of(System.getProperty(ETCD)), caFile, host)) {
+      try (EtcdProcess etcd = EtcdProcess.listening(program, caFile, host)) {
         for (Map.Entry<String, TestChain> each : chains.entrySet()) {
           List<String> hosts = matches.computeIfAbsent(each.getKey(), _ -> new ArrayList<>());
           if (etcd.acceptsClient(each.getValue())) {
