@@ -39,7 +39,12 @@ import jakarta.inject.Singleton;
 import java.util.Map;
 import java.util.Set;
 
-/** The real clock, threads, files and log. */
+/**
+ * Binds the services that the parts of a member share: the real clock, randomness, threads and
+ * files, process exit, metrics, tracing, client memory, the record of repairs, and options.
+ *
+ * <p>This module also declares the plugins and the optional parts that other modules may bind.
+ */
 @Module
 public interface EnvironmentModule {
 

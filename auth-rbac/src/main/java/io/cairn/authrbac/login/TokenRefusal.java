@@ -18,8 +18,9 @@ final class TokenRefusal extends RuntimeException {
         "this member does not know the token; it may have expired, or the member has restarted"),
     REVOKED("the token's user has been deleted or has changed the password"),
     OUTDATED(
-        "the token was issued before its user was deleted or changed the password, before the"
-            + " last 'auth disable', or before the users that this member loaded at startup"),
+        "the token is outdated, and the client must log in again; since the token was issued, its"
+            + " user was deleted, the password changed, authentication was disabled, or this"
+            + " member loaded newer users and roles at startup"),
     EXPIRED("the token has expired"),
     NOT_YET_VALID("the token is not valid yet; compare the clocks of the member and the issuer"),
     NO_EXPIRY("the token has no claim 'exp'"),

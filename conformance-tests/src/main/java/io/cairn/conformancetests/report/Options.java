@@ -11,6 +11,9 @@ import java.util.Set;
 /**
  * The options of a command, written as {@code --name value} or {@code --name=value}. Any option may
  * be repeated.
+ *
+ * <p>This class is part of the kits' published API. The kits do not use picocli or the server's
+ * parser, because every plugin's tests would inherit that dependency.
  */
 public final class Options {
   private final Map<String, List<String>> values = new LinkedHashMap<>();

@@ -103,13 +103,13 @@ public final class RandomWrites {
   }
 
   /**
-   * Raises and clears an alarm for an arbitrary member. The test only needs changes to the
-   * registry's rows.
+   * Raises and clears an alarm for an arbitrary member. {@link StateTransferTest} covers a snapshot
+   * with an active alarm.
    */
   private void alarm(TestMember leader) {
     Alarm alarm = new Alarm(1 + random.nextInt(5), Alarm.Kind.NOSPACE);
     commit(leader, new Command.AlarmCommand(Alarm.Action.ACTIVATE, alarm));
-    // Clear the alarm, because it would block further writes. Alarms of other members stay.
+    // Clear the alarm, because it would block further writes.
     commit(leader, new Command.AlarmCommand(Alarm.Action.DEACTIVATE, alarm));
   }
 

@@ -119,7 +119,7 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
       lookUpLater();
     } else {
       link.failed(this, "the member's host name resolves to a new address", null);
-      link.hurry();
+      link.skipBackoff();
     }
   }
 

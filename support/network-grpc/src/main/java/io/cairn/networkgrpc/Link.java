@@ -134,10 +134,10 @@ final class Link {
       state = State.IDLE;
     }
     if (connectionAttempt == null) {
-      hurry();
+      skipBackoff();
     } else if (state == State.CONNECTING && !addresses.contains(connectionAttempt.url())) {
       failed(connectionAttempt, "the member's address has changed", null);
-      hurry();
+      skipBackoff();
     }
   }
 
@@ -156,7 +156,7 @@ final class Link {
    * Ends the pause between connection attempts early, because the next attempt will probably
    * succeed.
    */
-  void hurry() {
+  void skipBackoff() {
     if (state == State.PAUSING) {
       resume();
     } else if (state == State.IDLE && (isEager() || !outbox.isEmpty())) {

@@ -161,7 +161,7 @@ final class Peer {
     isAccepting = false;
     replaceInbound(channel, inbound);
     for (Link link : links.values()) {
-      link.hurry();
+      link.skipBackoff();
     }
   }
 
