@@ -4,6 +4,7 @@ package io.cairn.kernel.maintenance;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.cluster.MemberRegistry;
+import io.cairn.kernel.cluster.Membership;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.maintenance.HistoryHash.Outcome;
 import io.cairn.kernel.options.KernelOptions.Comparisons;
@@ -16,9 +17,12 @@ import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Member;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -27,8 +31,10 @@ import java.util.concurrent.TimeUnit;
  * Detects members whose data differs from that of the others.
  *
  * <p>Every member hashes the history that a compaction frees. The leader requests the hash of the
- * last compaction from the other members, so the comparison itself reads no data. If a majority
- * agrees, the members that differ are at fault, and are told to rebuild their engines.
+ * last compaction from the other members, so the comparison itself reads no data. If a majority of
+ * the voters agrees, the members that differ are at fault, and are told to rebuild their engines.
+ * Learners do not count, because their data may be a copy of a diverged leader's. The leader
+ * repeats the comparison until all members report the same hash, or until the next compaction.
  *
  * <p>An operator can also make all members read all their data for a comparison, periodically or
  * before a member serves clients.
@@ -54,6 +60,11 @@ public final class HistoryComparison {
   // Owned by the lane.
   private long comparedRevision;
   private boolean stopped;
+
+  // The latest finding for a compaction, owned by the lane. A finding is reported once, so that an
+  // alarm that an operator has disarmed stays disarmed.
+  private long reportedRevision;
+  private final Set<Long> reportedMembers = new TreeSet<>();
 
   /** Compares after {@link #start}. */
   public HistoryComparison(
@@ -113,23 +124,45 @@ public final class HistoryComparison {
     var _ =
         ask(own, request, RESPONSE_NANOS_MAX)
             .thenAcceptAsync(
-                hashes -> {
-                  boolean differs =
-                      reportDiverged(own, hashes, context.options().cluster().corruptionAlarms());
-                  boolean all = hashes.known().size() == hashes.members();
-                  if (all && hashes.members() > 1) {
-                    context
-                        .log()
-                        .info(
-                            "finished compaction hash check",
-                            field("revision", own.hashRevision()),
-                            field("equal", !differs));
-                  }
-                  if (differs || all) {
-                    comparedRevision = own.hashRevision();
-                  }
-                },
+                hashes -> judgeCompaction(own.hashRevision(), hashes),
                 context.background()::execute);
+  }
+
+  private void judgeCompaction(long revision, Hashes hashes) {
+    if (hashes.differ()) {
+      boolean isFirst = revision != reportedRevision;
+      if (isFirst) {
+        reportedRevision = revision;
+        reportedMembers.clear();
+      }
+      boolean isNew = reportedMembers.addAll(hashes.atFault()) || isFirst;
+      if (isNew) {
+        report(revision, hashes, context.options().cluster().corruptionAlarms());
+        logIfComplete(revision, hashes);
+      }
+      contradict(revision, hashes);
+    } else if (hashes.isComplete()) {
+      comparedRevision = revision;
+      logIfComplete(revision, hashes);
+    }
+  }
+
+  private void logIfComplete(long revision, Hashes hashes) {
+    if (hashes.isComplete() && hashes.members() > 1) {
+      context
+          .log()
+          .info(
+              "finished compaction hash check",
+              field("revision", revision),
+              field("equal", !hashes.differ()));
+    }
+  }
+
+  private void judgeContent(Content content) {
+    if (content.hashes().differ()) {
+      report(content.own().hashRevision(), content.hashes(), true);
+      contradict(content.own().hashRevision(), content.hashes());
+    }
   }
 
   private void contentDue() {
@@ -138,8 +171,7 @@ public final class HistoryComparison {
     }
     CompletableFuture<?> compared =
         context.memberStatus().leadership().self()
-            ? compareContent()
-                .thenAccept(content -> reportDiverged(content.own(), content.hashes(), true))
+            ? compareContent().thenAccept(this::judgeContent)
             : CompletableFuture.completedFuture(null);
     var _ =
         compared.whenCompleteAsync(
@@ -170,9 +202,43 @@ public final class HistoryComparison {
    * The members' responses.
    *
    * @param members how many members were asked, including this one
+   * @param voters the ids of the voters among those members
    * @param known the hashes that members reported, by member id
    */
-  private record Hashes(int members, Map<Long, Integer> known) {}
+  private record Hashes(int members, List<Long> voters, Map<Long, Integer> known) {
+    boolean isComplete() {
+      return known.size() == members;
+    }
+
+    boolean differ() {
+      return known.values().stream().distinct().count() > 1;
+    }
+
+    /**
+     * The members whose hash differs from that of a majority of the voters. The list is empty while
+     * the result depends on missing hashes. It holds {@code UNKNOWN_MEMBER} if no majority is
+     * possible.
+     */
+    List<Long> atFault() {
+      List<Integer> votes = voters.stream().filter(known::containsKey).map(known::get).toList();
+      int most = 0;
+      for (int hash : votes) {
+        most = Math.max(most, Collections.frequency(votes, hash));
+        if (most > voters.size() / 2) {
+          return differingFrom(hash);
+        }
+      }
+      int missing = voters.size() - votes.size();
+      return most + missing > voters.size() / 2 ? List.of() : List.of(UNKNOWN_MEMBER);
+    }
+
+    List<Long> differingFrom(int hash) {
+      return known.entrySet().stream()
+          .filter(member -> member.getValue() != hash)
+          .map(Map.Entry::getKey)
+          .toList();
+    }
+  }
 
   private CompletableFuture<Content> compareContent() {
     return maintenance
@@ -192,13 +258,8 @@ public final class HistoryComparison {
   public CompletableFuture<List<Long>> findDifferingMembers() {
     return compareContent()
         .thenCompose(content -> {
-          Map<Long, Integer> known = content.hashes().known();
-          List<Long> differing =
-              known.entrySet().stream()
-                  .filter(each -> each.getValue() != content.own().hash())
-                  .map(Map.Entry::getKey)
-                  .toList();
-          if (!atFault(known, content.hashes().members()).contains(context.options().memberId())) {
+          List<Long> differing = content.hashes().differingFrom(content.own().hash());
+          if (!content.hashes().atFault().contains(context.options().memberId())) {
             return CompletableFuture.completedFuture(differing);
           }
           return damage
@@ -229,7 +290,8 @@ public final class HistoryComparison {
     Map<Long, CompletableFuture<PeerResponse>> responses = new TreeMap<>();
     long self = context.options().memberId();
     responses.put(self, CompletableFuture.completedFuture(toResponse(own)));
-    for (Member member : members.membership().members()) {
+    Membership membership = members.membership();
+    for (Member member : membership.members()) {
       if (member.id() != self) {
         responses.put(
             member.id(),
@@ -239,6 +301,8 @@ public final class HistoryComparison {
                 .toCompletableFuture());
       }
     }
+    List<Long> learners = membership.learners().stream().map(Member::id).toList();
+    List<Long> voters = responses.keySet().stream().filter(id -> !learners.contains(id)).toList();
     return CompletableFuture.allOf(responses.values().toArray(CompletableFuture[]::new))
         .thenApply(_ -> {
           Map<Long, Integer> known = new TreeMap<>();
@@ -248,41 +312,30 @@ public final class HistoryComparison {
               known.put(member, hash);
             }
           });
-          return new Hashes(responses.size(), known);
+          return new Hashes(responses.size(), voters, known);
         });
   }
 
-  /** Reports the members whose data has diverged, and returns whether there are any. */
-  private boolean reportDiverged(Outcome own, Hashes hashes, boolean raisesAlarms) {
-    List<Long> atFault = atFault(hashes.known(), hashes.members());
-    if (!atFault.isEmpty()) {
-      report(own.hashRevision(), hashes.known(), atFault, raisesAlarms);
-    }
-    return !atFault.isEmpty();
-  }
-
-  /** The members whose hash differs from that of a majority. */
-  static List<Long> atFault(Map<Long, Integer> hashes, int members) {
-    if (hashes.values().stream().distinct().count() < 2) {
-      return List.of();
-    }
-    for (int hash : hashes.values()) {
-      if (hashes.values().stream().filter(other -> other == hash).count() > members / 2) {
-        return hashes.entrySet().stream()
-            .filter(member -> member.getValue() != hash)
-            .map(Map.Entry::getKey)
-            .toList();
-      }
-    }
-    return List.of(UNKNOWN_MEMBER);
-  }
-
-  private void report(
-      long revision, Map<Long, Integer> known, List<Long> atFault, boolean raisesAlarms) {
+  /** Logs that the hashes differ, and raises an alarm for each member at fault if requested. */
+  private void report(long revision, Hashes hashes, boolean raisesAlarms) {
+    List<Long> atFault = hashes.atFault();
     boolean isUnknown = atFault.equals(List.of(UNKNOWN_MEMBER));
     Map<String, String> shown = new TreeMap<>();
-    known.forEach(
-        (member, hash) -> shown.put(Long.toHexString(member), Integer.toUnsignedString(hash)));
+    hashes
+        .known()
+        .forEach(
+            (member, hash) -> shown.put(Long.toHexString(member), Integer.toUnsignedString(hash)));
+    if (atFault.isEmpty()) {
+      context
+          .log()
+          .error(
+              "members have different data, but too few voters have sent a hash to show which"
+                  + " member is at fault; the comparison will be repeated. Start the voters that"
+                  + " are down, or compare the members with 'etcdctl endpoint hashkv'",
+              field("revision", revision),
+              field("hashes", shown.toString()));
+      return;
+    }
     context
         .log()
         .error(
@@ -302,7 +355,7 @@ public final class HistoryComparison {
                     : atFault.stream().map(Long::toHexString).toList().toString()));
     if (raisesAlarms) {
       for (long member : atFault) {
-        // If this proposal fails, the next comparison proposes the alarm again.
+        // If this proposal fails, a difference at a later revision raises the alarm.
         var _ =
             context
                 .proposer()
@@ -311,10 +364,14 @@ public final class HistoryComparison {
                         Alarm.Action.ACTIVATE, new Alarm(member, Alarm.Kind.CORRUPT)));
       }
     }
-    for (long member : isUnknown ? List.<Long>of() : atFault) {
+  }
+
+  /** Tells the members at fault to rebuild their engines. */
+  private void contradict(long revision, Hashes hashes) {
+    for (long member : hashes.atFault()) {
       if (member == context.options().memberId()) {
         damage.contradicted(revision);
-      } else {
+      } else if (member != UNKNOWN_MEMBER) {
         // If this request fails, the next comparison that finds the difference sends the request
         // again.
         var _ = calls.ask(member, new PeerRequest.Contradicted(revision), RESPONSE_NANOS_MAX);

@@ -31,6 +31,7 @@ final class HistoryComparisonTest {
   private final VirtualTime time = new VirtualTime();
   private final LocalNetwork network = new LocalNetwork();
   private final List<Long> others = new ArrayList<>();
+  private final List<Long> contradicted = new ArrayList<>();
 
   /**
    * The offset that each member adds to the correct hash. A member without a map entry does not
@@ -43,19 +44,22 @@ final class HistoryComparisonTest {
   @BeforeEach
   void start() {
     leader = TestMember.leader(time, network, new CrashingEngine(), new MemoryEngines());
-    for (int i = 1; i <= 2; i++) {
-      String url = "http://127.0.0." + (i + 1) + ":2380";
-      var added = leader.done(leader.kernel.cluster().add(Caller.LOCAL, List.of(url), false));
-      Member member =
-          added.members().stream()
-              .filter(one -> one.peerUrls().contains(url))
-              .findFirst()
-              .orElseThrow();
-      others.add(member.id());
-      errors.put(member.id(), 0);
-      new PeerCalls(network.join(member.id(), url))
-          .serve(request -> CompletableFuture.completedFuture(serve(member.id(), request)));
-    }
+    add(false);
+    add(false);
+  }
+
+  private void add(boolean isLearner) {
+    String url = "http://127.0.0." + (others.size() + 2) + ":2380";
+    var added = leader.done(leader.kernel.cluster().add(Caller.LOCAL, List.of(url), isLearner));
+    Member member =
+        added.members().stream()
+            .filter(one -> one.peerUrls().contains(url))
+            .findFirst()
+            .orElseThrow();
+    others.add(member.id());
+    errors.put(member.id(), 0);
+    new PeerCalls(network.join(member.id(), url))
+        .serve(request -> CompletableFuture.completedFuture(serve(member.id(), request)));
   }
 
   @AfterEach
@@ -64,6 +68,9 @@ final class HistoryComparisonTest {
   }
 
   private PeerResponse serve(long member, PeerRequest request) {
+    if (request instanceof PeerRequest.Contradicted) {
+      contradicted.add(member);
+    }
     Integer error = errors.get(member);
     long revision =
         switch (request) {
@@ -141,6 +148,51 @@ final class HistoryComparisonTest {
     time.passMillis(2 * MINUTE_MILLIS);
 
     assertThat(alarms()).containsExactly(new Alarm(others.getLast(), Alarm.Kind.CORRUPT));
+  }
+
+  @Test
+  void comparisonWaitsForTheVoterThatDecidesIt() {
+    errors.put(others.getFirst(), 1);
+    errors.remove(others.getLast());
+    compact();
+    assertThat(alarms()).isEmpty();
+    assertThat(contradicted).isEmpty();
+    assertThat(leader.logged).filteredOn(line -> line.contains("too few voters")).hasSize(1);
+
+    errors.put(others.getLast(), 0);
+    time.passMillis(MINUTE_MILLIS);
+
+    assertThat(alarms()).containsExactly(new Alarm(others.getFirst(), Alarm.Kind.CORRUPT));
+    assertThat(contradicted).containsExactly(others.getFirst());
+  }
+
+  @Test
+  void memberThatStillDiffersIsToldAgainButADisarmedAlarmStaysDisarmed() {
+    errors.put(others.getLast(), 1);
+    compact();
+    leader.done(
+        leader
+            .kernel
+            .maintenance()
+            .alarm(Caller.LOCAL, Alarm.Action.DEACTIVATE, alarms().getFirst()));
+    contradicted.clear();
+
+    time.passMillis(MINUTE_MILLIS);
+
+    assertThat(contradicted).containsExactly(others.getLast());
+    assertThat(alarms()).isEmpty();
+  }
+
+  @Test
+  void learnerIsJudgedByTheVotersAndHasNoVote() {
+    errors.replaceAll((_, _) -> 1);
+    add(true);
+
+    compact();
+
+    assertThat(alarms())
+        .extracting(Alarm::memberId)
+        .containsExactlyInAnyOrder(TestMember.LEADER, others.getLast());
   }
 
   @Test
