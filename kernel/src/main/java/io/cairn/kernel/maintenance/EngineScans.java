@@ -41,6 +41,7 @@ final class EngineScans {
   private final Set<DatabaseStream> streams = new LinkedHashSet<>();
   private int open;
   private boolean stopping;
+  private boolean areBackupsStopped;
 
   // Completed once, when the last view is closed.
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -83,18 +84,26 @@ final class EngineScans {
    * background lane must run until then.
    */
   CompletableFuture<Void> stop() {
-    List<DatabaseStream> left;
     boolean idle;
     synchronized (this) {
       stopping = true;
-      left = List.copyOf(streams);
       idle = open == 0;
     }
     if (idle) {
       stopped.complete(null);
     }
-    left.forEach(DatabaseStream::close);
+    stopBackups();
     return stopped;
+  }
+
+  /** Cancels the open backups, and each backup that opens later. */
+  void stopBackups() {
+    List<DatabaseStream> left;
+    synchronized (this) {
+      areBackupsStopped = true;
+      left = List.copyOf(streams);
+    }
+    left.forEach(DatabaseStream::close);
   }
 
   private synchronized @Nullable Reason admit() {
@@ -150,7 +159,7 @@ final class EngineScans {
     DatabaseStream stream = new DatabaseStream(view, content, lane, log, this::failed, this::ended);
     synchronized (this) {
       streams.add(stream);
-      end = stopping ? new Reason.Stopped() : null;
+      end = areBackupsStopped ? new Reason.Stopped() : null;
     }
     if (end != null) {
       stream.close();

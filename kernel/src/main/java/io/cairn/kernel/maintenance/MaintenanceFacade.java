@@ -81,6 +81,7 @@ public final class MaintenanceFacade implements MaintenanceService {
     this.parts = parts;
     this.memberStatus = context.memberStatus();
     this.reads = new EngineScans(parts.flushed(), context.background(), context.log());
+    memberStatus.whenWithdrawn(reads::stopBackups);
     this.spaceReclaimer =
         new SpaceReclaimer(
             parts.flushed(), parts.reclaimLane(), parts.quota()::refresh, context.log());

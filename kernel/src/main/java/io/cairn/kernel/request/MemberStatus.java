@@ -29,6 +29,7 @@ public final class MemberStatus {
   private final long clusterId;
   private final long memberId;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+  private final List<Runnable> withdrawalActions = new CopyOnWriteArrayList<>();
   // Written by the apply lane, read by any thread; the values are independent.
   private volatile Leadership leadership = Leadership.NONE;
   private volatile boolean learner;
@@ -100,6 +101,12 @@ public final class MemberStatus {
   /** Refuses all further requests, because this member's data is wrong; any thread. */
   public void withdraw() {
     isWithdrawn = true;
+    withdrawalActions.forEach(Runnable::run);
+  }
+
+  /** Makes each call of {@link #withdraw} run {@code action}, which must not block. */
+  public void whenWithdrawn(Runnable action) {
+    withdrawalActions.add(action);
   }
 
   /** Adds a listener, which is first called at the next change. */

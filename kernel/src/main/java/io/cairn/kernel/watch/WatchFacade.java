@@ -80,6 +80,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
             builder(true, Scale.count(CatchUp.RECORDS_PER_TURN)),
             options.catchUpBytes());
     this.hub = new WatchHub(statePublisher, memberStatus, callers, scheduler, rng, options);
+    memberStatus.whenWithdrawn(hub::close);
   }
 
   /** Starts to monitor streams that require a leader. */
