@@ -20,6 +20,7 @@ import io.cairn.kernel.kv.KvFacade;
 import io.cairn.kernel.lease.LeaseFacade;
 import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.maintenance.AutoCompaction;
+import io.cairn.kernel.maintenance.CorruptionAlarm;
 import io.cairn.kernel.maintenance.EngineQuota;
 import io.cairn.kernel.maintenance.HistoryComparison;
 import io.cairn.kernel.maintenance.MaintenanceFacade;
@@ -59,6 +60,7 @@ import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.AuthService;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.KvService;
@@ -71,6 +73,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,6 +165,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private final MemberLifecycle memberLifecycle;
   private final AutoCompaction autoCompaction;
   private final HistoryComparison historyComparison;
+  private final CorruptionAlarm corruptionAlarm;
   private final MetricSource metrics;
   private final ServiceContext context;
   private final Rng rng;
@@ -295,6 +299,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     this.memberLifecycle = new MemberLifecycle(context, replica.members, parts.network());
     this.historyComparison =
         new HistoryComparison(context, maintenance, replica.members, calls, replica.whenDamaged);
+    this.corruptionAlarm = new CorruptionAlarm(context, replica.alarms);
     calls.serve(this::serve);
     this.autoCompaction =
         new AutoCompaction(
@@ -403,12 +408,21 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * io.cairn.spi.storage.StorageException.Damaged}. Call this method before {@link #start}.
    *
    * @param whenFound runs at most once, on any thread, when the engine has to be rebuilt
+   * @param whenDiverged runs on the background lane each time a majority contradicts this member.
+   *     The action must record the finding durably, because a start cannot detect a divergence
    */
-  public void enableRebuild(Runnable whenFound) {
-    replica.whenDamaged.enableRebuild(() -> {
-      replica.transfers.distrust();
-      whenFound.run();
-    });
+  public void enableRebuild(Runnable whenFound, Consumer<StorageException.Damaged> whenDiverged) {
+    replica.whenDamaged.enableRebuild(
+        () -> {
+          replica.transfers.distrust();
+          whenFound.run();
+        },
+        whenDiverged);
+  }
+
+  /** The {@code CORRUPT} alarm of this member. */
+  public CorruptionAlarm corruptionAlarm() {
+    return corruptionAlarm;
   }
 
   /** Makes this member verify its whole engine once per period. Call this method at most once. */
@@ -443,6 +457,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     memberLifecycle.stop();
     autoCompaction.stop();
     historyComparison.stop();
+    corruptionAlarm.stop();
     cluster.stop();
     consensus.stop();
     watch.close();

@@ -136,7 +136,8 @@ final class AutoRepair {
     // The check is registered only when it has something to report, so that /readyz lists the
     // same checks as in etcd.
     if (source != null) {
-      kernel.enableRebuild(() -> registry.addCheck(CHECK, () -> List.of(AWAITS_REBUILD)));
+      kernel.enableRebuild(
+          () -> registry.addCheck(CHECK, () -> List.of(AWAITS_REBUILD)), this::repairsAtNextStart);
     }
     if (!repairs.history().isEmpty()) {
       registry.addCheck(CHECK, this::recentRepairs);
@@ -149,7 +150,10 @@ final class AutoRepair {
 
   /** Ends a pending rebuild. Call it when the member is up to date. */
   void finish(Kernel kernel) throws IOException {
-    rebuild.finish(kernel.maintenance(), kernel.memberStatus().memberId());
+    if (config.cluster().forceNew()) {
+      rebuild.cancel();
+    }
+    rebuild.finish(kernel.corruptionAlarm());
   }
 
   /**
@@ -157,7 +161,8 @@ final class AutoRepair {
    * caused by engine damage.
    */
   synchronized boolean repairsAtNextStart(Throwable failure) {
-    isRequested = isRequested || request(failure);
+    // The request is repeated, because a snapshot may have replaced the engine that was marked.
+    isRequested |= request(failure);
     return isRequested;
   }
 

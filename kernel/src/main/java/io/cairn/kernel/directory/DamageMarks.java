@@ -29,6 +29,12 @@ public final class DamageMarks {
         disk, ofCurrent(), cause.substring(0, Math.min(cause.length(), CAUSE_LENGTH_MAX)) + "\n");
   }
 
+  /** Removes the mark of the engine in use, durably. Does nothing if there is no mark. */
+  public void unmark() throws IOException {
+    disk.remove(ofCurrent());
+    listing.sync();
+  }
+
   /** The cause recorded in the damage mark of the engine in use; empty if there is no mark. */
   public Optional<String> findCause() throws IOException {
     String path = ofCurrent();

@@ -45,10 +45,17 @@ final class KeptFiles {
     }
     move(path, directory(repair) + "/" + path);
     disk.syncDirectory(parent(path));
+    // The member is about to receive as much data as it has set aside.
+    prune(directory(repair));
+  }
+
+  /**
+   * Removes the files of the oldest repairs while there are too many, or while the disk lacks the
+   * space for a copy of {@code replaced}.
+   */
+  void prune(String replaced) throws IOException {
     List<Long> kept = list();
-    // The member is about to receive as much data as it has set aside, so that much disk space must
-    // be free.
-    long needed = bytes(directory(repair)) + MemberDirectory.FREE_BYTES_MIN;
+    long needed = bytes(replaced) + MemberDirectory.FREE_BYTES_MIN;
     while (!kept.isEmpty() && (kept.size() > REPAIRS_MAX || disk.freeBytes() < needed)) {
       String oldest = directory(kept.removeFirst());
       new EngineListing(disk).remove(oldest);

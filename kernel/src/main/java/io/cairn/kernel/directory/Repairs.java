@@ -149,6 +149,11 @@ public final class Repairs implements MetricSource {
     kept.keep(history.isEmpty() ? 0 : history.getLast().number(), path);
   }
 
+  /** Removes kept files, oldest first, until the disk has space for a copy of {@code path}. */
+  public synchronized void freeSpaceToReplace(String path) throws IOException {
+    kept.prune(path);
+  }
+
   /** Records that the pending repair has succeeded. Does nothing if none is pending. */
   public synchronized void finish() throws IOException {
     end(Repair.State.FINISHED, "this member has repaired itself");

@@ -58,6 +58,9 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   // Written before the member starts; null if the member does not rebuild its engine.
   private volatile @Nullable Runnable distrust;
 
+  // Written before the member starts, read by the lane.
+  private volatile Consumer<StorageException.Damaged> whenDiverged = _ -> {};
+
   // Written by the thread that stops the member, read by the lane.
   private volatile boolean stopped;
 
@@ -91,8 +94,10 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
    * Declares that the member rebuilds its engine after it has stopped.
    *
    * @param whenFound runs at most once, when the engine has to be rebuilt
+   * @param whenDiverged runs on the lane each time a majority contradicts this member
    */
-  public void enableRebuild(Runnable whenFound) {
+  public void enableRebuild(Runnable whenFound, Consumer<StorageException.Damaged> whenDiverged) {
+    this.whenDiverged = whenDiverged;
     distrust = whenFound;
   }
 
@@ -132,7 +137,9 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
             .thenAccept(possible -> {
               if (possible) {
                 member.withdraw();
-                leaveWhenPossible(divergence(revision));
+                StorageException.Damaged damage = divergence(revision);
+                lane.execute(() -> whenDiverged.accept(damage));
+                leaveWhenPossible(damage);
               }
             });
   }

@@ -8,6 +8,7 @@ import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.EngineHome;
 import io.cairn.kernel.directory.Repair;
 import io.cairn.kernel.directory.Repairs;
+import io.cairn.kernel.maintenance.CorruptionAlarm;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.snapshot.ReplacementEngine;
@@ -19,9 +20,6 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.storage.StorageException;
-import io.cairn.spi.store.Alarm;
-import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.MaintenanceService;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -129,6 +127,7 @@ public final class EngineRebuild {
     }
     repairs.begin(Repair.Kind.REBUILD, cause.get());
     if (consensus.needsMajority()) {
+      repairs.freeSpaceToReplace(engines.current());
       return true;
     }
     engines.discardNext();
@@ -191,34 +190,43 @@ public final class EngineRebuild {
                         + " snapshot; nothing has been removed, and the member keeps waiting. Start"
                         + " the other members. If no majority of them is intact, decide which data"
                         + " to keep: start an intact member with --force-new-cluster, or restore a"
-                        + " backup. If this member was removed from its cluster, stop it");
+                        + " backup. To start this member on its old engine, which may have wrong"
+                        + " data, use --auto-repair=false. If this member was removed from its"
+                        + " cluster, stop it");
               }
               remind(fetch, scheduler, lane);
             });
   }
 
   /**
-   * Ends a pending rebuild, and clears any alarm that the damage has raised. Call it when the
-   * member is up to date.
+   * Clears any alarm that the damage has raised, and then ends a pending rebuild. After a crash
+   * between these steps, the next start repeats both. Call this method when the member is up to
+   * date.
    */
-  public synchronized void finish(MaintenanceService maintenance, long memberId)
-      throws IOException {
-    if (!isPending() || marks.findCause().isPresent()) {
-      return;
+  public void finish(CorruptionAlarm alarm) {
+    if (isPending()) {
+      alarm.clear(this::recordFinish);
     }
-    repairs.finish();
-    Alarm own = new Alarm(memberId, Alarm.Kind.CORRUPT);
-    var _ =
-        maintenance
-            .alarm(Caller.LOCAL, Alarm.Action.DEACTIVATE, own)
-            .whenComplete((_, failure) -> {
-              if (failure != null) {
-                log.warn(
-                    "cannot clear this member's alarms; if 'etcdctl alarm list' shows CORRUPT for"
-                        + " it, run 'etcdctl alarm disarm'",
-                    field("error", String.valueOf(failure)));
-              }
-            });
+  }
+
+  private synchronized void recordFinish() {
+    try {
+      if (isPending() && marks.findCause().isEmpty()) {
+        repairs.finish();
+      }
+    } catch (IOException e) {
+      log.warn(
+          "cannot record that the repair has finished; the next start records that",
+          field("error", e.toString()));
+    }
+  }
+
+  /**
+   * Cancels a requested rebuild. Call this method when the member has forced a new cluster, in
+   * which no other copy of the data exists.
+   */
+  public synchronized void cancel() throws IOException {
+    marks.unmark();
   }
 
   private boolean isPending() {

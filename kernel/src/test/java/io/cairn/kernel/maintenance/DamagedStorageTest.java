@@ -32,6 +32,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,7 @@ final class DamagedStorageTest {
   private final LocalNetwork.Endpoint network = peers.join(SELF, "http://one");
   private final List<Runnable> tasks = new ArrayList<>();
   private final List<Long> successors = new ArrayList<>();
+  private final List<StorageException.Damaged> recorded = new ArrayList<>();
 
   private DamagedStorage member(long leader) {
     return new DamagedStorage(
@@ -63,7 +65,7 @@ final class DamagedStorageTest {
 
   private DamagedStorage rebuildingMember(long leader) {
     DamagedStorage member = member(leader);
-    member.enableRebuild(() -> {});
+    member.enableRebuild(() -> {}, recorded::add);
     return member;
   }
 
@@ -122,6 +124,35 @@ final class DamagedStorageTest {
     runTasks();
 
     assertThat(status.rejectionWithoutLeader(Caller.LOCAL)).isEqualTo(new Reason.Stopped());
+  }
+
+  @Test
+  void divergenceIsRecordedWhileTheMemberWaits() {
+    connect(2, new PeerResponse.Sound());
+    DamagedStorage member = rebuildingMember(2);
+    member.accept(damage);
+
+    member.contradicted(7);
+    runTasks();
+
+    assertThat(recorded).hasSize(1);
+    assertThat(recorded.getFirst()).hasMessageContaining("revision 7");
+  }
+
+  @Test
+  void withdrawalEndsOpenWatchStreamsAndBackups() {
+    try (KernelWorld world = new KernelWorld()) {
+      var watch = world.kernel().watch().open(Caller.LOCAL, () -> {});
+      var backup = world.done(world.kernel().maintenance().backup(Caller.LOCAL));
+
+      world.kernel().memberStatus().withdraw();
+
+      assertThatThrownBy(watch::next)
+          .isInstanceOfSatisfying(
+              StoreException.class,
+              end -> assertThat(end.reason()).isEqualTo(new Reason.Stopped()));
+      assertThat(world.refused(backup.next())).isEqualTo(new Reason.CallCanceled());
+    }
   }
 
   @Test

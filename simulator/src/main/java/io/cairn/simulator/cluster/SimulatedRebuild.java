@@ -173,7 +173,8 @@ final class SimulatedRebuild {
   /** Called before the kernel starts. */
   void opened(Kernel kernel) {
     if (isPossible) {
-      kernel.enableRebuild(() -> hasFoundDamage = true);
+      // The injected damage fails a checksum, so no member diverges.
+      kernel.enableRebuild(() -> hasFoundDamage = true, _ -> {});
     }
     if (wasSpoiled) {
       scrub(kernel);
@@ -187,14 +188,7 @@ final class SimulatedRebuild {
     isSpoiled &=
         damaged != null && Objects.requireNonNull(engines).current().equals(spoiledDirectory);
     EngineRebuild own = Objects.requireNonNull(rebuild);
-    var _ =
-        announced.thenRun(() -> {
-          try {
-            own.finish(kernel.maintenance(), member.id());
-          } catch (IOException e) {
-            cluster.reached().count("repairs whose end a disk has not recorded");
-          }
-        });
+    var _ = announced.thenRun(() -> own.finish(kernel.corruptionAlarm()));
   }
 
   private void scrub(Kernel kernel) {

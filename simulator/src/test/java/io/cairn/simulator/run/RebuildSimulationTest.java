@@ -60,7 +60,7 @@ final class RebuildSimulationTest {
 
     Outcome outcome =
         Simulation.run(
-            new Plan(1, 3, 2, 1, 0, false, 17_000, knobs, Scale.FULL, mix, faults),
+            new Plan(4, 3, 2, 1, 0, false, 17_000, knobs, Scale.FULL, mix, faults),
             Parts.ofCairn());
 
     assertThat(outcome.violations()).isEmpty();

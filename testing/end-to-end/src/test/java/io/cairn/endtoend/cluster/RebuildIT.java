@@ -13,6 +13,10 @@ import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.postgres.PostgresServer;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,6 +101,8 @@ final class RebuildIT {
       assertThat(member.dataDir().resolve("member/CURRENT")).hasContent("engine-2");
       assertThat(member.dataDir().resolve("member/engine-2")).isNotEmptyDirectory();
       assertThat(member.dataDir().resolve("member/engine-3")).doesNotExist();
+      assertThat(probe(member, "/readyz")).isEqualTo(503);
+      assertThat(probe(member, "/livez")).isEqualTo(200);
     }
   }
 
@@ -120,7 +126,23 @@ final class RebuildIT {
       flipBit(leader, 0, true);
       assertThat(leader.process().awaitEnd(Cluster.PATIENCE.toSeconds()).exitCode()).isNotZero();
       assertThat(hasLogged(leader, "already had 1 within an hour, so it stops")).isTrue();
+
+      operatorKeepsTheMarkedEngine(leader);
     }
+  }
+
+  private static void operatorKeepsTheMarkedEngine(ClusterMember member) throws Exception {
+    Path mark = member.dataDir().resolve("member/engine-2.damaged");
+    member.flags("--auto-repair=false");
+    member.start();
+    assertThat(hasLogged(member, "automatic repair is disabled")).isTrue();
+    assertThat(mark).exists();
+    member.kill();
+
+    member.flags("--force-new-cluster");
+    member.start();
+    assertThat(mark).doesNotExist();
+    assertThat(member.dataDir().resolve("member/CURRENT")).hasContent("engine-2");
   }
 
   @Test
@@ -259,6 +281,16 @@ final class RebuildIT {
     crc.update(first);
     crc.update(new byte[VALUE.size() - 1]);
     return (int) crc.getValue();
+  }
+
+  private static int probe(ClusterMember member, String path) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create(member.endpoint() + path))
+            .timeout(Cluster.PATIENCE)
+            .build();
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+    }
   }
 
   private static boolean hasLogged(ClusterMember member, String text) {

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.maintenance;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.command.Command;
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Alarm;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Clears the {@code CORRUPT} alarm of this member after a rebuild. The command is proposed
+ * directly, because the maintenance service refuses requests on a learner.
+ */
+@ThreadSafe
+public final class CorruptionAlarm {
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final ServiceContext context;
+  private final AlarmRegistry alarms;
+  private final Alarm own;
+
+  // Written by the thread that stops the member, read by the background lane.
+  private volatile boolean stopped;
+
+  /** The alarm of the member that {@code context} describes. */
+  public CorruptionAlarm(ServiceContext context, AlarmRegistry alarms) {
+    this.context = context;
+    this.alarms = alarms;
+    this.own = new Alarm(context.options().memberId(), Alarm.Kind.CORRUPT);
+  }
+
+  /**
+   * Clears the alarm, and retries until the member stops. The member must be up to date.
+   *
+   * @param whenCleared runs at once if the alarm is not raised, and otherwise on the background
+   *     lane
+   */
+  public void clear(Runnable whenCleared) {
+    if (alarms.list(Alarm.Kind.CORRUPT).contains(own)) {
+      propose(whenCleared);
+    } else {
+      whenCleared.run();
+    }
+  }
+
+  /** Stops the retries. */
+  public void stop() {
+    stopped = true;
+  }
+
+  private void propose(Runnable whenCleared) {
+    if (stopped) {
+      return;
+    }
+    var _ =
+        context
+            .proposer()
+            .propose(new Command.AlarmCommand(Alarm.Action.DEACTIVATE, own))
+            .whenComplete((_, failure) -> {
+              if (failure == null) {
+                context.background().execute(whenCleared);
+              } else if (!stopped) {
+                retry(whenCleared, failure);
+              }
+            });
+  }
+
+  private void retry(Runnable whenCleared, Throwable failure) {
+    context
+        .log()
+        .warn(
+            "cannot clear the CORRUPT alarm of this member; retrying",
+            field("error", failure.toString()));
+    var _ =
+        context.scheduler().after(RETRY_NANOS, context.background(), () -> propose(whenCleared));
+  }
+}
