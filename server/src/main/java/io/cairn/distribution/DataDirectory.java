@@ -168,7 +168,7 @@ final class DataDirectory implements AutoCloseable {
   /** Reads the member's identity. A lost identity is tolerated if the member is being replaced. */
   private Optional<MemberIdentity> read(MemberDirectory directory) throws IOException {
     try {
-      return directory.read();
+      return rejoin.replacesMember() ? directory.readFormat() : directory.read();
     } catch (MemberDirectory.IdentityLost e) {
       if (rejoin.replacesMember()) {
         return Optional.empty();

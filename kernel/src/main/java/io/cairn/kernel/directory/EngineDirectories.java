@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Engines with a smaller number than the engine in use are obsolete and are removed, as are the
  * leftover files of an {@link EngineSwap} that was not completed. An obsolete engine that is marked
- * as damaged is left to {@link DamageMarks}.
+ * as damaged is left to {@link DamageMarks}. No engine is obsolete while the engine in use is
+ * missing.
  *
  * <p><b>Threads.</b> {@link #open} is called at startup. After that, the rules of {@link
  * EngineHome} apply. The apply lane and the snapshot lane never run these methods concurrently: the
@@ -81,25 +82,33 @@ public final class EngineDirectories implements EngineHome {
   /**
    * Finds the engine in use, opens it, and removes the leftover files of other engines.
    *
-   * @throws IllegalStateException if {@code CURRENT} is damaged
+   * @throws MemberDirectory.IdentityLost if {@code CURRENT} is missing or malformed
+   * @throws StorageException.Damaged if {@code CURRENT} names none of the existing engines
    */
   public StorageEngine open() throws IOException {
     prepare();
+    listing.requireCertain(current);
     return opener.open(listing.make(current));
   }
 
   /** Does the work of {@link #open} except for opening the engine. This method is idempotent. */
   public void prepare() throws IOException {
     current = listing.readCurrent().number();
-    listing.discardMigrated(current);
     long complete = findComplete();
-    if (complete > current && readComplete(complete) == recorded.getAsLong()) {
+    if (complete > current && isRecorded(complete)) {
       putInUse(complete);
-    } else if (complete > current) {
+    }
+    boolean isInDoubt = listing.isInDoubt(current);
+    // A rebuild needs the cleanup below, because it receives a snapshot into the next engine.
+    if (isInDoubt && !isMarkedDamaged(current)) {
+      return;
+    }
+    listing.discardMigrated(current);
+    if (complete > current) {
       listing.removeDirectory(complete);
     }
     for (long number : listing.list(DIRECTORY)) {
-      if (number < current && !disk.exists(directory(number) + EngineListing.DAMAGED)) {
+      if (number < current && !isInDoubt && !isMarkedDamaged(number)) {
         listing.removeDirectory(number);
       }
     }
@@ -216,13 +225,23 @@ public final class EngineDirectories implements EngineHome {
     return numbers.isEmpty() ? NONE : numbers.getLast();
   }
 
-  private long readComplete(long number) throws IOException {
-    String path = directory(number) + COMPLETE;
-    String text = SmallFile.read(disk, path).strip();
-    if (!text.matches("applied [0-9]{1,18}")) {
-      throw EngineListing.damaged(path, "'" + text + "' is not a log index");
+  private boolean isMarkedDamaged(long number) throws IOException {
+    return disk.exists(directory(number) + EngineListing.DAMAGED);
+  }
+
+  /**
+   * Whether the log has recorded the snapshot in a complete engine. A damaged marker gives false.
+   * If the log has recorded that snapshot, the engine in use ends before the log begins and is
+   * rebuilt.
+   */
+  private boolean isRecorded(long number) throws IOException {
+    try {
+      return SmallFile.read(disk, directory(number) + COMPLETE)
+          .strip()
+          .equals("applied " + recorded.getAsLong());
+    } catch (SmallFile.TooLarge damaged) {
+      return false;
     }
-    return Long.parseLong(text.substring("applied ".length()));
   }
 
   private static StorageException failed(String what, IOException cause) {

@@ -3,6 +3,7 @@ package io.cairn.kernel.directory;
 
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,17 +52,22 @@ final class EngineListing {
 
   Current readCurrent() throws IOException {
     if (!hasCurrent()) {
-      throw damaged(CURRENT, "it is missing, so the current storage engine is unknown");
+      throw damaged("it is missing, so the current storage engine is unknown");
     }
-    List<String> lines = SmallFile.read(disk, CURRENT).strip().lines().toList();
+    List<String> lines;
+    try {
+      lines = SmallFile.read(disk, CURRENT).strip().lines().toList();
+    } catch (SmallFile.TooLarge e) {
+      throw damaged("it has " + e.bytes() + " bytes");
+    }
     String name = lines.isEmpty() ? "" : lines.getFirst();
     if (!name.matches(PREFIX + "[0-9]{1,18}")) {
-      throw damaged(CURRENT, "'" + name + "' does not name an engine");
+      throw damaged("'" + name + "' does not name an engine");
     }
     String backend = null;
     if (lines.size() > 1) {
       if (lines.size() > 2 || !lines.getLast().matches(BACKEND + "[a-z0-9-]+")) {
-        throw damaged(CURRENT, "'" + lines.getLast() + "' does not name a backend");
+        throw damaged("'" + lines.getLast() + "' does not name a backend");
       }
       backend = lines.getLast().substring(BACKEND.length());
     }
@@ -71,6 +77,28 @@ final class EngineListing {
   void replaceCurrent(Current current) throws IOException {
     String backend = current.backend() == null ? "" : BACKEND + current.backend() + "\n";
     SmallFile.replace(disk, CURRENT, PREFIX + current.number() + "\n" + backend);
+  }
+
+  /**
+   * Whether the engine that CURRENT names is missing while another engine exists. CURRENT has no
+   * checksum, so the other engine may be the member's state and must not be removed.
+   */
+  boolean isInDoubt(long current) throws IOException {
+    List<Long> numbers = list(DIRECTORY);
+    return !numbers.isEmpty() && !numbers.contains(current);
+  }
+
+  /** Reports damage if the engine in use {@linkplain #isInDoubt is in doubt}. */
+  void requireCertain(long current) throws IOException {
+    if (isInDoubt(current)) {
+      throw new StorageException.Damaged(
+          ("the file '%s' names the missing engine '%s', but the data directory has %s; correct"
+                  + " that file if it is damaged, or restore the directory from a backup")
+              .formatted(
+                  CURRENT,
+                  PREFIX + current,
+                  list(DIRECTORY).stream().map(number -> PREFIX + number).toList()));
+    }
   }
 
   /** The numbers of the engines that have a name with this suffix, ascending. */
@@ -102,6 +130,9 @@ final class EngineListing {
 
   /** Removes the engines that interrupted snapshot transfers have left. */
   void removeUnfinished(long current) throws IOException {
+    if (isInDoubt(current)) {
+      return;
+    }
     List<Long> kept = new ArrayList<>(list(COMPLETE));
     kept.addAll(list(MIGRATING));
     for (long number : list(DIRECTORY)) {
@@ -138,10 +169,10 @@ final class EngineListing {
     return MemberDirectory.MEMBER + "/" + PREFIX + number;
   }
 
-  static IllegalStateException damaged(String path, String what) {
-    return new IllegalStateException(
+  private static IllegalStateException damaged(String what) {
+    return new MemberDirectory.IdentityLost(
         ("the file '%s' is damaged: %s. Restore the directory from a backup, or remove the member"
-                + " and add it again")
-            .formatted(path, what));
+                + " and add it again, which --auto-rejoin does")
+            .formatted(CURRENT, what));
   }
 }

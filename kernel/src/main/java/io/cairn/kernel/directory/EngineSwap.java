@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p><b>Failure.</b> {@link IllegalStateException} for a directory whose engine cannot be replaced;
- * the message says what to do. {@link IOException} if the directory cannot be read or written.
+ * the message says what to do. {@link io.cairn.spi.storage.StorageException.Damaged} if CURRENT
+ * names none of the existing engines. {@link IOException} if the directory cannot be read or
+ * written.
  */
 @OnLane("caller")
 public final class EngineSwap {
@@ -53,7 +55,7 @@ public final class EngineSwap {
    * @return that engine's backend; null if there is no such swap
    */
   public @Nullable String resume() throws IOException {
-    EngineListing.Current current = listing.readCurrent();
+    EngineListing.Current current = readCurrent();
     if (current.backend() == null) {
       return null;
     }
@@ -63,7 +65,7 @@ public final class EngineSwap {
 
   /** The directory of the engine in use. */
   public String current() throws IOException {
-    return EngineListing.directory(listing.readCurrent().number());
+    return EngineListing.directory(readCurrent().number());
   }
 
   /**
@@ -73,7 +75,7 @@ public final class EngineSwap {
    * @throws IllegalStateException if a received snapshot is complete but not in use yet
    */
   public String begin() throws IOException {
-    long current = listing.readCurrent().number();
+    long current = readCurrent().number();
     if (listing.list(EngineListing.COMPLETE).stream().anyMatch(number -> number > current)) {
       throw new IllegalStateException(
           "the member stopped while it was installing a snapshot from another member; "
@@ -87,7 +89,7 @@ public final class EngineSwap {
 
   /** Removes the next engine, which must be closed, and all other engines that are not in use. */
   public void discard() throws IOException {
-    long current = listing.readCurrent().number();
+    long current = readCurrent().number();
     listing.discardMigrated(current);
     for (long number : listing.list(EngineListing.DIRECTORY)) {
       if (number != current) {
@@ -108,6 +110,12 @@ public final class EngineSwap {
     EngineListing.Current exchanged = new EngineListing.Current(next, backend);
     listing.replaceCurrent(exchanged);
     finish(exchanged);
+  }
+
+  private EngineListing.Current readCurrent() throws IOException {
+    EngineListing.Current current = listing.readCurrent();
+    listing.requireCertain(current.number());
+    return current;
   }
 
   private void finish(EngineListing.Current current) throws IOException {

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
@@ -52,6 +54,7 @@ public final class MemberDirectory {
   private static final String FORMAT = MEMBER + "/FORMAT";
   static final long FIRST_ENGINE = 1;
   private static final String FORMAT_VERSION = "1";
+  private static final Pattern VERSION_LINE = Pattern.compile("cairn (\\S+)\n");
 
   /**
    * If less space than this is free, startup removes the data of an interrupted snapshot transfer.
@@ -60,12 +63,13 @@ public final class MemberDirectory {
   static final long FREE_BYTES_MIN = 128 << 20;
 
   /**
-   * Thrown if the member's identity is missing or unreadable, although the member has other files.
+   * Thrown if {@code FORMAT} or {@code CURRENT} is missing or malformed, although the member has
+   * other files.
    */
   public static final class IdentityLost extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    private IdentityLost(String message) {
+    IdentityLost(String message) {
       super(message);
     }
   }
@@ -87,13 +91,19 @@ public final class MemberDirectory {
 
   /** The identity of the member; empty if the directory has not been created yet. */
   public Optional<MemberIdentity> read() throws IOException {
+    Optional<MemberIdentity> stored = readFormat();
+    String exchanged =
+        stored.isPresent() && listing.hasCurrent() ? listing.readCurrent().backend() : null;
+    return stored.map(identity -> exchanged == null ? identity : identity.withBackend(exchanged));
+  }
+
+  /** Like {@link #read}, but ignores {@code CURRENT}. The backend may therefore be outdated. */
+  public Optional<MemberIdentity> readFormat() throws IOException {
     if (!disk.exists(FORMAT)) {
       refuseForeignContent();
       return Optional.empty();
     }
-    MemberIdentity identity = parse(readSmall(FORMAT));
-    String exchanged = listing.hasCurrent() ? listing.readCurrent().backend() : null;
-    return Optional.of(exchanged == null ? identity : identity.withBackend(exchanged));
+    return Optional.of(parse(readSmall(FORMAT)));
   }
 
   /** Creates the directory of a new member, with boot counter 1. */
@@ -277,6 +287,19 @@ public final class MemberDirectory {
   }
 
   private MemberIdentity parse(String text) {
+    // Another format may have another kind of checksum. But if the checksum matches with this
+    // release's version in the first line, then only that line is damaged.
+    Matcher version = VERSION_LINE.matcher(text);
+    if (version.lookingAt()
+        && !version.group(1).equals(FORMAT_VERSION)
+        && !hasValidChecksum("cairn " + FORMAT_VERSION + text.substring(version.end(1)))) {
+      throw new IllegalStateException(
+          "the data directory '%s' has format %s; this version of Cairn reads format %s"
+              .formatted(shownPath, version.group(1), FORMAT_VERSION));
+    }
+    if (!hasValidChecksum(text)) {
+      throw damaged(FORMAT, "its checksum does not match");
+    }
     Map<String, String> values = new LinkedHashMap<>();
     for (String line : text.lines().toList()) {
       int space = line.indexOf(' ');
@@ -284,15 +307,6 @@ public final class MemberDirectory {
         throw damaged(FORMAT, "'" + line + "' is not a name followed by a value");
       }
       values.put(line.substring(0, space), line.substring(space + 1));
-    }
-    if (values.containsKey("cairn") && !value(values, "cairn").equals(FORMAT_VERSION)) {
-      throw new IllegalStateException(
-          "the data directory '%s' has format %s; this version of Cairn reads format %s"
-              .formatted(shownPath, value(values, "cairn"), FORMAT_VERSION));
-    }
-    int end = text.indexOf("checksum ");
-    if (end < 0 || !value(values, "checksum").equals(checksum(text.substring(0, end)))) {
-      throw damaged(FORMAT, "its checksum does not match");
     }
     try {
       return new MemberIdentity(
@@ -319,6 +333,15 @@ public final class MemberDirectory {
         ("the file '%s' of data directory '%s' is damaged: %s. Restore the directory from a backup,"
                 + " or remove the member and add it again, which --auto-rejoin does")
             .formatted(file, shownPath, what));
+  }
+
+  private static boolean hasValidChecksum(String text) {
+    int end = text.indexOf("checksum ");
+    return end >= 0
+        && text.substring(end)
+            .lines()
+            .toList()
+            .equals(List.of("checksum " + checksum(text.substring(0, end))));
   }
 
   private static String checksum(String text) {

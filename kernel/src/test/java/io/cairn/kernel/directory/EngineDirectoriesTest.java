@@ -151,7 +151,7 @@ final class EngineDirectoriesTest {
     Files.delete(data.resolve("member/CURRENT"));
 
     assertThatThrownBy(this::start)
-        .isInstanceOf(IllegalStateException.class)
+        .isInstanceOf(MemberDirectory.IdentityLost.class)
         .hasMessageContaining("it is missing, so the current storage engine is unknown")
         .hasMessageContaining("Restore the directory from a backup");
   }
@@ -161,7 +161,7 @@ final class EngineDirectoriesTest {
     Files.writeString(data.resolve("member/CURRENT"), "engine-x\n");
 
     assertThatThrownBy(this::start)
-        .isInstanceOf(IllegalStateException.class)
+        .isInstanceOf(MemberDirectory.IdentityLost.class)
         .hasMessageContaining("CURRENT")
         .hasMessageContaining("engine-x");
   }

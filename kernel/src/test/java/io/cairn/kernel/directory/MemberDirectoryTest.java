@@ -95,9 +95,11 @@ final class MemberDirectoryTest {
   void newerFormatIsRefused() throws Exception {
     directory.create("memory", 1, 2, 3);
     Path format = data.resolve("member/FORMAT");
-    Files.writeString(format, Files.readString(format).replace("cairn 1", "cairn 9"));
+    Files.writeString(format, "cairn 9\n[identity]\nchecksum 0\n");
 
-    assertThatThrownBy(directory::read).hasMessageContaining("has format 9");
+    assertThatThrownBy(directory::read)
+        .isExactlyInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("has format 9");
   }
 
   @Test

@@ -54,6 +54,9 @@ public record DiscoveredOrigin(String self, Origin origin) {
     Map<String, List<String>> founders = new TreeMap<>();
     for (String line : SmallFile.read(disk, FILE).lines().toList()) {
       String[] words = line.split(" ", 3);
+      if (words.length < (words[0].equals("founder") ? 3 : 2)) {
+        throw new IOException("'" + FILE + "' has an incomplete line: " + line);
+      }
       switch (words[0]) {
         case "token" -> token = line.substring("token ".length());
         case "self" -> self = line.substring("self ".length());
