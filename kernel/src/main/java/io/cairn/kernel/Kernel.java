@@ -380,7 +380,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * #start}.
    */
   public void enableJoins(JoinMode mode) {
-    memberLifecycle.enableJoins(mode, cluster);
+    memberLifecycle.enableJoins(
+        mode, cluster, () -> replica.whenDamaged.soundness() instanceof PeerResponse.Sound);
   }
 
   /**

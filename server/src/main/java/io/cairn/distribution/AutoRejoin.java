@@ -26,6 +26,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -101,7 +102,7 @@ final class AutoRejoin {
     if (candidate.founder().isPresent()) {
       network.describeUntilStart(ClusterDescription.UNFOUNDED.encode());
     }
-    return await(candidate, network, stop);
+    return await(candidate, old -> record(old.id(), "the data directory is empty"), network, stop);
   }
 
   /**
@@ -123,35 +124,52 @@ final class AutoRejoin {
           List.of("--auto-rejoin needs the URL of another member in --initial-cluster"));
     }
     long formerId = former.map(MemberIdentity::memberId).orElse(0L);
-    record(formerId, why.finding());
-    return await(
+    Joiner.Candidate candidate =
         new Joiner.Candidate(
             bootstrap.peerUrls(),
             bootstrap.contacts(),
             former.map(MemberIdentity::clusterId).orElse(0L),
             formerId,
             Optional.empty(),
-            false),
+            false,
+            !hasAskedToReplace(formerId));
+    // The record is written no earlier than the first request. A later run relies on the record to
+    // distinguish a requested removal from an operator's.
+    Bootstrap.Outcome ids = await(candidate, _ -> record(formerId, why.finding()), network, stop);
+    record(formerId, why.finding());
+    return ids;
+  }
+
+  /**
+   * Returns a future that completes when a configured member reports that {@code self} has been
+   * removed. Cancelling the future stops the requests. This does not depend on the option.
+   */
+  CompletableFuture<Void> watchRemoval(
+      MemberIdentity self, List<String> contacts, MemberNetwork network) {
+    CompletableFuture<Void> removed = new CompletableFuture<>();
+    Joiner.watchRemoval(environment(network), contacts, self.clusterId(), self.memberId(), removed);
+    return removed;
+  }
+
+  private Joiner.Environment environment(MemberNetwork network) {
+    return new Joiner.Environment(
         network,
-        stop);
+        lanes,
+        lanes.lane("join"),
+        time,
+        () -> rng.next() | 1,
+        log,
+        config.cluster().electionMillis());
   }
 
   private Bootstrap.Outcome await(
-      Joiner.Candidate candidate, MemberNetwork network, CompletableFuture<?> stop)
+      Joiner.Candidate candidate,
+      Consumer<Member> beforeReplacing,
+      MemberNetwork network,
+      CompletableFuture<?> stop)
       throws StartException {
     CompletableFuture<Joiner.Ids> result =
-        new Joiner(
-                candidate,
-                new Joiner.Environment(
-                    network,
-                    lanes,
-                    lanes.lane("join"),
-                    time,
-                    () -> rng.next() | 1,
-                    log,
-                    config.cluster().electionMillis()),
-                old -> record(old.id(), "the data directory is empty"))
-            .start();
+        new Joiner(candidate, environment(network), beforeReplacing).start();
     var _ = stop.whenComplete((_, _) -> result.cancel(false));
     try {
       Joiner.Ids ids = result.get();
@@ -196,7 +214,7 @@ final class AutoRejoin {
     long timeoutNanos =
         TimeUnit.MILLISECONDS.toNanos(DataDirectory.requestTimeoutMillis(config.cluster()));
     return isEnabled()
-        && (findPending().filter(repair -> replaces(repair, removed)).isPresent()
+        && (hasAskedToReplace(removed)
             || Joiner.hasSuccessor(
                     network, bootstrap.contacts(), removed, bootstrap.peerUrls(), timeoutNanos)
                 .join());
@@ -225,6 +243,10 @@ final class AutoRejoin {
               + " second cluster if it lost its data directory; add the other members to that"
               + " option");
     }
+  }
+
+  private boolean hasAskedToReplace(long member) {
+    return findPending().filter(repair -> replaces(repair, member)).isPresent();
   }
 
   private Optional<Repair> findPending() {

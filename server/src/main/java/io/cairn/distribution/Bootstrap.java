@@ -117,12 +117,13 @@ final class Bootstrap {
    */
   Joiner.Candidate candidate() throws StartException {
     if (origin.joins() || !origin.initial().containsKey(name)) {
-      return new Joiner.Candidate(peerUrls(), contacts(), 0, 0, Optional.empty(), origin.joins());
+      return new Joiner.Candidate(
+          peerUrls(), contacts(), 0, 0, Optional.empty(), origin.joins(), false);
     }
     Outcome ids = founderIds(checkInitialCluster());
     Joiner.Ids founder = new Joiner.Ids(ids.clusterId(), ids.memberId(), List.of());
     return new Joiner.Candidate(
-        peerUrls(), contacts(), 0, ids.memberId(), Optional.of(founder), false);
+        peerUrls(), contacts(), 0, ids.memberId(), Optional.of(founder), false, false);
   }
 
   private Map<String, Long> founders() {

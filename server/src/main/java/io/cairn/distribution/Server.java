@@ -286,9 +286,7 @@ public final class Server {
             : MemoryPlan.withDataOnHeap(heapBytes, config.memoryBytes());
     EngineDirectories engines = opening.engines(backend, plan, descriptors);
     if (repair.isDue(engines, parts.consensus(), consensus.stoppedMember())) {
-      if (repair.fetch(opening.rebuildParts(engines), network, self, started, stopRequested)) {
-        throw new StartException("the storage engine has been replaced; starting again to use it");
-      }
+      fetchEngine(engines, network, stopRequested);
       return List.of();
     }
     Kernel kernel = opening.open(engines, plan);
@@ -323,6 +321,30 @@ public final class Server {
     List<InetSocketAddress> bound = clients.serve(kernel, started);
     started.add("leadership", () -> handOver(kernel));
     return bound;
+  }
+
+  /**
+   * Replaces the engine, and then fails so that the member starts again. Returns if a stop is
+   * requested first, or if an operator has removed the member.
+   */
+  private void fetchEngine(
+      EngineDirectories engines, MemberNetwork network, CompletableFuture<?> stopRequested)
+      throws StartException {
+    MemberIdentity self = home.identity();
+    // No leader sends a snapshot to a removed member.
+    CompletableFuture<Void> removed =
+        rejoin.watchRemoval(
+            self, home.findBootstrap().map(Bootstrap::contacts).orElse(List.of()), network);
+    var _ = removed.thenAccept(departed::complete);
+    try {
+      CompletableFuture<?> ended = CompletableFuture.anyOf(stopRequested, departed);
+      if (repair.fetch(opening.rebuildParts(engines), network, self, started, ended)) {
+        throw new StartException("the storage engine has been replaced; starting again to use it");
+      }
+    } finally {
+      removed.cancel(false);
+    }
+    requireLogKept(network);
   }
 
   /**

@@ -4,6 +4,7 @@ package io.cairn.kernel.cluster;
 import io.cairn.spi.store.Member;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param membership the members, as of a read index
  * @param self the leader
- * @param modes the modes of the members that have just responded, including the leader
+ * @param modes the modes of the other members that have just responded
+ * @param damaged the voters that have found damage in their engines; may include the leader
  * @param stableNanos how long a member must have been connected to count as healthy
  * @param learnersMax the configured limit on learners
  */
@@ -21,6 +23,7 @@ record JoinChecks(
     long self,
     PeerHealth health,
     Map<Long, JoinMode> modes,
+    Set<Long> damaged,
     long stableNanos,
     int learnersMax) {
   /**
@@ -48,7 +51,9 @@ record JoinChecks(
         return manual(shown(other));
       }
     }
-    String unhealthy = refusalForHealth(others);
+    // Damage prevents only the removal of a voter. An addition may provide the intact majority that
+    // a rebuild needs.
+    String unhealthy = refusalForHealth(others, old != null && !old.learner());
     if (unhealthy != null) {
       return unhealthy;
     }
@@ -86,10 +91,14 @@ record JoinChecks(
   }
 
   /** The healthy voters must be a majority of all voters, including the one that is replaced. */
-  private @Nullable String refusalForHealth(List<Member> others) {
+  private @Nullable String refusalForHealth(List<Member> others, boolean removesVoter) {
     List<Member> voters = others.stream().filter(other -> !other.learner()).toList();
     List<String> unhealthy =
-        voters.stream().filter(voter -> !isHealthy(voter.id())).map(JoinChecks::shown).toList();
+        voters.stream()
+            .filter(
+                voter -> !isHealthy(voter.id()) || (removesVoter && damaged.contains(voter.id())))
+            .map(JoinChecks::shown)
+            .toList();
     return 2 * (voters.size() - unhealthy.size()) > membership.voters().size()
         ? null
         : "the healthy voters are not a majority; check members " + unhealthy;

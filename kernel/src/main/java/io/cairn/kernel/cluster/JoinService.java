@@ -3,6 +3,7 @@ package io.cairn.kernel.cluster;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.ThreadSafe;
@@ -12,11 +13,13 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Member;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -36,7 +39,7 @@ final class JoinService implements PeerNetwork.JoinResponder {
   private final PeerNetwork network;
   private final PeerHealth health;
   private final ClusterFacade cluster;
-  private final JoinMode mode;
+  private final BooleanSupplier isSound;
   private final long electionNanos;
 
   // Set by the network's lane when a request begins, and cleared by the lane that completes it.
@@ -50,13 +53,13 @@ final class JoinService implements PeerNetwork.JoinResponder {
       MemberRegistry members,
       PeerNetwork network,
       ClusterFacade cluster,
-      JoinMode mode) {
+      BooleanSupplier isSound) {
     this.context = context;
     this.members = members;
     this.network = network;
     this.health = new NetworkHealth(network, context.consensus());
     this.cluster = cluster;
-    this.mode = mode;
+    this.isSound = isSound;
     this.electionNanos = TimeUnit.MILLISECONDS.toNanos(context.options().electionMillis());
     this.quietUntilNanos = context.time().nanos();
   }
@@ -93,35 +96,26 @@ final class JoinService implements PeerNetwork.JoinResponder {
     if (!isBusy.compareAndSet(false, true)) {
       return refused("members join one at a time, and another request is in progress");
     }
-    return poll(request)
-        .thenCompose(modes -> context.barrier().pass().thenApply(_ -> modes))
-        .thenComposeAsync(modes -> decide(request, modes), context.background()::execute)
+    List<Member> others =
+        members.membership().members().stream()
+            .filter(member -> member.id() != request.replaces())
+            .toList();
+    CompletableFuture<Map<Long, JoinMode>> modes =
+        Survey.ofModes(network, request.clusterId(), others, electionNanos);
+    CompletableFuture<SoundPeers> sound =
+        SoundPeers.ask(members.membership().voters(), health, new PeerCalls(network));
+    return CompletableFuture.allOf(modes, sound)
+        .thenCompose(_ -> context.barrier().pass())
+        .thenComposeAsync(
+            _ -> decide(request, modes.join(), sound.join()), context.background()::execute)
         .exceptionally(failure ->
             JoinResponse.refused(
                 "the leader could not change the membership: " + StoreFutures.cause(failure)))
         .whenComplete((_, _) -> isBusy.set(false));
   }
 
-  /** Asks the connected members for their modes. A member that does not respond is left out. */
-  private CompletableFuture<Map<Long, JoinMode>> poll(JoinRequest request) {
-    List<String> urls =
-        members.membership().members().stream()
-            .filter(member -> member.id() != request.replaces())
-            .filter(member -> health.connectedNanos(member.id()) != PeerHealth.DISCONNECTED)
-            .flatMap(member -> member.peerUrls().stream())
-            .toList();
-    return Survey.of(network, urls, Survey.timeoutNanos(electionNanos))
-        .thenApply(survey -> {
-          Map<Long, JoinMode> modes = new TreeMap<>();
-          modes.put(context.options().memberId(), mode);
-          survey.descriptions().values().stream()
-              .filter(description -> description.clusterId() == request.clusterId())
-              .forEach(description -> modes.put(description.memberId(), description.joinMode()));
-          return modes;
-        });
-  }
-
-  private CompletableFuture<JoinResponse> decide(JoinRequest request, Map<Long, JoinMode> modes) {
+  private CompletableFuture<JoinResponse> decide(
+      JoinRequest request, Map<Long, JoinMode> modes, SoundPeers sound) {
     Membership now = members.membership();
     if (!leads()) {
       return CompletableFuture.completedFuture(JoinResponse.NOT_LEADER);
@@ -129,12 +123,17 @@ final class JoinService implements PeerNetwork.JoinResponder {
     if (now.findMember(request.id()).isPresent()) {
       return CompletableFuture.completedFuture(JoinResponse.ADMITTED);
     }
+    Set<Long> damaged = new TreeSet<>(sound.damaged());
+    if (!isSound.getAsBoolean()) {
+      damaged.add(context.options().memberId());
+    }
     JoinChecks checks =
         new JoinChecks(
             now,
             context.options().memberId(),
             health,
             modes,
+            damaged,
             STABLE_ELECTIONS * electionNanos,
             context.options().cluster().learnersMax());
     String refusal = checks.refusalOf(request);

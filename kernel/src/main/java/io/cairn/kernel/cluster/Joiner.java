@@ -60,6 +60,8 @@ public final class Joiner {
    * @param founder the process's ids as an initial member; empty if the process must not found a
    *     cluster
    * @param takesAddedId whether the process takes the id of an added member that has never started
+   * @param respectsRemoval whether the process stays out if {@code formerId} has already been
+   *     removed and has no successor. False if an earlier run may have asked for that removal
    */
   public record Candidate(
       List<String> peerUrls,
@@ -67,7 +69,8 @@ public final class Joiner {
       long clusterId,
       long formerId,
       Optional<Ids> founder,
-      boolean takesAddedId) {}
+      boolean takesAddedId,
+      boolean respectsRemoval) {}
 
   /**
    * The environment of the process.
@@ -92,6 +95,9 @@ public final class Joiner {
 
   private long id;
 
+  /** Whether a removal of the former id is no obstacle. This process may cause that removal. */
+  private boolean mayReturn;
+
   /**
    * The peer URLs of the voters in the latest responses. The leader's URL may be in this list but
    * not among the configured contacts.
@@ -112,6 +118,7 @@ public final class Joiner {
     this.environment = environment;
     this.beforeReplacing = beforeReplacing;
     this.electionNanos = TimeUnit.MILLISECONDS.toNanos(environment.electionMillis());
+    this.mayReturn = !candidate.respectsRemoval();
     this.id = environment.newIds().getAsLong();
   }
 
@@ -141,6 +148,38 @@ public final class Joiner {
             survey.running().values().stream()
                 .map(ClusterDescription::membership)
                 .anyMatch(now -> now.isRemoved(removed) && findAt(peerUrls, now).isPresent()));
+  }
+
+  /**
+   * Asks {@code contacts} once per election timeout whether {@code member} has been removed, until
+   * {@code removed} is done. Completes {@code removed} if so. A member with an open engine uses
+   * {@link RemovalDetector} instead.
+   */
+  @OnLane("any")
+  public static void watchRemoval(
+      Environment environment,
+      List<String> contacts,
+      long clusterId,
+      long member,
+      CompletableFuture<Void> removed) {
+    if (removed.isDone()) {
+      return;
+    }
+    long electionNanos = TimeUnit.MILLISECONDS.toNanos(environment.electionMillis());
+    Runnable ask =
+        () -> {
+          var _ =
+              Survey.of(environment.network(), contacts, Survey.timeoutNanos(electionNanos))
+                  .thenAccept(survey -> {
+                    if (survey.running().values().stream()
+                        .anyMatch(each ->
+                            each.clusterId() == clusterId && each.membership().isRemoved(member))) {
+                      removed.complete(null);
+                    }
+                    watchRemoval(environment, contacts, clusterId, member, removed);
+                  });
+        };
+    var _ = environment.scheduler().after(electionNanos, environment.lane(), ask);
   }
 
   private void survey() {
@@ -174,6 +213,15 @@ public final class Joiner {
           survey);
       return;
     }
+    if (!mayReturn && isRemovedWithoutSuccessor(running)) {
+      retry(
+          ("member %s has been removed from the cluster; stop this process, or start it with an"
+                  + " empty data directory to join as a new member")
+              .formatted(MemberIds.text(candidate.formerId())),
+          survey);
+      return;
+    }
+    mayReturn |= !running.isEmpty();
     for (ClusterDescription cluster : running) {
       if (cluster.membership().level() > FeatureLevel.NEWEST) {
         retry("the cluster uses features of a newer release; upgrade this member", survey);
@@ -208,6 +256,16 @@ public final class Joiner {
               .toList();
     }
     request(survey);
+  }
+
+  private boolean isRemovedWithoutSuccessor(Collection<ClusterDescription> running) {
+    List<Membership> after =
+        running.stream()
+            .map(ClusterDescription::membership)
+            .filter(each -> each.isRemoved(candidate.formerId()))
+            .toList();
+    return !after.isEmpty()
+        && after.stream().allMatch(each -> findAt(candidate.peerUrls(), each).isEmpty());
   }
 
   private boolean isOwn(Member listed, Collection<ClusterDescription> running) {

@@ -10,6 +10,7 @@ import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.ApiVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,11 +91,15 @@ public final class MemberLifecycle {
             .encode());
   }
 
-  /** Takes part in automatic membership changes. Call it before {@link #start}. */
-  public void enableJoins(JoinMode mode, ClusterFacade cluster) {
+  /**
+   * Takes part in automatic membership changes. Call it before {@link #start}.
+   *
+   * @param isSound whether this member's engine is free of known damage
+   */
+  public void enableJoins(JoinMode mode, ClusterFacade cluster, BooleanSupplier isSound) {
     joinMode = mode;
     if (mode != JoinMode.MANUAL) {
-      network.respondToJoins(new JoinService(context, members, network, cluster, mode));
+      network.respondToJoins(new JoinService(context, members, network, cluster, isSound));
     }
     if (mode == JoinMode.VOTER) {
       promotion = new SelfPromotion(context, members, network, cluster);

@@ -8,13 +8,16 @@ import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Member;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Asks the leader to promote this learner once its connections are stable and it has caught up. The
  * learner initiates the promotion, so no progress has to be stored, and the attempts continue after
- * a restart of either member.
+ * a restart of either member. The leader and all other members that respond must permit automatic
+ * changes.
  */
 @ThreadSafe
 final class SelfPromotion {
@@ -27,6 +30,9 @@ final class SelfPromotion {
 
   // Set once when the kernel stops; checked at the beginning of each attempt.
   private volatile boolean stopped;
+
+  // Used by one attempt at a time, on the lane that completes the survey.
+  private volatile List<String> lastManual = List.of();
 
   SelfPromotion(
       ServiceContext context, MemberRegistry members, PeerNetwork network, ClusterFacade cluster) {
@@ -68,6 +74,35 @@ final class SelfPromotion {
       return;
     }
     if (!isStable(members.membership())) {
+      schedule();
+      return;
+    }
+    var _ =
+        Survey.ofModes(
+                network,
+                context.options().clusterId(),
+                members.membership().members(),
+                electionNanos)
+            .thenAccept(this::promoteIfPermitted);
+  }
+
+  private void promoteIfPermitted(Map<Long, JoinMode> modes) {
+    List<String> manual =
+        modes.keySet().stream()
+            .filter(member -> modes.get(member) == JoinMode.MANUAL)
+            .map(MemberIds::text)
+            .toList();
+    if (!manual.isEmpty() && !manual.equals(lastManual)) {
+      context
+          .log()
+          .warn(
+              "this learner does not ask for its promotion, because other members run without"
+                  + " --auto-rejoin; set that option on all members, or use 'etcdctl member"
+                  + " promote'",
+              field("members", manual));
+    }
+    lastManual = manual;
+    if (!manual.isEmpty() || !modes.containsKey(context.memberStatus().leadership().leader())) {
       schedule();
       return;
     }

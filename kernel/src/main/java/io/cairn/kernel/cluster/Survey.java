@@ -3,7 +3,9 @@ package io.cairn.kernel.cluster;
 
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.store.Member;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +33,27 @@ record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> 
                 .map(url -> survey.ask(network, url, timeoutNanos))
                 .toArray(CompletableFuture<?>[]::new))
         .thenApply(_ -> survey);
+  }
+
+  /**
+   * Asks the connected ones of {@code members} for their modes. The result is keyed by member id,
+   * and leaves out a member that does not respond.
+   */
+  static CompletableFuture<Map<Long, JoinMode>> ofModes(
+      PeerNetwork network, long clusterId, List<Member> members, long electionNanos) {
+    List<String> urls =
+        members.stream()
+            .filter(member -> network.connectedNanos(member.id()) != PeerNetwork.DISCONNECTED)
+            .flatMap(member -> member.peerUrls().stream())
+            .toList();
+    return of(network, urls, timeoutNanos(electionNanos))
+        .thenApply(survey -> {
+          Map<Long, JoinMode> modes = new TreeMap<>();
+          survey.descriptions().values().stream()
+              .filter(description -> description.clusterId() == clusterId)
+              .forEach(description -> modes.put(description.memberId(), description.joinMode()));
+          return modes;
+        });
   }
 
   private CompletableFuture<?> ask(PeerNetwork network, String url, long timeoutNanos) {

@@ -7,7 +7,9 @@ import io.cairn.spi.store.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -21,6 +23,7 @@ final class JoinChecksTest {
   private final Map<Long, Long> connected = new TreeMap<>(Map.of(2L, STABLE, 3L, STABLE));
   private final Map<Long, JoinMode> modes =
       new TreeMap<>(Map.of(1L, JoinMode.VOTER, 2L, JoinMode.VOTER, 3L, JoinMode.VOTER));
+  private final Set<Long> damaged = new TreeSet<>();
   private long lagging;
   private int learnersMax = 2;
 
@@ -40,6 +43,14 @@ final class JoinChecksTest {
     lagging = 0;
     modes.remove(3L);
     assertThat(refusalOf(REPLACE)).contains("not a majority");
+  }
+
+  @Test
+  void damagedLeaderPreventsARemovalButNoAddition() {
+    damaged.add(1L);
+
+    assertThat(refusalOf(REPLACE)).contains("not a majority", "1 (m1)");
+    assertThat(refusalOf(new JoinRequest(7, 99, 0, List.of(url(6))))).isNull();
   }
 
   @Test
@@ -112,7 +123,13 @@ final class JoinChecksTest {
           }
         };
     return new JoinChecks(
-            new Membership(members, List.of(), "", ""), 1, health, modes, STABLE, learnersMax)
+            new Membership(members, List.of(), "", ""),
+            1,
+            health,
+            modes,
+            damaged,
+            STABLE,
+            learnersMax)
         .refusalOf(JoinRequest.decode(request.encode()));
   }
 

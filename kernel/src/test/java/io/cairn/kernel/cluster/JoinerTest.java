@@ -22,7 +22,9 @@ final class JoinerTest {
   private static final List<String> OWN = List.of(url(3));
   private static final List<String> OTHERS = List.of(url(1), url(2));
   private static final Joiner.Candidate EMPTY_FOUNDER =
-      new Joiner.Candidate(OWN, OTHERS, 0, 3, Optional.of(FOUNDER), false);
+      new Joiner.Candidate(OWN, OTHERS, 0, 3, Optional.of(FOUNDER), false, false);
+  private static final Joiner.Candidate DAMAGED =
+      new Joiner.Candidate(OWN, OTHERS, CLUSTER, 3, Optional.empty(), false, true);
 
   private final VirtualTime time = new VirtualTime();
   private final LocalNetwork network = new LocalNetwork();
@@ -59,7 +61,7 @@ final class JoinerTest {
   void processTakesOnlyTheIdThatItHasDrawn() {
     describe(1, running(1, started(1), new Member(50, "", OWN, List.of(), true)));
     CompletableFuture<Joiner.Ids> result =
-        start(new Joiner.Candidate(OWN, OTHERS, 0, 0, Optional.empty(), false));
+        start(new Joiner.Candidate(OWN, OTHERS, 0, 0, Optional.empty(), false, false));
     assertThat(result).isNotDone();
 
     describe(1, running(1, started(1), new Member(ids.get(), "", OWN, List.of(), true)));
@@ -71,7 +73,7 @@ final class JoinerTest {
     describe(1, running(1, started(1), new Member(50, "", OWN, List.of(), false)));
 
     assertThat(
-            start(new Joiner.Candidate(OWN, OTHERS, 0, 0, Optional.empty(), true))
+            start(new Joiner.Candidate(OWN, OTHERS, 0, 0, Optional.empty(), true, false))
                 .join()
                 .memberId())
         .isEqualTo(50);
@@ -82,7 +84,8 @@ final class JoinerTest {
   void directoryOfAnotherClusterIsNotReplaced() {
     describe(1, running(1, started(1), started(3)));
 
-    assertThat(start(new Joiner.Candidate(OWN, OTHERS, 8, 3, Optional.empty(), false))).isNotDone();
+    assertThat(start(new Joiner.Candidate(OWN, OTHERS, 8, 3, Optional.empty(), false, false)))
+        .isNotDone();
     assertThat(logged).singleElement().asString().contains("different clusters, [7, 8]");
     assertThat(replaced).isEmpty();
   }
@@ -118,6 +121,31 @@ final class JoinerTest {
     describe(
         1, new ClusterDescription(CLUSTER, 1, new Membership(replacedBy, List.of(3L), "", "")));
     assertThat(Joiner.hasSuccessor(own, OTHERS, 3, OWN, 1)).isCompletedWithValue(true);
+  }
+
+  @Test
+  void memberThatAnOperatorHasRemovedStaysOut() {
+    describe(1, afterRemoval());
+    describe(2, running(2, started(1), started(3))); // This member lags.
+
+    assertThat(start(DAMAGED)).isNotDone();
+    assertThat(logged).singleElement().asString().contains("member 3 has been removed");
+    assertThat(replaced).isEmpty();
+  }
+
+  @Test
+  void memberContinuesAfterTheRemovalThatItHasRequested() {
+    describe(1, running(1, started(1), started(3)));
+    var _ = start(DAMAGED);
+
+    describe(1, afterRemoval());
+
+    assertThat(logged).singleElement().asString().contains("no leader responds");
+  }
+
+  private static ClusterDescription afterRemoval() {
+    return new ClusterDescription(
+        CLUSTER, 1, new Membership(List.of(started(1)), List.of(3L), "", ""), JoinMode.VOTER);
   }
 
   private CompletableFuture<Joiner.Ids> start(Joiner.Candidate candidate) {

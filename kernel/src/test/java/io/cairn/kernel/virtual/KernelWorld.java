@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.SplitMixRng;
 import io.cairn.kernel.Kernel;
+import io.cairn.kernel.cluster.JoinMode;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.options.KernelOptions;
@@ -59,6 +60,7 @@ public final class KernelWorld implements AutoCloseable {
   private final KernelOptions options;
   private final Supplier<Guard> guards;
   private Probe probe = Probe.NONE;
+  private JoinMode joinMode = JoinMode.MANUAL;
   private List<String> registeredUrls = List.of();
   private SpareMemory spareMemory = SpareMemory.NONE;
   private CrashingEngine engine = new CrashingEngine();
@@ -127,6 +129,11 @@ public final class KernelWorld implements AutoCloseable {
     registeredUrls = peerUrls;
   }
 
+  /** Sets the member's join mode from its next start on. */
+  public void joinMode(JoinMode next) {
+    joinMode = next;
+  }
+
   /** Changes the spare memory from the next run on. */
   public void spareMemory(SpareMemory next) {
     spareMemory = next;
@@ -167,6 +174,7 @@ public final class KernelWorld implements AutoCloseable {
                 KernelOptions.Warnings.NONE,
                 time,
                 spareMemory));
+    opened.enableJoins(joinMode);
     var _ = registeredUrls.isEmpty() ? opened.start() : opened.startAndRegister(registeredUrls);
     return opened;
   }

@@ -6,6 +6,7 @@ import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -48,6 +49,7 @@ public final class LocalNetwork {
     private final long self;
     private Responder responder = SILENT;
     private @Nullable Supplier<Bytes> description;
+    private @Nullable JoinResponder joins;
 
     private Endpoint(long self) {
       this.self = self;
@@ -115,6 +117,16 @@ public final class LocalNetwork {
       Endpoint other = listening.get(url);
       Supplier<Bytes> asked = other == null ? null : other.description;
       return asked == null ? unreachable(url) : CompletableFuture.completedFuture(asked.get());
+    }
+
+    @Override
+    public void respondToJoins(JoinResponder next) {
+      joins = next;
+    }
+
+    /** Delivers a request to join from a caller that has a valid certificate. */
+    public CompletionStage<Bytes> receiveJoin(Bytes request) {
+      return Objects.requireNonNull(joins).respond(_ -> true, request);
     }
 
     private static CompletionStage<Bytes> unreachable(String where) {

@@ -108,7 +108,7 @@ final class SimulatedRejoin {
             .filter(_ -> !hasFoundLoss && !cluster.bootstrapOf(member.id()).isEmpty());
     long clusterId = hasFoundLoss ? SimulatedCluster.CLUSTER_ID : 0;
     long formerId = hasFoundLoss || founder.isPresent() ? member.id() : 0;
-    return new Joiner.Candidate(List.of(url), contacts, clusterId, formerId, founder, false);
+    return new Joiner.Candidate(List.of(url), contacts, clusterId, formerId, founder, false, false);
   }
 
   private void proceed(MemberLife life, Joiner.Ids ids, Runnable open) {
