@@ -15,8 +15,10 @@ import io.cairn.endtoend.ledger.History;
 import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
 import io.cairn.endtoend.ledger.ResumingWatcher;
+import io.cairn.endtoend.monitoring.MetricsPage;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,7 +61,9 @@ final class RepairIT {
     OLDER_COPY,
     EMPTY_DIRECTORY,
     /** A copy taken before the member's ID last changed, if such a copy exists. */
-    COPY_OF_FORMER_ID;
+    COPY_OF_FORMER_ID,
+    /** Such a copy whose engine must be rebuilt, because CURRENT names a missing engine. */
+    DAMAGED_COPY_OF_FORMER_ID;
 
     boolean keepsId() {
       return this == FLIPPED_BIT || this == DELETED_ENGINE;
@@ -91,7 +95,8 @@ final class RepairIT {
       try (LedgerClients _ = LedgerClients.start(ledger, cluster::clients, CLIENTS, "c", seed)) {
         for (int round = 0; round < rounds; round++) {
           Damage damage = kinds.get(round % kinds.size());
-          ClusterMember member = cluster.members().get((round + round / kinds.size()) % 3);
+          ClusterMember member =
+              cluster.members().get((round % kinds.size() + round / kinds.size()) % 3);
           longestMillis.merge(damage, damageAndAwaitRepair(cluster, member, damage), Math::max);
         }
       }
@@ -166,6 +171,7 @@ final class RepairIT {
         // The links connect from 127.0.0.1.
         command.add(member.name() + "=" + member.host() + ",127.0.0.1");
         useCertificate(member, member.name());
+        member.flags("--audit-log=" + auditLog(member));
       }
       ServerProcess.Ended made = ServerProcess.run(null, Map.of(), command);
       assertThat(made.exitCode()).as("%s", made).isZero();
@@ -214,6 +220,7 @@ final class RepairIT {
     member.stop();
     inflict(cluster, member, damage);
 
+    Files.deleteIfExists(auditLog(member));
     Instant started = Instant.now();
     member.launch();
     Eventually.holds(
@@ -236,7 +243,28 @@ final class RepairIT {
     assertThat(member.id() == id)
         .as("%s keeps its id after %s", member, damage)
         .isEqualTo(damage.keepsId());
+    if (!damage.keepsId()) {
+      assertRejoinIsReported(member);
+    }
     return millis;
+  }
+
+  private void assertRejoinIsReported(ClusterMember member) throws Exception {
+    MetricsPage metrics = MetricsPage.at(URI.create(member.endpoint()));
+    assertThat(metrics.sum("cairn_repairs_last_day", "kind=\"rejoin\"")).isPositive();
+    assertThat(metrics.values())
+        .containsEntry("cairn_repair_in_progress{kind=\"rejoin\"}", 0.0)
+        .containsEntry("cairn_repairs_total", Double.valueOf(lastRepair(member)[0]));
+    String finished = ".*\"call\":\"Repair\",\"action\":\"rejoin\".*\"result\":\"finished\".*";
+    Eventually.holds(
+        "the rejoin in the audit log of " + member,
+        Cluster.PATIENCE,
+        () ->
+            Files.readAllLines(auditLog(member)).stream().anyMatch(line -> line.matches(finished)));
+  }
+
+  private Path auditLog(ClusterMember member) {
+    return folder.resolve(member.name() + ".audit");
   }
 
   private void inflict(Cluster cluster, ClusterMember member, Damage damage) throws Exception {
@@ -254,11 +282,17 @@ final class RepairIT {
         var _ = damageLog(member);
       }
       case EMPTY_DIRECTORY -> member.wipe();
+      case DAMAGED_COPY_OF_FORMER_ID -> {
+        inflict(cluster, member, Damage.COPY_OF_FORMER_ID);
+        Files.writeString(member.dataDir().resolve("member/CURRENT"), "engine-999\n");
+      }
       case OLDER_COPY, COPY_OF_FORMER_ID -> {
         Path copy = former;
         if (damage == Damage.OLDER_COPY || !Files.exists(former)) {
           copy = folder.resolve("copy");
           member.copyData(copy);
+          ClusterMember.deleteTree(former);
+          member.copyData(former);
           member.start();
           cluster.awaitAgreement();
           member.stop();
@@ -312,9 +346,12 @@ final class RepairIT {
   }
 
   /** A line of the history has the number, the time, the kind and the state of a repair. */
+  private static String[] lastRepair(ClusterMember member) throws IOException {
+    return Files.readAllLines(member.dataDir().resolve("repairs/HISTORY")).getLast().split(" ", -1);
+  }
+
   private static boolean hasRepairedSince(ClusterMember member, Instant since) throws IOException {
-    String[] last =
-        Files.readAllLines(member.dataDir().resolve("repairs/HISTORY")).getLast().split(" ", -1);
+    String[] last = lastRepair(member);
     return Instant.parse(last[1]).isAfter(since) && last[3].equals("finished");
   }
 
