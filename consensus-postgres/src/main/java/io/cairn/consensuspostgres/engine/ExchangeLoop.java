@@ -97,7 +97,7 @@ final class ExchangeLoop {
     applier = new Applier(machine, scheduler.lane("apply"), () -> lane.execute(this::applied));
     AppliedPoint recovered = applier.point();
     leadership = new Leadership(recovered.term(), 0, false);
-    mustSeed = options.goesOnAlone() && recovered.index() > 0;
+    mustSeed = options.forceNewCluster() && recovered.index() > 0;
     lineage = new Lineage(environment, journal.location(), recovered.index(), mustSeed);
     proposals = new Proposals(inbox);
     delivery = new Delivery(proposals, applier);

@@ -24,12 +24,12 @@ import java.util.List;
  *     reads
  * @param snapshotBytesPerSecondMax the maximum rate at which a snapshot is sent to another member;
  *     0 for no limit
- * @param goesOnAlone whether the member removes all others from its configuration and continues
+ * @param forceNewCluster whether the member removes all others from its configuration and continues
  *     alone with everything in its log; this is {@code --force-new-cluster}, for clusters that have
  *     lost their majority permanently
- * @param hastensFirstElection whether a member shortens its first election timeout to about two
- *     heartbeats if it can reach a majority. This is {@code --initial-election-tick-advance}, and
- *     must not be combined with {@code leaderLeaseReads}
+ * @param initialElectionTickAdvance whether a member shortens its first election timeout to about
+ *     two heartbeats if it can reach a majority. This is {@code --initial-election-tick-advance},
+ *     and must not be combined with {@code leaderLeaseReads}
  */
 public record ConsensusOptions(
     long clusterId,
@@ -45,8 +45,8 @@ public record ConsensusOptions(
     int waitingProposalsMax,
     boolean leaderLeaseReads,
     long snapshotBytesPerSecondMax,
-    boolean goesOnAlone,
-    boolean hastensFirstElection) {
+    boolean forceNewCluster,
+    boolean initialElectionTickAdvance) {
   /** Copies the list. */
   public ConsensusOptions {
     bootstrap = List.copyOf(bootstrap);
@@ -85,16 +85,23 @@ public record ConsensusOptions(
         true);
   }
 
-  /** Whether {@code --force-new-cluster} is set. Prefer this name to {@link #goesOnAlone}. */
-  public boolean forceNewCluster() {
-    return goesOnAlone;
+  /**
+   * An earlier name.
+   *
+   * @deprecated use {@link #forceNewCluster}
+   */
+  @Deprecated
+  public boolean goesOnAlone() {
+    return forceNewCluster;
   }
 
   /**
-   * Whether {@code --initial-election-tick-advance} is set. Prefer this name to {@link
-   * #hastensFirstElection}.
+   * An earlier name.
+   *
+   * @deprecated use {@link #initialElectionTickAdvance}
    */
-  public boolean initialElectionTickAdvance() {
-    return hastensFirstElection;
+  @Deprecated
+  public boolean hastensFirstElection() {
+    return initialElectionTickAdvance;
   }
 }
