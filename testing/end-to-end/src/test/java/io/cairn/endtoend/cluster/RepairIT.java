@@ -97,7 +97,9 @@ final class RepairIT {
           Damage damage = kinds.get(round % kinds.size());
           ClusterMember member =
               cluster.members().get((round % kinds.size() + round / kinds.size()) % 3);
-          longestMillis.merge(damage, damageAndAwaitRepair(cluster, member, damage), Math::max);
+          long millis = damageAndAwaitRepair(cluster, member, damage);
+          System.out.printf("repair %d of %d: %s, %d ms%n", round + 1, rounds, damage, millis);
+          longestMillis.merge(damage, millis, Math::max);
         }
       }
 
