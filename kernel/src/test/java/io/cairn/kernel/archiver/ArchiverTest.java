@@ -12,6 +12,7 @@ import io.cairn.kernel.replay.ArchiveReader;
 import io.cairn.kernel.replay.ArchivedState;
 import io.cairn.kernel.replay.Catalog;
 import io.cairn.spi.environment.Scale;
+import io.cairn.spi.plugin.HealthCheck;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.CompactRequest;
@@ -21,6 +22,7 @@ import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -29,6 +31,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -132,12 +135,51 @@ final class ArchiverTest {
     assertThat(member.metric("lag_seconds")).isLessThanOrEqualTo(0.5);
   }
 
-  @Test
-  void outageOfTenMinutesIsReportedAndCaughtUpWithDespiteCompactions() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"access denied, put|get|list|delete", "the bucket is full, put"})
+  void outageOfTenMinutesIsReportedAndCaughtUpWithDespiteCompactions(String error, String steps)
+      throws IOException {
     member.start().work(20);
     member.settle();
-    failAll();
+    member.store.inject((step, _) -> {
+      if (step.matches(steps)) {
+        throw new IOException(error);
+      }
+    });
 
+    workForTenMinutesWithoutTheArchive();
+
+    assertThat(member.metric("failures_total")).isPositive();
+    assertThat(member.logged)
+        .filteredOn(line -> line.contains(error) && line.contains("delta"))
+        .hasSizeBetween(9, 11);
+    member.store.heal();
+    assertCatchesUp();
+  }
+
+  @Test
+  void hangingUploadDelaysNoWriteAndIsReportedAndCaughtUpWith() throws IOException {
+    member.start().work(20);
+    member.settle();
+    List<HealthCheck.Problem> reported = new ArrayList<>();
+    member.store.inject((step, _) -> {
+      if (step.equals("put")) {
+        // Only this upload hangs. Its lane is blocked until the hook returns.
+        member.store.heal();
+        workForTenMinutesWithoutTheArchive();
+        reported.addAll(member.archiver().status().problems());
+      }
+    });
+
+    member.put("key", "value");
+    assertThat(member.time.runUntil(() -> !reported.isEmpty(), MINUTE_MILLIS)).isTrue();
+
+    assertThat(reported.getFirst().what()).contains("seconds cannot be restored");
+    assertCatchesUp();
+  }
+
+  /** {@link ArchivingMember#done} fails the test if one of the requests is delayed. */
+  private void workForTenMinutesWithoutTheArchive() {
     for (int minute = 0; minute < 10; minute++) {
       member.work(10);
       overwrite(5);
@@ -147,11 +189,9 @@ final class ArchiverTest {
 
     assertThat(member.metric("lag_seconds")).isGreaterThan(600);
     assertThat(member.archiver().status().problems()).hasSize(1);
-    assertThat(member.logged)
-        .filteredOn(line -> line.contains("access denied") && line.contains("delta"))
-        .hasSizeBetween(9, 11);
+  }
 
-    member.store.heal();
+  private void assertCatchesUp() throws IOException {
     member.time.passMillis(10_000);
 
     assertThat(member.metric("lag_seconds")).isLessThan(1);

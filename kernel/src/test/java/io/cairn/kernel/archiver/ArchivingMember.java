@@ -389,7 +389,11 @@ final class ArchivingMember implements AutoCloseable {
             guard.access(),
             guard.authenticator()),
         new Kernel.Environment(
-            life, time, new SplitMixRng(random.nextLong()), new Log(), Probe.NONE));
+            new BlockingLanes(life),
+            time,
+            new SplitMixRng(random.nextLong()),
+            new Log(),
+            Probe.NONE));
   }
 
   private final class Log implements EventLog {
