@@ -40,6 +40,26 @@ groups:
           summary: "{{ $labels.instance }} takes {{ $value }} s to sync its log"
           action: Give the log a faster disk (--wal-dir), or move other load away from it.
 
+      - alert: CairnDatabaseUnavailable
+        expr: cairn_journal_available == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its PostgreSQL database: writes fail"
+          action: Look for 'cannot use the database' in the member's log, which names the cause.
+
+      - alert: CairnDatabaseSlow
+        expr: >-
+          histogram_quantile(0.99,
+          sum by (instance, le) (rate(cairn_journal_exchange_duration_seconds_bucket[5m]))) > 0.5
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} takes {{ $value }} s to commit in PostgreSQL"
+          action: Check the database's disk, its synchronous standbys, its open transactions and the network.
+
       - alert: CairnPeerSlow
         expr: >-
           histogram_quantile(0.99,

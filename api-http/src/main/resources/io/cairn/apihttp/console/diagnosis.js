@@ -182,6 +182,12 @@ function ofRunning(member, {own}) {
       remedy: `A sync of the log takes ${latency(mean(load.syncs))}. `
         + 'Move other load off the disk, or put the log on a faster one with --wal-dir.',
     },
+    load && mean(load.exchanges) > SYNC_SECONDS_MAX && {
+      tone: 'warning',
+      title: `The database of ${name} is slow`,
+      remedy: `A transaction in PostgreSQL takes ${latency(mean(load.exchanges))}. `
+        + 'Check the disk of the database, its synchronous standbys, its open transactions and the network.',
+    },
     metrics?.filesLimit > 0 && metrics.files / metrics.filesLimit >= LIMIT_WARNING && {
       tone: 'warning',
       title: `${name} is running out of file descriptors`,

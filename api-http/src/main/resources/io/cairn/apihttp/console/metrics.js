@@ -17,21 +17,25 @@ const GAUGES = {
 };
 const REQUESTS = 'etcd_server_request_duration_seconds';
 const SYNCS = 'etcd_disk_wal_fsync_duration_seconds';
+const EXCHANGES = 'cairn_journal_exchange_duration_seconds';
 const CERTIFICATES = 'cairn_tls_certificate_days_left';
 const PEERS = 'etcd_network_active_peers';
 const READS = ['Range', 'ReadonlyTxn'];
+const HISTOGRAMS = ['reads', 'writes', 'syncs', 'exchanges'];
+const LOG_HISTOGRAMS = {[SYNCS]: 'syncs', [EXCHANGES]: 'exchanges'};
 
-const NAMES = [...Object.values(GAUGES), REQUESTS, SYNCS, CERTIFICATES, PEERS];
+const NAMES = [...Object.values(GAUGES), REQUESTS, SYNCS, EXCHANGES, CERTIFICATES, PEERS];
 const SAMPLE = new RegExp(`^(${NAMES.join('|')})(_bucket|_sum)?(?:\\{(.*)\\})? (\\S+)$`, 'gm');
 
 /**
  * Scrapes a member.
- * @returns the gauges; the histograms `reads`, `writes` and `syncs`; the days left of `certificates` by role; and whether
+ * @returns the gauges; the `HISTOGRAMS`; the days left of `certificates` by role; and whether
  *     each of the `peers` is connected, by hexadecimal ID
  */
 export async function scrape(options) {
   const text = await metrics(options);
-  const found = {at: performance.now(), reads: empty(), writes: empty(), syncs: empty(), certificates: new Map(), peers: new Map()};
+  const histograms = Object.fromEntries(HISTOGRAMS.map((kind) => [kind, empty()]));
+  const found = {at: performance.now(), ...histograms, certificates: new Map(), peers: new Map()};
   for (const [, name, suffix, labels = '', written] of text.matchAll(SAMPLE)) {
     const label = (wanted) => labels.match(`(?:^|,)${wanted}="([^"]*)"`)?.[1];
     const value = Number(written);
@@ -40,7 +44,7 @@ export async function scrape(options) {
     } else if (name === PEERS) {
       found.peers.set(label('Remote'), value > 0);
     } else if (suffix) {
-      const histogram = name === SYNCS ? found.syncs : READS.includes(label('type')) ? found.reads : found.writes;
+      const histogram = found[LOG_HISTOGRAMS[name] ?? (READS.includes(label('type')) ? 'reads' : 'writes')];
       if (suffix === '_sum') {
         histogram.seconds += value;
       } else {
@@ -64,12 +68,11 @@ function add({buckets}, bound, value) {
 
 /** The histograms per second between two scrapes; null if there is only one, or the member has restarted in between. */
 export function rates(from, to) {
-  const kinds = ['reads', 'writes', 'syncs'];
-  if (!from || !to || kinds.some((kind) => count(to[kind]) < count(from[kind]))) {
+  if (!from || !to || HISTOGRAMS.some((kind) => count(to[kind]) < count(from[kind]))) {
     return null;
   }
   const seconds = (to.at - from.at) / 1000;
-  return Object.fromEntries(kinds.map((kind) => [kind, {
+  return Object.fromEntries(HISTOGRAMS.map((kind) => [kind, {
     seconds: (to[kind].seconds - from[kind].seconds) / seconds,
     buckets: new Map(Array.from(to[kind].buckets, ([bound, value]) => [bound, (value - (from[kind].buckets.get(bound) ?? 0)) / seconds])),
   }]));

@@ -48,6 +48,17 @@ final class ConsoleHealthIT {
         (await (await real(url, options)).text()).replace(/^(cairn_consensus_needs_majority) 1$/m, '$1 0'));
       """;
 
+  /** Adds one transaction of two seconds to each scrape. */
+  private static final String SLOW_DATABASE =
+      """
+      const real = window.fetch;
+      let count = 0;
+      window.fetch = async (url, options) => url !== '/metrics' ? real(url, options) : new Response(
+      `${await (await real(url, options)).text()}
+      cairn_journal_exchange_duration_seconds_bucket{le="+Inf"} ${++count}
+      cairn_journal_exchange_duration_seconds_sum ${2 * count}`);
+      """;
+
   private Browser browser;
 
   @BeforeAll
@@ -177,7 +188,7 @@ final class ConsoleHealthIT {
   }
 
   @Test
-  void problemOfAPluginIsNamedAndOnlyAFailureEndsReadiness(@TempDir Path directory)
+  void problemsOfPluginsAreNamedAndOnlyAFailureEndsReadiness(@TempDir Path directory)
       throws Exception {
     Volume volume = new Volume();
     try (HttpServer server = HttpServer.start(new StandardDistribution().with(volume), directory)) {
@@ -185,6 +196,7 @@ final class ConsoleHealthIT {
       browser.awaitText("volume: ok");
       assertThat(browser.text()).contains(HEALTHY, "watches the volume", "memory", "raft");
 
+      var _ = browser.run(SLOW_DATABASE);
       volume.problems = List.of(new Problem(Severity.WARNING, "It is almost full.", "Enlarge it."));
       assertNamed("volume on default: It is almost full.", "Enlarge it.");
       assertThat(server.get("/readyz?verbose").body()).contains("[+]volume ok");
@@ -195,6 +207,9 @@ final class ConsoleHealthIT {
       assertThat(server.get("/readyz/volume").statusCode()).isEqualTo(503);
       assertThat(server.get("/readyz?exclude=volume").statusCode()).isEqualTo(200);
       assertThat(server.get("/livez").statusCode()).isEqualTo(200);
+
+      browser.awaitText("The database of default is slow");
+      assertThat(health()).contains("PostgreSQL takes 2").doesNotContain("--wal-dir");
     }
   }
 

@@ -62,7 +62,7 @@ public record MetricsPage(String text, Map<String, String> types, Map<String, Do
   }
 
   /** Returns whether a metric or a histogram series has this name. */
-  boolean has(String name) {
+  public boolean has(String name) {
     return types.containsKey(name)
         || "histogram".equals(types.get(name.replaceFirst("_(bucket|sum|count)$", "")));
   }

@@ -42,6 +42,47 @@ tests:
               summary: m1 refuses requests or closes connections because its clients hold too much memory
               action: The log names the client. Check it for leaked watchers or calls, or raise --memory-budget.
 
+  # The database of m1 is slow and then unavailable. The member m2 only reconnects once.
+  - interval: 1m
+    input_series:
+      - series: 'cairn_journal_available{instance="m1"}'
+        values: '1x25 0x2 1x2'
+      - series: 'cairn_journal_available{instance="m2"}'
+        values: '1x26 0 1x3'
+      - series: 'cairn_journal_exchange_duration_seconds_bucket{instance="m1",le="0.512"}'
+        values: '0+50x30'
+      - series: 'cairn_journal_exchange_duration_seconds_bucket{instance="m1",le="1.024"}'
+        values: '0+100x30'
+      - series: 'cairn_journal_exchange_duration_seconds_bucket{instance="m1",le="+Inf"}'
+        values: '0+100x30'
+      - series: 'cairn_journal_exchange_duration_seconds_bucket{instance="m2",le="0.008"}'
+        values: '0+100x30'
+      - series: 'cairn_journal_exchange_duration_seconds_bucket{instance="m2",le="+Inf"}'
+        values: '0+100x30'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: CairnDatabaseSlow
+      - eval_time: 25m
+        alertname: CairnDatabaseSlow
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              severity: warning
+            exp_annotations:
+              summary: m1 takes 1.01376 s to commit in PostgreSQL
+              action: Check the database's disk, its synchronous standbys, its open transactions and the network.
+      - eval_time: 27m
+        alertname: CairnDatabaseUnavailable
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              severity: critical
+            exp_annotations:
+              summary: 'm1 cannot use its PostgreSQL database: writes fail'
+              action: Look for 'cannot use the database' in the member's log, which names the cause.
+      - eval_time: 29m
+        alertname: CairnDatabaseUnavailable
+
   # Half of the syncs take longer than half a second.
   - interval: 1m
     input_series:
