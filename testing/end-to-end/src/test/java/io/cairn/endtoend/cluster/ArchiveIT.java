@@ -11,6 +11,7 @@ import io.cairn.apiprotos.etcdserverpb.LeaseLeasesRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseStatus;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.PutResponse;
+import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.archive.SeaweedFs;
@@ -24,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -79,12 +82,14 @@ final class ArchiveIT {
           () ->
               cluster.members().stream()
                   .anyMatch(member -> member.process().log().contains("uploaded a base")));
+      Etcdctl etcdctl = new Etcdctl(first.endpoint());
+      addUsers(etcdctl);
+      String access = describeAccess(first);
       write(first, KEYS / 2);
       ClusterMember former = cluster.leader();
       former.stop();
       former.start();
-      write(cluster.leader(), KEYS / 2);
-      cluster.members().forEach(ClusterMember::kill);
+      killUnderLoad(cluster);
 
       String verified = String.join("\n", tool("verify", "-w", "fields"));
       long revision = number(verified, "Hash revision");
@@ -93,6 +98,9 @@ final class ArchiveIT {
           firstLost == null
               ? 0
               : (acknowledgedNanos.lastEntry().getValue() - firstLost.getValue()) / 1_000_000;
+      System.out.printf(
+          "the archive lacks %d of %d acknowledged writes, those of the last %d ms%n",
+          acknowledgedNanos.tailMap(revision, false).size(), acknowledgedNanos.size(), lostMillis);
       assertThat(lostMillis)
           .as("milliseconds of acknowledged writes that are lost")
           .isLessThanOrEqualTo(LOSS_MILLIS_MAX);
@@ -118,8 +126,42 @@ final class ArchiveIT {
                     .getLeasesList())
             .extracting(LeaseStatus::getID)
             .containsExactly(7L);
+        assertThat(describeAccess(member)).isEqualTo(access).contains("Roles: seller", "/shop/");
       }
+      var _ = etcdctl.ok("auth", "enable");
+      assertThat(etcdctl.ok("--dial-timeout=20s", "--user=shop:secret", "put", "/shop/a", "1"))
+          .isEqualTo("OK\n");
     }
+  }
+
+  private static void addUsers(Etcdctl etcdctl) throws Exception {
+    var _ = etcdctl.ok("user", "add", "root:secret");
+    var _ = etcdctl.ok("user", "add", "shop:secret");
+    var _ = etcdctl.ok("role", "add", "seller");
+    var _ = etcdctl.ok("role", "grant-permission", "seller", "readwrite", "--prefix", "/shop/");
+    var _ = etcdctl.ok("user", "grant-role", "shop", "seller");
+  }
+
+  private static String describeAccess(ClusterMember member) throws Exception {
+    Etcdctl etcdctl = new Etcdctl(member.endpoint());
+    return etcdctl.ok("user", "get", "shop") + etcdctl.ok("role", "get", "seller");
+  }
+
+  /** Kills the leader first, so that the archiver cannot catch up after the last write. */
+  private void killUnderLoad(Cluster cluster) throws Exception {
+    ClusterMember leader = cluster.leader();
+    var load =
+        new FutureTask<Boolean>(() -> {
+          write(leader, Integer.MAX_VALUE);
+          return true;
+        });
+    Thread.ofPlatform().daemon().start(load);
+    Eventually.holds(
+        "all keys", Duration.ofMinutes(5), () -> load.isDone() || acknowledgedNanos.size() >= KEYS);
+    assertThat(load).as("the load before the kill").isNotDone();
+    leader.kill();
+    cluster.without(leader).forEach(ClusterMember::kill);
+    assertThat(load).failsWithin(Cluster.PATIENCE).withThrowableOfType(ExecutionException.class);
   }
 
   private void write(ClusterMember through, int keys) throws Exception {
