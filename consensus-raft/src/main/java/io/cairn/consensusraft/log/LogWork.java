@@ -225,13 +225,13 @@ public final class LogWork {
 
   /**
    * Reads entries from the log, to be sent to a slow follower or applied here. The result has no
-   * entries if they have been compacted away meanwhile.
+   * entries if they have been compacted or truncated meanwhile.
    */
   public Input page(Page page) {
     long previous = page.from() - 1;
     try {
       append(Long.MAX_VALUE);
-      if (previous < wal.cutIndex()) {
+      if (previous < wal.cutIndex() || page.from() > wal.lastIndex()) {
         return new Input.Paged(page.to(), previous, 0, List.of());
       }
       List<Entry> entries = origins.restore(wal.read(page.from(), page.bytesMax()));

@@ -354,6 +354,11 @@ public final class Wal implements AutoCloseable {
     return cutIndex;
   }
 
+  /** The last entry of the log, or {@link #cutIndex} if the log is empty. */
+  public long lastIndex() {
+    return runs.last(cutIndex);
+  }
+
   /** The term of an entry in the log, or of the last entry that was compacted away. */
   public long termAt(long index) throws IOException {
     if (index == cutIndex) {
@@ -369,9 +374,9 @@ public final class Wal implements AutoCloseable {
    * @throws IllegalArgumentException if the log does not hold {@code from}
    */
   public List<Entry> read(long from, long bytesMax) throws IOException {
-    if (from <= cutIndex || from > runs.last(cutIndex)) {
+    if (from <= cutIndex || from > lastIndex()) {
       throw new IllegalArgumentException(
-          "the log holds (" + cutIndex + ", " + runs.last(cutIndex) + "], not " + from);
+          "the log holds (" + cutIndex + ", " + lastIndex() + "], not " + from);
     }
     write();
     return new WalReader(segments).read(runs.from(from), from, bytesMax);

@@ -3,6 +3,7 @@ package io.cairn.consensusraft.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.consensusraft.core.Effects.Page;
 import io.cairn.consensusraft.core.Effects.Persist;
 import io.cairn.consensusraft.core.Entry;
 import io.cairn.consensusraft.core.EntryKind;
@@ -28,25 +29,46 @@ final class LogWorkTest {
     return new Persist(token, new HardState(1, 1, 0), null, 0, List.of(entry));
   }
 
+  private static Wal open() throws IOException {
+    return Wal.open(
+        new VirtualDisk(),
+        new WalOptions("member/wal", 8 << 20, 1),
+        new WalIdentity(1, 1, 1),
+        new ManualLane(),
+        new SilentLog(),
+        0);
+  }
+
+  private static LogWork workOn(Wal wal) {
+    return new LogWork(
+        wal,
+        new SilentLog(),
+        (what, cause) -> new AssertionError(what, cause),
+        null,
+        new VirtualTime(1),
+        new RaftMetrics());
+  }
+
+  @Test
+  void pageThatATruncationOvertakesIsEmpty() throws IOException {
+    try (Wal wal = open()) {
+      LogWork log = workOn(wal);
+      for (int index = 1; index <= 3; index++) {
+        log.enqueue(persist(index, 10));
+      }
+      Entry replacement = Entry.of(2, 2, EntryKind.COMMAND, Bytes.EMPTY);
+
+      log.enqueue(new Persist(4, new HardState(2, 0, 0), null, 2, List.of(replacement)));
+
+      assertThat(log.page(new Page(7, 3, 100))).isEqualTo(new Input.Paged(7, 2, 0, List.of()));
+    }
+  }
+
   /** A leader stops sending and waits once too much data is unacknowledged. */
   @Test
   void longQueueIsReportedAsDurableInParts() throws IOException {
-    try (Wal wal =
-        Wal.open(
-            new VirtualDisk(),
-            new WalOptions("member/wal", 8 << 20, 1),
-            new WalIdentity(1, 1, 1),
-            new ManualLane(),
-            new SilentLog(),
-            0)) {
-      LogWork log =
-          new LogWork(
-              wal,
-              new SilentLog(),
-              (what, cause) -> new AssertionError(what, cause),
-              null,
-              new VirtualTime(1),
-              new RaftMetrics());
+    try (Wal wal = open()) {
+      LogWork log = workOn(wal);
       log.enqueue(persist(1, 10));
       log.enqueue(persist(2, 5 << 20));
       log.enqueue(persist(3, 5 << 20));
