@@ -7,6 +7,7 @@ import io.cairn.kernel.index.LeafEncoder;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateStore;
+import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scale;
@@ -94,13 +95,14 @@ final class ImageWriter {
   }
 
   /**
-   * Writes the header, after the last frame. The engine must have every state that was copied.
+   * Writes the header, after the last frame.
    *
-   * @return the header; null if a snapshot has replaced the store
+   * @return the header; null if a snapshot has replaced the store, or if the engine lacks a state
+   *     that was copied
    */
   @Nullable ImageHeader writeHeader() throws IOException {
     try (StorageView view = store.tryView()) {
-      if (view == null) {
+      if (view == null || StoredNumbers.of(view).revision() < to) {
         return null;
       }
       int anchor = ImageHeader.anchorOf(view, to);

@@ -263,11 +263,12 @@ public final class EngineFlusher implements FlushedEngine {
   /** Completes, on the flush lane, when a barrier has covered everything that was submitted. */
   public CompletableFuture<Void> flushDurably() {
     CompletableFuture<Void> durable = new CompletableFuture<>();
-    lane.execute(() -> {
-      flushNow();
-      barrierNow();
-      durable.complete(null);
-    });
+    Runnable barrier =
+        () -> {
+          barrierNow();
+          durable.complete(null);
+        };
+    var _ = flush().thenRun(() -> lane.execute(barrier));
     return durable;
   }
 

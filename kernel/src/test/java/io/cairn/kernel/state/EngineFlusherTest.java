@@ -125,6 +125,25 @@ final class EngineFlusherTest {
   }
 
   @Test
+  void durableFlushWaitsForTheLog() {
+    try (KernelWorld world = new KernelWorld(flush(100_000, 1 << 20, 4_000, 1 << 20))) {
+      StateMachine machine = world.consensus().machine();
+      machine.logged(machine.appliedPoint().index());
+      put(world, 1, 100);
+
+      var durable = world.kernel().flusher().flushDurably();
+      world.time.passMillis(1_000);
+      assertThat(durable).isNotDone();
+
+      long applied = machine.appliedPoint().index();
+      machine.logged(applied);
+      world.time.passMillis(1_000);
+      assertThat(durable).isCompleted();
+      assertThat(machine.durableIndex()).isEqualTo(applied);
+    }
+  }
+
+  @Test
   void changesThatWaitForTheLogAreBounded() {
     try (KernelWorld world = new KernelWorld(flush(100_000, 1 << 20, 4_000, 1 << 20))) {
       StateMachine machine = world.consensus().machine();
