@@ -179,6 +179,7 @@ public final class Archiver {
           new BaseKeeper(
               sources, options, timeline, status, baseLane, rng.split("bases " + rng.next()));
       bases = keeper;
+      keeper.start();
       deltas =
           new DeltaShipper(
               sources,

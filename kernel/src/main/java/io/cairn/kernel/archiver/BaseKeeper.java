@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("archive-base")
 final class BaseKeeper {
   private static final long SURVEY_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long FIRST_EXPIRY_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long BASE_AGE_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
 
   /**
@@ -86,6 +87,14 @@ final class BaseKeeper {
     return Scale.bytes(COST_MIN) / 4;
   }
 
+  /**
+   * Deletes expired objects until the first {@link #wake}. That call follows the upload of a delta,
+   * which a full object store refuses. Any thread may call this method.
+   */
+  void start() {
+    lane.execute(() -> worker.after(FIRST_EXPIRY_NANOS, this::expireOnly));
+  }
+
   /** Schedules a check of whether a new base is needed. Any thread may call it. */
   void wake() {
     lane.execute(() -> {
@@ -108,22 +117,33 @@ final class BaseKeeper {
     });
   }
 
-  private void survey() throws IOException {
-    Point head = status.head();
+  private void expireOnly() throws IOException {
+    worker.after(expire(listBases()) ? 0 : Scale.nanos(SURVEY_NANOS), this::expireOnly);
+  }
+
+  private List<Segment> listBases() throws IOException {
     List<Segment> bases = new ArrayList<>();
     timeline.listSegments(Segment.BASES, 0, bases::add);
+    return bases;
+  }
+
+  private void survey() throws IOException {
+    Point head = status.head();
+    List<Segment> bases = listBases();
     status.verified(timeline.verifiedMillis());
     // If two bases have the same index, the later base sorts last by name.
     Optional<String> reason =
         bases.isEmpty()
             ? Optional.of("the timeline has no base")
             : findReason(bases.getLast(), head);
+    // Expiry does not wait for the new base, which may need the space.
+    boolean hasMoreExpired = expire(bases);
     if (reason.isPresent()) {
       beginBase(reason.get());
       return;
     }
     worker.succeeded();
-    worker.after(expire(bases) ? 0 : Scale.nanos(SURVEY_NANOS), this::survey);
+    worker.after(hasMoreExpired ? 0 : Scale.nanos(SURVEY_NANOS), this::survey);
   }
 
   /** Returns the reason why a new base must replace {@code base}, if there is one. */

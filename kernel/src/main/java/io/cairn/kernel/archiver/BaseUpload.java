@@ -25,6 +25,12 @@ final class BaseUpload implements AutoCloseable {
    */
   private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
 
+  /**
+   * A base that has fallen behind may grow to this multiple of its size at that time. It then still
+   * finishes if clients write at up to five sixths of the upload rate.
+   */
+  private static final int GROWTH_MAX = 4;
+
   private final ArchiveSources sources;
   private final SegmentWriter out;
   private final SnapshotSource snapshot;
@@ -44,6 +50,8 @@ final class BaseUpload implements AutoCloseable {
   private boolean finishing;
   private boolean broken;
   private long millis;
+  private long recordBytes;
+  private long recordBytesMax = Long.MAX_VALUE;
   private long progressNanos;
 
   BaseUpload(ArchiveSources sources, SegmentWriter out) throws IOException {
@@ -123,19 +131,28 @@ final class BaseUpload implements AutoCloseable {
       broken = true;
       throw new IOException("the member installed a snapshot while it uploaded a base", replaced);
     }
-    if (snapshot.fallsBehind()) {
-      broken = true;
-      throw new IOException("the object store accepts data more slowly than clients write it");
-    }
+
     Bytes present = Objects.requireNonNull(part);
     if (SnapshotReader.isRecordPart(present)) {
       // The snapshot's state is fixed when the last part that contains records is read.
       millis = sources.wallMillis();
+      requireProgress(present.length());
     } else if (recordParts < 0) {
       firstLaterPart = present;
       return;
     }
     out.add(new Item.SnapshotPart(present));
     end = SnapshotReader.findEnd(present).orElse(null);
+  }
+
+  private void requireProgress(int partBytes) throws IOException {
+    recordBytes += partBytes;
+    if (snapshot.fallsBehind()) {
+      recordBytesMax = Math.min(recordBytesMax, GROWTH_MAX * recordBytes);
+    }
+    if (recordBytes > recordBytesMax) {
+      broken = true;
+      throw new IOException("the object store accepts data more slowly than clients write it");
+    }
   }
 }

@@ -108,15 +108,22 @@ public final class ArchiveReader {
 
   /** The last state before the time {@code millis}; the newest one if the archive ends earlier. */
   public Point atTime(long millis) throws IOException {
+    // Deltas have more exact times than bases, so a base counts only after the last delta.
+    long deltasEnd =
+        listed.segments().stream()
+            .filter(segment -> segment.kind() != Segment.Kind.BASE)
+            .mapToLong(delta -> delta.to().index())
+            .max()
+            .orElse(-1);
     Segment before = null;
-    for (Segment delta : listed.segments()) {
-      if (delta.kind() == Segment.Kind.BASE) {
+    for (Segment segment : listed.segments()) {
+      if (segment.kind() == Segment.Kind.BASE && segment.to().index() <= deltasEnd) {
         continue;
       }
-      if (delta.millis() > millis) {
-        return within(delta, before, millis);
+      if (segment.millis() > millis) {
+        return within(segment, before, millis);
       }
-      before = delta;
+      before = segment;
     }
     return newest();
   }

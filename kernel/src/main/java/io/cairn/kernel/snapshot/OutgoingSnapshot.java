@@ -140,7 +140,7 @@ final class OutgoingSnapshot implements SnapshotSource {
 
   @Override
   public boolean fallsBehind() {
-    return convergenceMonitor.isLost();
+    return convergenceMonitor.fallsBehind();
   }
 
   @Override
@@ -208,7 +208,7 @@ final class OutgoingSnapshot implements SnapshotSource {
         keep = true;
         cut(view, now, before);
       } else {
-        convergenceMonitor.sent(part.length(), RevisionKey.parse(last).main(), now.revision());
+        convergenceMonitor.sent(part.length(), RevisionKey.parse(last).main());
       }
       return part.finish();
     } finally {

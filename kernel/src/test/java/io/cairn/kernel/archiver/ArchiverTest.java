@@ -335,6 +335,71 @@ final class ArchiverTest {
                 .sum());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void retentionFreesAFullBucket(boolean restarts) throws IOException {
+    member.retentionMillis = 10 * MINUTE_MILLIS;
+    member.start().put("key", "first");
+    member.time.passMillis(16 * MINUTE_MILLIS);
+    member.put("key", "second");
+    member.settle();
+    assertThat(kinds()).filteredOn(Segment.Kind.BASE::equals).hasSize(2);
+    int capacity = member.store.objects().size();
+    boolean[] hasSpace = {false};
+    member.store.inject((step, _) -> {
+      hasSpace[0] |= member.store.objects().size() < capacity;
+      if (step.equals("put") && !hasSpace[0]) {
+        throw new IOException("the bucket is full");
+      }
+    });
+
+    if (restarts) {
+      member.crash();
+      member.start();
+    }
+    member.put("key", "third");
+    member.time.passMillis(30 * MINUTE_MILLIS);
+
+    member.assertRestores(member.reader(), member.revision());
+  }
+
+  @Test
+  void baseOfAnIdleStoreFinishesIfItsLastRevisionIsLarge() throws IOException {
+    member.start();
+    for (int i = 0; i < 60; i++) {
+      member.put(LARGE + i, "v");
+    }
+    member.delete(KeyRange.ALL);
+    member.settle();
+
+    member.store.objects().clear();
+    member.time.passMillis(6 * MINUTE_MILLIS);
+
+    member.assertRestores(member.reader(), member.revision());
+  }
+
+  @Test
+  void timeBetweenTheLastDeltaAndANewerBaseIsRefused() throws IOException {
+    member.retentionMillis = 10 * MINUTE_MILLIS;
+    member.start().put("key", "value");
+    member.settle();
+    member.store.inject((step, name) -> {
+      if (step.equals("put") && name.contains(Segment.DELTAS)) {
+        throw new IOException("the connection for deltas is broken");
+      }
+    });
+    long beforeDeletion = member.time.wallMillis();
+    member.settle();
+    member.delete(KeyRange.ALL);
+    member.time.passMillis(16 * MINUTE_MILLIS);
+
+    ArchiveReader reader = member.reader();
+
+    assertThat(reader.atTime(member.time.wallMillis()).revision()).isEqualTo(3);
+    assertThatThrownBy(() -> reader.atTime(beforeDeletion))
+        .hasMessageContaining("a gap between revision 2");
+  }
+
   @Test
   void emptiedArchiveIsNoticedAndFilledAgain() throws IOException {
     member.start().work(30);

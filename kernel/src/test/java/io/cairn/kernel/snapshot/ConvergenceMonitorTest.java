@@ -17,56 +17,55 @@ final class ConvergenceMonitorTest {
     convergenceMonitor.begin(revision);
 
     for (long last = 10; last <= revision; last += 10) {
-      convergenceMonitor.sent(PART, last, revision);
+      convergenceMonitor.sent(PART, last);
     }
 
-    assertThat(convergenceMonitor.isLost()).isFalse();
+    assertThat(convergenceMonitor.fallsBehind()).isFalse();
   }
 
   @Test
-  void convergesWhileRoundsGetShorter() {
-    assertThat(isLostWithWritesPerPart(3)).isFalse();
+  void convergesWhenWritesAreSlow() {
+    assertThat(fallsBehindWithWritesPerPart(3)).isFalse();
   }
 
   @Test
   void doesNotConvergeWhenWritesAreAsFastAsTheTransfer() {
-    assertThat(isLostWithWritesPerPart(10)).isTrue();
-  }
-
-  /** The monitor detects this after at most one and a half rounds have been sent. */
-  @Test
-  void doesNotConvergeWhenSecondRoundExceedsHalfOfFirst() {
-    convergenceMonitor.begin(revision);
-    convergenceMonitor.sent(10 * PART, 1000, 2000);
-
-    convergenceMonitor.sent(5 * PART, 1500, 2000);
-    assertThat(convergenceMonitor.isLost()).isFalse();
-
-    convergenceMonitor.sent(1, 1501, 2000);
-    assertThat(convergenceMonitor.isLost()).isTrue();
+    assertThat(fallsBehindWithWritesPerPart(10)).isTrue();
   }
 
   @Test
-  void staysLost() {
+  void fallsBehindWhenNewRecordsExceedHalfOfTheOldOnes() {
     convergenceMonitor.begin(revision);
-    convergenceMonitor.sent(10 * PART, 1000, 2000);
-    convergenceMonitor.sent(9 * PART, 2000, 2001);
+    convergenceMonitor.sent(10 * PART, 1000);
 
-    convergenceMonitor.sent(1, 2001, 2001);
+    convergenceMonitor.sent(5 * PART, 1500);
+    assertThat(convergenceMonitor.fallsBehind()).isFalse();
 
-    assertThat(convergenceMonitor.isLost()).isTrue();
+    convergenceMonitor.sent(1, 1501);
+    assertThat(convergenceMonitor.fallsBehind()).isTrue();
+  }
+
+  @Test
+  void convergesIfTheLastRevisionFillsManyParts() {
+    convergenceMonitor.begin(revision);
+
+    for (int part = 0; part < 10; part++) {
+      convergenceMonitor.sent(PART, revision);
+    }
+
+    assertThat(convergenceMonitor.fallsBehind()).isFalse();
   }
 
   /**
    * Sends ten revisions per part. Stops when everything is sent, or when the amount sent far
    * exceeds the initial size.
    */
-  private boolean isLostWithWritesPerPart(int writes) {
+  private boolean fallsBehindWithWritesPerPart(int writes) {
     convergenceMonitor.begin(revision);
     for (long last = 10; last <= revision && last < 10_000; last += 10) {
       revision += writes;
-      convergenceMonitor.sent(PART, last, revision);
+      convergenceMonitor.sent(PART, last);
     }
-    return convergenceMonitor.isLost();
+    return convergenceMonitor.fallsBehind();
   }
 }
