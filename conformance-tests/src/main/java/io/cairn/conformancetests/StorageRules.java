@@ -6,7 +6,7 @@ import io.cairn.conformancetests.report.Demand;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
 
-/** The rules of the storage contract, with the parts that a black-box test cannot cover. */
+/** The rules of the storage contract, with notes on what black-box tests cannot check. */
 final class StorageRules {
   static final String S1 = "S1";
   static final String S2 = "S2";

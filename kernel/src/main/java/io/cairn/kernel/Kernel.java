@@ -115,7 +115,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       this(scheduler, time, rng, log, probe, tracer, warnings, leaseTime, SpareMemory.NONE);
     }
 
-    /** Creates an environment without spare memory, in which leases expire by {@code time}. */
+    /** Creates an environment that has no spare memory and uses {@code time} as the lease clock. */
     public Environment(
         Scheduler scheduler,
         TimeSource time,

@@ -52,7 +52,7 @@ public final class IncarnationGuard {
   private final Supplier<Lane> lane;
   private final Consumer<Refused> onRefusal;
 
-  /** When a binding was last proposed, by member. The map has at most one entry per member. */
+  /** For each member ID, the term and the tick at which its binding was last proposed. */
   private final TreeMap<Long, Proposed> proposed = new TreeMap<>();
 
   private long ticks;

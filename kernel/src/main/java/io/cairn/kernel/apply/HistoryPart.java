@@ -107,7 +107,7 @@ final class HistoryPart {
         kv.lease());
   }
 
-  /** The revision of a key of the history. */
+  /** Decodes the revision from the storage key of a record. */
   static RevisionKey revisionOf(Bytes key) {
     try {
       return RevisionKey.parse(key);

@@ -69,7 +69,7 @@ public final class AutoCompaction {
   private boolean proposing;
   private boolean stopped;
 
-  /** Works on {@code lane} after {@link #start}. */
+  /** Creates the task, which runs on {@code lane} once {@link #start} is called. */
   public AutoCompaction(
       Retention retention,
       StatePublisher statePublisher,

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The hash over the complete content of a member, independent of its engine. It is the CRC-32C of
- * each table's name, keys and values. Tables are hashed in name order. Numbers that change without
- * writes are excluded: applied index and term, and the progress of freeing records.
+ * each table's name, keys and values. Tables are hashed in name order. The hash excludes the
+ * applied index and term, the progress of physical compaction, and the archive's timeline.
  *
  * <p>Members whose compactions have progressed differently have different hashes; compare them by
  * {@link HistoryHash}.

@@ -36,7 +36,7 @@ public final class EventRuns {
   /**
    * A position for {@link #rewind}.
    *
-   * @param sealed the runs that will not grow any more
+   * @param sealed the number of runs that cannot grow
    * @param open the run that may still grow, possibly empty
    * @param bytes the number of bytes gathered
    */

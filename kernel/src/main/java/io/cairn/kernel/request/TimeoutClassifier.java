@@ -21,8 +21,7 @@ public final class TimeoutClassifier {
   private final PeerNetwork network;
   private final TimeSource time;
   private final long windowNanos;
-  // Written by the apply lane, read by threads whose proposal timed out; the values are
-  // independent.
+  // Written by the apply lane, read by threads whose proposal has timed out.
   private volatile long leaderSinceNanos;
 
   /** Follows changes of the leader from now on. */

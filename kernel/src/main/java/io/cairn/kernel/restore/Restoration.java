@@ -228,7 +228,7 @@ public final class Restoration {
     if (mutation instanceof Mutation.Put put) {
       return put;
     }
-    throw new InvariantViolation("a restore deletes no keys");
+    throw new InvariantViolation("expected only puts in a restore, but found a deletion");
   }
 
   /** The result of applying the entries that add the founders. */

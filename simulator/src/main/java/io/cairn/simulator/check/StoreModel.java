@@ -285,7 +285,7 @@ public final class StoreModel {
               case Mutation.Put put -> accessRows.put(put.key(), put.value());
               case Mutation.Delete delete -> accessRows.remove(delete.key());
               case Mutation.DeleteRange _ ->
-                  throw new InvariantViolation("users are deleted one at a time");
+                  throw new InvariantViolation("expected no range deletion in the table of users");
             }
           }
           rights = rights.after(request);
