@@ -23,7 +23,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the image of the key index up to date, within bounds on disk space and write rate.
+ * Keeps the image of the key index up to date, within bounds on disk space, write rate and
+ * processor time.
  *
  * <p>The decisions are based on the <em>scan cost</em> of the store, which estimates the startup
  * time without an image. Its unit is the time to read one byte of the engine, about a nanosecond. A
@@ -73,6 +74,12 @@ public final class ImageKeeper {
    */
   private static final long PAUSE_NANOS_PER_BYTE = 125;
 
+  /**
+   * The pause after an image, as a multiple of the time spent writing it. Images thus take at most
+   * 2 % of one thread. The limit by size is not enough, because long histories are slow to encode.
+   */
+  private static final int PAUSE_FACTOR = 49;
+
   private static final long FAILURE_PAUSE_NANOS = 300_000_000_000L;
 
   /**
@@ -103,6 +110,7 @@ public final class ImageKeeper {
   private @Nullable ImageHeader image;
   private @Nullable ImageWriter writer;
   private long pausedUntilNanos;
+  private long writingNanos;
   private boolean isStopped;
 
   /**
@@ -234,7 +242,9 @@ public final class ImageKeeper {
    */
   private void step(ImageWriter current) throws IOException {
     long begunNanos = time.nanos();
-    switch (writeFrames(current, FRAMES_PER_STEP)) {
+    ImageWriter.Progress progress = writeFrames(current, FRAMES_PER_STEP);
+    writingNanos += time.nanos() - begunNanos;
+    switch (progress) {
       case MORE -> {
         current.sync();
         after(time.nanos() - begunNanos, () -> step(current));
@@ -289,9 +299,9 @@ public final class ImageKeeper {
 
   private void endWriting(ImageWriter current) {
     writer = null;
-    pausedUntilNanos =
-        time.nanos()
-            + Scale.nanos(Math.max(PAUSE_NANOS_MIN, current.bytes() * PAUSE_NANOS_PER_BYTE));
+    long pause = Math.max(current.bytes() * PAUSE_NANOS_PER_BYTE, writingNanos * PAUSE_FACTOR);
+    pausedUntilNanos = time.nanos() + Scale.nanos(Math.max(PAUSE_NANOS_MIN, pause));
+    writingNanos = 0;
   }
 
   private void after(long delayNanos, Work work) {
