@@ -8,11 +8,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A disk with configurable free space. It calls a test hook before each file sync. */
+/**
+ * A disk with configurable free space. It calls test hooks before each write and each sync of a new
+ * file.
+ */
 final class ImageDisk implements Disk {
   final VirtualDisk files;
   long freeBytes = Long.MAX_VALUE;
   boolean failsWrites;
+  Runnable beforeWrite = () -> {};
   Runnable beforeSync = () -> {};
 
   ImageDisk(VirtualDisk files) {
@@ -38,6 +42,7 @@ final class ImageDisk implements Disk {
         if (failsWrites) {
           throw new IOException("no space left on device");
         }
+        beforeWrite.run();
         file.write(at, source);
       }
 

@@ -152,6 +152,26 @@ final class ImageTest {
   }
 
   @Test
+  void slowImageIsFollowedByALongerPause() {
+    with(member -> {
+      member.disk.beforeWrite =
+          () -> {
+            member.disk.beforeWrite = () -> {};
+            member.run.time.passMillis(2_000);
+          };
+      member.fill("a");
+      assertThat(member.run.time.runUntil(member::hasImage, 60_000)).isTrue();
+
+      member.fill("b");
+      member.run.time.passMillis(9_000);
+      assertThat(member.run.logged).containsOnlyOnce(ImagedMember.SAVED);
+
+      member.awaitImage();
+      assertThat(Collections.frequency(member.run.logged, ImagedMember.SAVED)).isEqualTo(2);
+    });
+  }
+
+  @Test
   void compactionSinceTheImageIsRepeatedInTheIndex() {
     with(member -> {
       member.fill("a");
