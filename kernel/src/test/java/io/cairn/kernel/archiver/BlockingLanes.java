@@ -15,7 +15,7 @@ record BlockingLanes(Scheduler virtual) implements Scheduler {
   public Lane lane(String name) {
     Lane lane = virtual.lane(name);
     return new Lane() {
-      /** The running task, followed by the tasks that it blocks. */
+      // The running task, followed by the tasks that it blocks.
       private final Deque<Runnable> due = new ArrayDeque<>();
 
       @Override
