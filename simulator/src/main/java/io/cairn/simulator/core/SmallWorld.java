@@ -44,7 +44,7 @@ final class SmallWorld {
   /** How many more events of each bounded kind may occur. */
   private final EnumMap<Scarce, Integer> left;
 
-  /** A cluster that has just been founded. */
+  /** Creates the initial state of a new cluster. */
   SmallWorld(Explorer.Bounds bounds) {
     this.bounds = bounds;
     this.cluster = new CoreCluster();
@@ -82,7 +82,7 @@ final class SmallWorld {
     this.left = other.left.clone();
   }
 
-  /** An independent copy of this state. */
+  /** Returns an independent copy of this state. */
   SmallWorld copy() {
     return new SmallWorld(this);
   }
@@ -92,8 +92,8 @@ final class SmallWorld {
   }
 
   /**
-   * The parts of the state. Together with {@link #messages}, they determine all future events and
-   * checks.
+   * Returns the components of this state. Together with {@link #messages}, they determine all
+   * future events and checks.
    */
   List<Object> parts() {
     List<Object> parts = new ArrayList<>();
@@ -108,7 +108,8 @@ final class SmallWorld {
     return cluster.network;
   }
 
-  /** All possible next events of this state or a copy of it. */
+  /** Lists all events that can happen next. Each event can be executed on this state or on a copy.
+   */
   List<Move> moves() {
     List<Move> moves = new ArrayList<>();
     for (CoreMember member : cluster.members.values()) {

@@ -6,7 +6,7 @@ import io.cairn.consensusraft.core.RaftCore;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Formats the fields of members that scenarios show. */
+/** Formats a member's fields for the output of a scenario. */
 final class StateFormatter {
   private StateFormatter() {}
 

@@ -20,8 +20,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real engine in a process that may exit without closing anything. The operating system would
- * release the engine's resources; this class releases them in the order that S11 requires.
+ * Wraps a real engine for a simulated process that may exit without closing anything. The operating
+ * system would
+ * release the engine's resources; this class releases them in the order that storage rule S11
+ * requires.
  */
 @ThreadSafe // A simulation has only one thread.
 final class AbandonableEngine implements ForwardingEngine {
@@ -33,7 +35,8 @@ final class AbandonableEngine implements ForwardingEngine {
   private final Set<View> views = new LinkedHashSet<>();
   private boolean closed;
 
-  /** The cached size. Each commit resets it to null, and the next request recomputes it. */
+  /** The cached size of the engine. Each commit resets this field to null, and the size is
+   * recomputed on demand. */
   private @Nullable StorageSize size;
 
   AbandonableEngine(StorageEngine engine, List<Table> tables, EventQueue queue) {

@@ -19,10 +19,10 @@ final class DirectoryImage {
 
   private static final int READINGS_MAX = 1000;
 
-  /** Marks a subdirectory. */
+  /** The placeholder content that identifies an entry as a subdirectory. */
   private static final byte[] FOLDER = new byte[0];
 
-  /** The entries by relative path, so that a directory sorts before its content. */
+  /** Maps each relative path to its content. A directory sorts before the files in it. */
   private final Map<Path, byte[]> entries;
 
   private DirectoryImage(Map<Path, byte[]> entries) {

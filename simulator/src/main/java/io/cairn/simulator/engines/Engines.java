@@ -7,16 +7,16 @@ import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 
 /**
- * The engines on one simulated disk, by directory. They outlive the processes of their member,
- * which run one at a time.
+ * The storage engines on one simulated disk, each in its own directory. Their data outlives the
+ * member's process. Only one process uses the disk at a time.
  */
 @OnLane("simulation")
 public interface Engines {
   /**
-   * Opens the engine of a directory for the running process. Creates a new engine if the directory
+   * Opens the engine in a directory for the running process. Creates a new engine if the directory
    * is empty.
    *
-   * @return the engine, which the process may close, or leave to {@link #processDied}
+   * @return the engine. If the process does not close it, {@link #processDied} releases it
    * @throws StorageException if the engine's backend throws it
    */
   StorageEngine open(String folder);
@@ -29,11 +29,11 @@ public interface Engines {
    * Open engines must not be used afterwards, except to close them. All resources except memory are
    * released.
    *
-   * @param rng chooses among the outcomes that a contract allows
+   * @param rng chooses among the outcomes that the storage contract allows
    * @return how many engines are known to have lost commits
    */
   int processDied(Rng rng);
 
-  /** A copy of the engines in their current state, for another disk. */
+  /** Copies the engines in their current state, for use on another disk. */
   Engines copy();
 }

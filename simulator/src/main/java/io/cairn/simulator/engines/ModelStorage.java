@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Engines that are plain maps. */
+/** Storage whose engines are plain in-memory maps. */
 @OnLane("simulation")
 final class ModelStorage implements Storage {
   private static final String NAME = "model";

@@ -120,7 +120,7 @@ final class RealStorage implements Storage {
       return engine;
     }
 
-    /** The content of the directory while the engines are open. */
+    /** Reads the content of the directory without closing its engines. */
     DirectoryImage image() {
       try {
         return DirectoryImage.of(folder);

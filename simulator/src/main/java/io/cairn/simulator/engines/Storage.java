@@ -8,7 +8,7 @@ import io.cairn.spi.storage.Table;
 import io.cairn.virtualtime.EventQueue;
 import java.util.List;
 
-/** The storage engines of a simulated member. */
+/** The kind of storage engine that a simulated member uses. */
 @OnLane("simulation")
 public interface Storage {
   /** The backend name that is recorded in the member's directory. */
@@ -17,13 +17,13 @@ public interface Storage {
   /**
    * Returns an empty set of engines for a new disk.
    *
-   * @param queue the clock of the engines
+   * @param queue the event queue, which supplies virtual time to the engines
    * @param tables every table that will be used
    */
   Engines onNewDisk(EventQueue queue, List<Table> tables);
 
   /**
-   * Returns a storage of sorted maps that gives only the guarantees of {@code
+   * Returns storage that is backed by sorted maps. It gives only the guarantees of {@code
    * io.cairn.spi.storage}: a crash may undo any number of the commits since the last barrier. This
    * is by far the fastest storage.
    */
@@ -32,11 +32,11 @@ public interface Storage {
   }
 
   /**
-   * The engines of a backend, in temporary files of this machine.
+   * Returns storage that runs a real backend on local temporary files.
    *
    * <p>A crash leaves the files in their current state: data passed to the operating system is not
-   * lost, even if the simulated power fails. The power failures of {@code
-   * io.cairn.conformancetests.powercut} test such losses.
+   * lost, even if the simulated power fails. The package {@code io.cairn.conformancetests.powercut}
+   * tests the loss of such data.
    *
    * <p>Runs are repeatable if the engine is deterministic. Both its results and the content of its
    * copied files must depend only on the calls that the engine has received.

@@ -13,7 +13,7 @@ import java.util.List;
  */
 @OnLane("simulation")
 final class FileContent {
-  /** Bytes written at a position; empty if only the size changes. */
+  /** A write at a file offset. If only the file size changes, {@code bytes} is empty. */
   record Write(long at, Bytes bytes, long sizeAfter) {}
 
   /** A write that may still be lost, or that a failed sync has lost permanently. */
@@ -21,8 +21,8 @@ final class FileContent {
     final Write write;
 
     /**
-     * The virtual time of the write. It may be in the future if the task has already waited for a
-     * sync, because tasks run without interruption.
+     * The virtual time of the write. Tasks run without interruption, so a task that has waited for
+     * a sync is ahead of the rest of the simulation. This time may therefore be in the future.
      */
     final long writtenAtNanos;
 
@@ -80,7 +80,7 @@ final class FileContent {
     }
   }
 
-  /** Marks as permanently durable the writes whose sync has completed by now. */
+  /** Marks each write as permanently durable if its sync has completed by {@code nowNanos}. */
   void settle(long nowNanos) {
     int durableWrites = 0;
     for (Pending next : pending) {

@@ -34,7 +34,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
    *
    * @param clockRate the rate of its monotonic clock, 1 if exact
    * @param wallOffsetMillis the error of its wall clock
-   * @param slowness the duration of every task, as a multiple of a healthy machine's
+   * @param slowness the factor by which tasks take longer than on a healthy machine
    */
   public record Machine(double clockRate, long wallOffsetMillis, int slowness) {
     /** A fast machine with an exact clock. */
@@ -49,7 +49,8 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     /** Called after each task of the process, if the process is still alive. */
     void ran();
 
-    /** Called when the process exits by itself, with its message and cause. */
+    /** Called when the process terminates itself. The arguments are the exit message and the cause.
+     */
     void ended(String what, Throwable cause);
   }
 
@@ -70,12 +71,13 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   private long logBusyUntilNanos;
   private final List<Runnable> whenOver = new ArrayList<>();
 
-  // The clock continues from here at the machine's current rate.
+  // The clock's reading when it was last adjusted. The clock advances from this value at the
+  // machine's current rate.
   private long clockBaseNanos;
   private long clockSetAtNanos;
 
   /**
-   * A process that has just been started.
+   * Creates a process that has just been started.
    *
    * @param name the member's name, for traces
    */
@@ -176,7 +178,8 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     return event::cancel;
   }
 
-  /** Runs a task of the process outside its lanes, as the network or a caller does. */
+  /** Runs a task in the process but not on one of its lanes. Network events and client calls enter
+   * the process in this way. */
   public void enter(Runnable task) {
     if (!alive) {
       return;
@@ -261,8 +264,9 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     @Override
     public void execute(Runnable task) {
       if (alive) {
-        // A task that is submitted after an invisible sync must not overtake that sync, even if
-        // this lane is already scheduled for an earlier time.
+        // If the submitting task has waited for a sync (see isInvisible), the new task must not run
+        // before that sync completes. This applies even if this lane is already scheduled to run
+        // earlier.
         tasks.add(new Task(task, isInvisible() ? queue.now() : Long.MIN_VALUE));
         schedule();
       }

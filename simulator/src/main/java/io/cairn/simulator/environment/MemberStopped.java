@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.environment;
 
-/** Thrown to unwind the stack of a member that exits by itself. */
+/** Thrown to unwind the stack when a member terminates its own process. */
 public final class MemberStopped extends Error {
   private static final long serialVersionUID = 1L;
 

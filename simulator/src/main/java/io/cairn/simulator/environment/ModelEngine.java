@@ -17,7 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A sorted map that gives only the guarantees of the contract: commits are atomic, and a crash may
+ * An engine that is backed by a sorted map. It gives only the guarantees of the storage contract:
+ * commits are atomic, and a crash may
  * undo any number of the commits since the last barrier.
  */
 @ThreadSafe
@@ -27,13 +28,14 @@ public final class ModelEngine implements ForwardingEngine {
   private final long barrierNanos;
   private final StorageEngine engine;
 
-  /** The state at the last barrier. Views of the engine share unchanged parts. */
+  /** The engine's content at the last barrier. Keeping a view is cheap, because views share
+   * unchanged data. */
   private StorageView durable;
 
-  /** The states after each commit since the last barrier. */
+  /** The engine's content after each commit since the last barrier. */
   private final List<StorageView> sinceBarrier = new ArrayList<>();
 
-  /** An empty engine whose barriers take {@code barrierNanos}. */
+  /** Creates an empty engine. Each barrier takes {@code barrierNanos} of virtual time. */
   public ModelEngine(EventQueue queue, List<Table> tables, long barrierNanos) {
     this.queue = queue;
     this.tables = tables;

@@ -43,7 +43,7 @@ final class NetworkEnd implements PeerNetwork {
     }
   }
 
-  /** What an endpoint knows of another member. */
+  /** The state that an endpoint keeps about one peer. */
   private static final class Peer {
     @Nullable Connection connection;
     boolean dialing;
@@ -214,8 +214,8 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   /**
-   * Reports a broken connection to another member. If {@code ofLife} is given, only a connection to
-   * that run of the member is affected.
+   * Closes the connection to another member, reports the loss and reconnects. If {@code ofLife} is
+   * not null, this happens only if the connection leads to that endpoint.
    */
   void lose(long other, @Nullable NetworkEnd ofLife) {
     Peer peer = peers.get(other);
@@ -236,7 +236,7 @@ final class NetworkEnd implements PeerNetwork {
     Watcher observer = watcher;
     if (!peer.lossReported && observer != null) {
       peer.lossReported = true;
-      // Notify on a lane of the network, not within send().
+      // Notify the observer asynchronously, because it must not be called from within send().
       network.queue.after(1000, "lost", () -> life.enter(() -> observer.lost(other)));
     }
   }
@@ -283,7 +283,8 @@ final class NetworkEnd implements PeerNetwork {
     arrive(connection, channel, message, arrival, false);
     if (wild && network.rng.below(1000) < wire.wild()) {
       network.counters.repeated++;
-      // The duplicate may arrive much later, when the connection and its members have changed.
+      // The duplicate may arrive much later. By then, the connection and both members may be in a
+      // different state.
       long again = arrival + network.delay(wire) * (network.rng.below(20) == 0 ? 1000 : 2);
       arrive(connection, channel, message, again, true);
     }

@@ -6,7 +6,8 @@ import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
 
 /**
- * The effect of one power failure on data that is not durable. What survives is one of: everything,
+ * The effect of one power failure on data that is not durable. One of the following survives:
+ * everything,
  * nothing, a random subset of the writes, random sectors of each write, or a prefix of each write.
  * The same choice applies to all files.
  */
@@ -49,7 +50,7 @@ final class PowerFailure {
     return mode >= TORN ? torn(write, content) : write;
   }
 
-  /** The number of torn writes, of which only some sectors survived. */
+  /** The number of torn writes. A write is torn if only some of its sectors survived. */
   long tornWrites() {
     return tornWrites;
   }

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * keeps a random subset of later changes: each write survives whole, torn at sector boundaries, or
  * not at all, and directory changes survive independently of file data.
  *
- * <p>A sync returns at once and {@linkplain EventQueue#elapse takes} virtual time. If {@linkplain
- * #syncsAreInvisibleWhile its completion is invisible} during that time, a power failure can still
- * lose the data. Otherwise the data is durable at once.
+ * <p>A sync returns at once and {@linkplain EventQueue#elapse takes} virtual time. If the sync's
+ * effect is {@linkplain #syncsAreInvisibleWhile deferred}, a power failure during that time can
+ * still lose the data. Otherwise the data is durable at once.
  *
  * <p>After a failed sync the operating system considers the pages clean, although they never
  * reached the medium. A repeated sync reports success, and the data is missing after a crash.
@@ -59,7 +59,7 @@ public final class SimulatedDisk implements Disk {
     }
   }
 
-  /** All files of a disk as they were at some moment. */
+  /** A point-in-time copy of all files on a disk. */
   public static final class Copy {
     private final TreeMap<String, Bytes> files = new TreeMap<>();
 
@@ -73,8 +73,8 @@ public final class SimulatedDisk implements Disk {
   private final List<NameChange> nameChanges = new ArrayList<>();
 
   /**
-   * The slowdown factor. One disk in three is as slow as a cloud volume. On such a disk, the log
-   * overlaps its syncs.
+   * The slowdown factor. One disk in three is as slow as a cloud volume. On such a disk, the WAL
+   * runs several syncs concurrently.
    */
   private final int slowness;
 
@@ -89,7 +89,7 @@ public final class SimulatedDisk implements Disk {
   private long tornWrites;
   private BooleanSupplier goesOn = () -> false;
 
-  /** An empty disk. */
+  /** Creates an empty disk. */
   public SimulatedDisk(EventQueue queue, Rng rng) {
     this.queue = queue;
     this.rng = rng;
@@ -101,7 +101,7 @@ public final class SimulatedDisk implements Disk {
     health = next;
   }
 
-  /** Sets the free space; unlimited if negative. */
+  /** Sets the disk's free space. A negative value means unlimited space. */
   public void room(long bytes) {
     capacityBytes = bytes < 0 ? Long.MAX_VALUE : usedBytes() + bytes;
   }
@@ -113,7 +113,7 @@ public final class SimulatedDisk implements Disk {
     goesOn = invisible;
   }
 
-  /** The number of syncs in progress when the power failed. */
+  /** The number of syncs that power failures have interrupted. */
   public long cutSyncs() {
     return cutSyncs;
   }
@@ -138,16 +138,17 @@ public final class SimulatedDisk implements Disk {
   }
 
   /**
-   * Cuts the power after this many further writes, syncs and directory changes.
+   * Schedules a power failure after the given number of disk operations. Writes, syncs and
+   * directory changes count as operations.
    *
-   * @param then called at that moment
+   * @param then called when the power fails
    */
   public void cutPowerAfter(int operations, Runnable then) {
     operationsLeft = operations;
     powerCut = then;
   }
 
-  /** Cancels the power failure. */
+  /** Cancels the scheduled power failure. */
   public void keepPower() {
     operationsLeft = -1;
   }
@@ -189,7 +190,7 @@ public final class SimulatedDisk implements Disk {
     return List.copyOf(names.keySet());
   }
 
-  /** Flips a bit of a file. */
+  /** Flips one bit in a file. */
   public void rot(String path, long at, int bit) {
     FileContent content = names.get(path);
     if (content != null && at < content.size) {
@@ -201,7 +202,7 @@ public final class SimulatedDisk implements Disk {
     }
   }
 
-  /** The length of a file without trailing zeros. */
+  /** Returns the length of a file, not counting trailing zeros. */
   public long usedBytes(String path) {
     FileContent content = names.get(path);
     int used = content == null ? 0 : content.size;
@@ -211,7 +212,7 @@ public final class SimulatedDisk implements Disk {
     return used;
   }
 
-  /** Removes everything. */
+  /** Removes all files from the disk. */
   public void wipe() {
     epoch++;
     names.clear();
@@ -219,7 +220,7 @@ public final class SimulatedDisk implements Disk {
     nameChanges.clear();
   }
 
-  /** Copies everything. */
+  /** Returns a copy of all files on the disk. */
   public Copy copy() {
     Copy copy = new Copy();
     names.forEach((name, content) ->
@@ -227,7 +228,7 @@ public final class SimulatedDisk implements Disk {
     return copy;
   }
 
-  /** Replaces everything by a copy. */
+  /** Replaces all files on the disk with the files in {@code copy}. */
   public void restore(Copy copy) {
     wipe();
     copy.files.forEach((name, bytes) -> {
@@ -434,8 +435,8 @@ public final class SimulatedDisk implements Disk {
       } catch (IOException failed) {
         content.settle(queue.eventTime());
         for (FileContent.Pending pending : content.pending) {
-          // A sync that a dead process started may still be writing data. That data is no longer
-          // dirty, so this failure does not lose it.
+          // Lose only the writes that no earlier sync covers. A sync started by a process that has
+          // since died may still be in progress, and this failure does not affect its data.
           pending.lost |= pending.durableAtNanos == Long.MAX_VALUE;
         }
         throw failed;

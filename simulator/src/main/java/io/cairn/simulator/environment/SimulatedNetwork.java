@@ -21,18 +21,18 @@ public final class SimulatedNetwork {
   private static final long MILLI = 1_000_000;
 
   /**
-   * The properties of one direction between two members.
+   * The properties of the one-way link from one member to another.
    *
    * @param open whether messages arrive
    * @param delayNanos the mean of the delay, which is distributed exponentially
    * @param lossPerMille how many of a thousand messages are lost
-   * @param wild how many of a thousand are duplicated, and how many are reordered
+   * @param wild the rate of both duplication and reordering, per thousand messages
    */
   public record Wire(boolean open, long delayNanos, int lossPerMille, int wild) {
     /** A local network without faults. */
     public static final Wire GOOD = new Wire(true, 200_000, 0, 0);
 
-    /** Returns these properties with the wire open or cut. */
+    /** Returns a copy with {@code open} set to {@code nowOpen}. */
     public Wire withOpen(boolean nowOpen) {
       return new Wire(nowOpen, delayNanos, lossPerMille, wild);
     }
@@ -48,7 +48,7 @@ public final class SimulatedNetwork {
     long late;
     long broken;
 
-    /** The counts, by name. */
+    /** Returns a map from each counter's name to its value. */
     public Map<String, Long> byName() {
       Map<String, Long> result = new TreeMap<>();
       result.put("messages sent", sent);
@@ -71,13 +71,13 @@ public final class SimulatedNetwork {
   final Counters counters = new Counters();
   private Wire usual = Wire.GOOD;
 
-  /** A network without members. */
+  /** Creates a network without members. */
   public SimulatedNetwork(EventQueue queue, Rng rng) {
     this.queue = queue;
     this.rng = rng;
   }
 
-  /** The counters so far. */
+  /** The network's message counters. */
   public Counters counters() {
     return counters;
   }
@@ -90,18 +90,19 @@ public final class SimulatedNetwork {
     return "http://m" + number + ":2380";
   }
 
-  /** Places an added member on the machine with this number. */
+  /** Registers a newly added member as the listener on machine {@code number}. */
   public void listen(long number, long member) {
     listen(urlOf(number), member);
   }
 
-  /** Places a member at a URL. */
+  /** Registers a member as the listener at {@code url}. */
   public void listen(String url, long member) {
     listeners.put(url, member);
   }
 
   /**
-   * Returns the endpoint of a process that has no id yet. No other process can reach this endpoint.
+   * Returns the endpoint of a process that has no member ID yet. No other process can reach this
+   * endpoint.
    * The endpoint uses the network links of {@code formerId}, and has a certificate for {@code url}.
    */
   public PeerNetwork callerOn(long formerId, String url, MemberLife life) {
@@ -110,14 +111,14 @@ public final class SimulatedNetwork {
     return end;
   }
 
-  /** Sets the default properties. */
+  /** Sets the default properties of the links between members. */
   public void usual(Wire wire) {
     usual = wire;
   }
 
   /**
-   * Sets the properties of one direction. If the direction is cut, its connections break after a
-   * delay.
+   * Sets the properties of the one-way link between two members. If the link is cut, its
+   * connections break after a delay.
    */
   public void wire(long from, long to, Wire wire) {
     Wire before = wireOf(from, to);
@@ -128,12 +129,12 @@ public final class SimulatedNetwork {
     }
   }
 
-  /** Restores the default properties everywhere. */
+  /** Resets all links to the default properties. */
   public void heal() {
     wires.clear();
   }
 
-  /** The current properties of one direction. */
+  /** Returns the current properties of the one-way link between two members. */
   public Wire wireOf(long from, long to) {
     Map<Long, Wire> ofSender = wires.isEmpty() ? null : wires.get(from);
     Wire set = ofSender == null ? null : ofSender.get(to);
@@ -147,7 +148,8 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * Returns the endpoint for a new run of a member, and closes the endpoint of the previous run.
+   * Returns the endpoint for a member's new process, and closes the endpoint of its previous
+   * process.
    */
   public PeerNetwork attach(long member, long incarnation, long boot, MemberLife life) {
     NetworkEnd end = new NetworkEnd(this, member, incarnation, boot, life);
@@ -188,13 +190,13 @@ public final class SimulatedNetwork {
     }
   }
 
-  /** The delay of the next message. */
+  /** Draws a random delay for the next message. */
   long delay(Wire wire) {
     double unit = ((rng.next() >>> 11) + 1) * 0x1p-53;
     return 50_000 + (long) (-StrictMath.log(unit) * wire.delayNanos());
   }
 
-  /** Whether a message that is sent now arrives. */
+  /** Decides whether a message sent now will be delivered. */
   boolean passes(long from, long to) {
     Wire wire = wireOf(from, to);
     return wire.open() && (wire.lossPerMille() == 0 || rng.below(1000) >= wire.lossPerMille());

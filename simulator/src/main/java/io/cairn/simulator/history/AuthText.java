@@ -7,7 +7,7 @@ import io.cairn.spi.store.KeyRange;
 import java.util.Locale;
 
 /**
- * Changes of users and roles as lines that people can read and write. Passwords and tokens are left
+ * A human-readable text format for changes to users and roles. Passwords and tokens are left
  * out: they do not affect the stored state.
  *
  * <pre>

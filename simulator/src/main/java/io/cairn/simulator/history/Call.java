@@ -8,7 +8,7 @@ import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.TxnRequest;
 
-/** A request of a client. */
+/** A client request. */
 public sealed interface Call {
   /** Reads a range. */
   record Range(RangeRequest request) implements Call {}

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Calls as readable text lines.
+ * A human-readable text format for client calls.
  *
  * <pre>
  * put KEY VALUE [lease=N] [prev] [keep-value] [keep-lease]
@@ -35,7 +35,7 @@ import java.util.Locale;
 public final class CallText {
   private CallText() {}
 
-  /** Writes a call. */
+  /** Formats a call as a line of text. */
   public static String format(Call call) {
     StringBuilder out = new StringBuilder();
     switch (call) {

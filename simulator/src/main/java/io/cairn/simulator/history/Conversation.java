@@ -24,11 +24,11 @@ public record Conversation(int client, long member, List<Said> messages) {
   public enum Kind {
     /** A watcher was created. */
     CREATED,
-    /** A message that carries all remaining events of its last revision. */
+    /** A message with events. No further events from its last revision follow. */
     EVENTS,
-    /** Events whose last revision continues in the next message. */
+    /** A message with events. More events from its last revision follow in the next message. */
     FRAGMENT,
-    /** Everything up to the revision has been sent. */
+    /** A progress notification: all events up to the message's revision have been sent. */
     PROGRESS,
     /**
      * Compaction has cancelled a watcher. The ID stays in use until the client cancels the watcher
@@ -42,12 +42,12 @@ public record Conversation(int client, long member, List<Said> messages) {
   }
 
   /**
-   * A message.
+   * One message on the watch stream.
    *
    * @param watcher the watcher's ID on the stream, or {@link #ALL} for a notification to every
    *     watcher
-   * @param revision the revision of the message's last event, or of the header for a notification;
-   *     otherwise 0
+   * @param revision the revision of the message's last event. For a notification, this is the
+   * header revision. For other messages, it is 0
    */
   public record Said(long watcher, Kind kind, long revision) {}
 }

@@ -7,7 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The messages of streams, as lines of a history: {@link HistoryText} has an example. */
+/** The text format for watch stream messages in a history file. See {@link HistoryText} for an
+ * example. */
 final class ConversationText {
   static final String LINE = "stream ";
   private static final String EVERY_WATCHER = "all";

@@ -4,7 +4,7 @@ package io.cairn.simulator.history;
 import java.util.List;
 
 /**
- * Everything that can be observed of a run from outside.
+ * The externally observable events of a run.
  *
  * @param log the committed entries, from the first one; empty if unknown
  * @param operations the calls of clients

@@ -14,7 +14,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A history as a text file, one fact per line, in any order except for the log entries.
+ * The text format of a history, with one fact per line. Log entries must be in log order. Other
+ * lines may be in any order.
  *
  * <pre>
  * #1 c2@3 100..200 put k a =&gt; ok 2            operation 1: client 2, member 3, from 100 to 200 ns
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryText {
   private HistoryText() {}
 
-  /** Writes a history, one line per fact. */
+  /** Formats a history as text, with one fact per line. */
   public static List<String> format(History history) {
     List<String> lines = new ArrayList<>();
     for (Operation operation : history.operations()) {

@@ -2,10 +2,10 @@
 package io.cairn.simulator.history;
 
 /**
- * A response that promises that a lease exists.
+ * A response to a grant or keep-alive. It guarantees that the lease will exist for some time.
  *
  * @param lease the lease
- * @param calledNanos the time of the grant or keep-alive request, in true time
+ * @param calledNanos the time of the grant or keep-alive request, without any member's clock error
  * @param returnedNanos the time of the response
  * @param ttlSeconds the promised duration
  * @param grant true for a grant, false for a keep-alive

@@ -2,13 +2,13 @@
 package io.cairn.simulator.history;
 
 /**
- * One call of one client.
+ * A client call and its outcome.
  *
  * @param number its number in the history, from 1
  * @param client the calling client
  * @param member the called member
  * @param call the request
- * @param calledNanos the time of the call, in true time
+ * @param calledNanos the time of the call, without any member's clock error
  * @param returnedNanos the time of the outcome; {@link #NEVER} if the outcome is unknown
  * @param outcome the outcome
  */

@@ -22,7 +22,8 @@ public sealed interface Outcome {
    */
   record Unknown(String why) implements Outcome {}
 
-  /** The outcome that a refusal implies. */
+  /** Converts the reason for a refusal into an outcome. Some reasons, such as a timeout, leave the
+   * outcome unknown. */
   static Outcome ofRefusal(Reason reason) {
     return switch (reason) {
       case Reason.TimedOut _,

@@ -23,7 +23,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Outcomes as lines that people can read and write; what a word means depends on the call.
+ * A human-readable text format for outcomes. The meaning of each field depends on the kind of call.
  *
  * <pre>
  * ok REVISION ...
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class OutcomeText {
   private OutcomeText() {}
 
-  /** Writes an outcome. */
+  /** Formats an outcome as text. */
   public static String format(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Ok(Object response) -> "ok " + response(response);
@@ -72,7 +72,7 @@ public final class OutcomeText {
     };
   }
 
-  /** Writes a key-value. */
+  /** Formats an encoded key-value as text. */
   public static String keyValue(Bytes encoded) {
     KeyValue kv = KeyValueFormat.decode(encoded);
     return Words.word(kv.key())
@@ -88,7 +88,7 @@ public final class OutcomeText {
         + kv.lease();
   }
 
-  /** Reads a key-value. */
+  /** Parses a key-value from text, and returns it in encoded form. */
   public static Bytes keyValue(String word) {
     int equals = word.indexOf('=');
     String[] parts = word.substring(equals + 1).split("/", -1);

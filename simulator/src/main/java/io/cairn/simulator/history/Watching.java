@@ -6,7 +6,7 @@ import io.cairn.spi.store.KeyRange;
 import java.util.List;
 
 /**
- * The request of one watcher and all messages that it received.
+ * The request that created a watcher, and all messages that the watcher received.
  *
  * @param client its client
  * @param member the member that served it
@@ -25,22 +25,22 @@ public record Watching(
     Flags flags,
     long createdRevision,
     List<Received> messages) {
-  /** Further options of a watcher. */
+  /** A watcher's options, other than its range and start revision. */
   public record Flags(boolean noPut, boolean noDelete, boolean prevKv) {
-    /** All events, without previous key-values. */
+    /** The default options: the watcher receives all events, without previous key-values. */
     public static final Flags NONE = new Flags(false, false, false);
   }
 
   /** A message to a watcher. */
   public sealed interface Received {
     /**
-     * Events.
+     * A message that carries events.
      *
      * @param fragment whether the last revision continues in the next message
      */
     record Events(long headerRevision, List<Event> events, boolean fragment) implements Received {}
 
-    /** Everything up to the revision has been sent. */
+    /** A progress notification: all events up to {@code revision} have been sent. */
     record Progress(long revision) implements Received {}
 
     /** The watcher was cancelled because history was compacted up to the revision. */
@@ -48,7 +48,7 @@ public record Watching(
   }
 
   /**
-   * A change of a key.
+   * A put or deletion of one key.
    *
    * @param keyValue the encoded key-value
    * @param previous the encoded previous key-value; empty if there is none

@@ -77,7 +77,7 @@ final class Words {
     return new IllegalArgumentException(what + " in '" + line + "'");
   }
 
-  /** Bytes as one word without spaces, {@code =}, {@code /} or {@code ,}. */
+  /** Encodes bytes as one word that contains no space, {@code =}, {@code /} or {@code ,}. */
   static String word(Bytes bytes) {
     if (bytes.isEmpty()) {
       return "''";

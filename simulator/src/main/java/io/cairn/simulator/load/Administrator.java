@@ -78,12 +78,12 @@ public final class Administrator {
     setup.add(new AuthRequest.UserAdd(user, Credentials.passwordOf(user), false));
   }
 
-  /** Starts making changes. */
+  /** Starts changing users and roles. */
   public void start() {
     act();
   }
 
-  /** Stops making changes. */
+  /** Stops changing users and roles. */
   public void stop() {
     stopped = true;
   }
@@ -151,7 +151,8 @@ public final class Administrator {
     return new AuthRequest.RoleGrantPermission(role, new Permission(kind, range()));
   }
 
-  /** Draws a range. There are few different ranges, so that revocations often match a grant. */
+  /** Picks a random key range from a small set, so that revocations often match an earlier grant.
+   */
   private KeyRange range() {
     return switch (rng.below(10)) {
       case 0 -> KeyRange.ALL;

@@ -37,12 +37,12 @@ public final class Credentials {
     return new Credentials(null, false);
   }
 
-  /** A client with the certificate of root. */
+  /** Returns credentials with the root user's certificate. */
   public static Credentials ofRoot() {
     return new Credentials(Users.ROOT, true);
   }
 
-  /** A client that acts as its {@linkplain Users user}. */
+  /** Returns the credentials of the {@linkplain Users user} that is assigned to {@code client}. */
   public static Credentials ofUser(int client) {
     return new Credentials(Users.of(client), client % 2 == 0);
   }
@@ -52,7 +52,7 @@ public final class Credentials {
   }
 
   /**
-   * The caller of one request.
+   * Creates the {@link Caller} for one request.
    *
    * @param executor continues the request once the member has verified the token
    */
@@ -67,7 +67,8 @@ public final class Credentials {
             new EndlessCall(executor, room));
   }
 
-  /** The user that a new caller would act as; empty for an anonymous caller. */
+  /** The user name under which the next request would run; empty if that request would be
+   * anonymous. */
   String user() {
     return lackToken() ? "" : Objects.requireNonNullElse(user, Users.ROOT);
   }
@@ -84,7 +85,7 @@ public final class Credentials {
     }
   }
 
-  /** Whether calls are anonymous until the client has logged in. */
+  /** Whether the client still needs to log in. Its calls are anonymous until it has a token. */
   boolean lackToken() {
     return user != null && !hasCertificate && token == null;
   }

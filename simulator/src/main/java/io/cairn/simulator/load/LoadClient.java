@@ -39,7 +39,7 @@ public final class LoadClient {
   private boolean stopped;
   private long pending;
 
-  // The timeout of the call. This timer and the timer in the next field are cancelled when the call
+  // The timers that detect a call's timeout and a lost connection. Both are cancelled when the call
   // completes.
   private EventQueue.@Nullable Event patience;
   private EventQueue.@Nullable Event connection;
@@ -68,7 +68,7 @@ public final class LoadClient {
     think();
   }
 
-  /** Makes no new calls. */
+  /** Stops the client from making new calls. */
   public void stop() {
     stopped = true;
   }

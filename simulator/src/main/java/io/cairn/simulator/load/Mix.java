@@ -15,7 +15,7 @@ import java.util.Set;
  * @param leaseSeconds the longest requested TTL
  */
 public record Mix(Set<Kind> kinds, int keys, int thinkMicros, int leaseSeconds) {
-  /** Short enough for leases to expire during a run. */
+  /** A lease TTL that is short enough for leases to expire during a run. */
   public static final int LEASE_SECONDS = 8;
 
   /** A kind of call. */
@@ -30,7 +30,7 @@ public record Mix(Set<Kind> kinds, int keys, int thinkMicros, int leaseSeconds) 
     TXN,
     /** Compactions. */
     COMPACT,
-    /** Leases, kept alive or not. */
+    /** Lease operations. Only some of the leases are kept alive. */
     LEASE
   }
 
@@ -58,7 +58,7 @@ public record Mix(Set<Kind> kinds, int keys, int thinkMicros, int leaseSeconds) 
     return new Mix(kinds, keys, thinkMicros * times, leaseSeconds);
   }
 
-  /** Returns this mix with other kinds of calls. */
+  /** Returns a copy of this mix with the given kinds of calls. */
   public Mix withKinds(Set<Kind> others) {
     return new Mix(others, keys, thinkMicros, leaseSeconds);
   }

@@ -22,8 +22,8 @@ import java.util.List;
 @OnLane("simulation")
 public final class RandomCalls {
   /**
-   * The number of keys for wide ranges. These keys are separate, so that wide ranges do not join
-   * all other keys into one component of the search.
+   * The number of keys that are reserved for wide ranges. A wide range over the ordinary keys would
+   * force the linearizability checker to search all those keys together.
    */
   private static final int WIDE_KEYS = 200;
 
@@ -80,10 +80,10 @@ public final class RandomCalls {
     this.longestValueBytes = longestValueBytes;
   }
 
-  /** The next call. */
+  /** Generates the next call. */
   public Call next(long newestRevision) {
     List<Mix.Kind> kinds = new ArrayList<>(mix.kinds());
-    // Puts and reads come more often than the rest.
+    // Make puts and reads more frequent than other calls.
     kinds.add(Mix.Kind.PUT);
     kinds.add(Mix.Kind.RANGE);
     return switch (kinds.get(rng.below(kinds.size()))) {
@@ -250,7 +250,8 @@ public final class RandomCalls {
       case 0, 1 -> new Call.Grant(leaseId(), 1L + rng.below(mix.leaseSeconds()));
       case 2 -> new Call.Revoke(busyLeaseId());
       case 3, 4 -> {
-        // The keys of wide ranges are rarely overwritten, so they stay attached to their lease.
+        // The keys that are reserved for wide ranges are rarely overwritten, so they stay attached
+        // to their lease.
         long quiet = 1L + BUSY_LEASES + rng.below(LEASES - BUSY_LEASES);
         yield new Call.Put(new PutRequest(wideKey(), value(), quiet, false, false, false));
       }

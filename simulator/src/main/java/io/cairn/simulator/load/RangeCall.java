@@ -26,8 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One read of a range, in any of the forms that a transport can request. Parts are requested one at
- * a time, so that writes and compactions can happen in between. The parts are then joined into one
+ * One read of a range, in any of the forms that a transport can request. If the result comes in
+ * parts, they are requested one at a time, so that writes and compactions can happen in between.
+ * The parts are then joined into one
  * result.
  */
 @OnLane("simulation")
@@ -67,8 +68,8 @@ final class RangeCall {
     return new RangeCall(cluster, member, rng, caller, request)
         .read()
         .exceptionallyCompose(failure -> {
-          // After the member has installed a snapshot, the revision of the first part may be gone.
-          // The client then starts the read again.
+          // If the member installs a snapshot during the read, the revision being read may no
+          // longer be available. The client then restarts the read.
           boolean isOvertaken =
               StoreFutures.cause(failure) instanceof StoreException refusal
                   && refusal.reason() instanceof Reason.Compacted

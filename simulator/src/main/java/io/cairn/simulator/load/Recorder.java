@@ -38,10 +38,12 @@ public final class Recorder {
   private final Map<String, Long> outcomes = new TreeMap<>();
   private long newestRevision = 1;
 
-  /** A cheap, nearly unique key of an event. Hashing large values would be slow. */
+  /** A lookup key for an event. It is not quite unique, but it avoids the cost of hashing large
+   * values. */
   private record EventId(long revision, Bytes key, boolean hasPrevious) {}
 
-  /** Records a call and returns its number. Its outcome is unknown until {@link #returned}. */
+  /** Records a call and returns its number. Its outcome is unknown until {@link #returned} is
+   * called. */
   public long called(int client, long member, Call call, long nowNanos) {
     long number = operations.size() + 1L;
     operations.add(
@@ -131,7 +133,8 @@ public final class Recorder {
     return message;
   }
 
-  /** Returns a shared instance of an element of a conversation. */
+  /** Deduplicates the record of a watch stream message: returns an equal cached instance if there
+   * is one. */
   Conversation.Said once(Conversation.Said message) {
     int place =
         placeOf(message.revision() * 31 + message.watcher() * 7 + message.kind().name().hashCode());
@@ -178,7 +181,7 @@ public final class Recorder {
     watchings.add(watching);
   }
 
-  /** An operation by its number. */
+  /** Returns the operation with the given number. */
   public Operation operation(long number) {
     return operations.get((int) number - 1);
   }
@@ -188,7 +191,7 @@ public final class Recorder {
     return operations.size();
   }
 
-  /** All operations, by number. */
+  /** Returns all operations in call order. */
   public List<Operation> operations() {
     return List.copyOf(operations);
   }
@@ -203,7 +206,7 @@ public final class Recorder {
     return promises;
   }
 
-  /** The number of operations by kind and outcome. */
+  /** The number of operations for each combination of call type and outcome. */
   public Map<String, Long> outcomes() {
     return outcomes;
   }

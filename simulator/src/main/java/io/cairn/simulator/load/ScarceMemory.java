@@ -27,7 +27,7 @@ final class ScarceMemory implements AnswerRoom {
 
   @Override
   public void giveBack(long bytes) {
-    // Nothing is counted.
+    // This class does not track reservations, so there is nothing to release.
   }
 
   @Override

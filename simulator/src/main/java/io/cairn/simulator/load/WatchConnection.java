@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchConnection {
   private static final int MESSAGE_OVERHEAD_BYTES = 20;
 
-  /** The size limit of a response that has more than one revision. */
+  /** The size limit for a watch response that spans several revisions. */
   private static final int BATCH_BYTES = 1 << 20;
 
   /** The maximum number of large values in one revision, including previous values. */
@@ -101,7 +101,7 @@ final class WatchConnection {
     travel("watch call", () -> life.enter(() -> open(caller)));
   }
 
-  /** The member at the other end. */
+  /** The member that serves this watch stream. */
   SimulatedMember member() {
     return member;
   }
@@ -238,8 +238,8 @@ final class WatchConnection {
   }
 
   /**
-   * Checks that the member holds a bounded amount of memory for clients that do not read,
-   * regardless of the number of such clients.
+   * Checks that the member's memory use for stalled watch clients stays bounded, however many such
+   * clients there are.
    */
   private void checkMemory() {
     Knobs knobs = cluster.knobs();
@@ -259,7 +259,8 @@ final class WatchConnection {
   }
 
   /**
-   * Continues with events that were read from the store again. They must have the same length as
+   * Restores the dropped events of a message after they have been reread from the store. The events
+   * must have the same length as
    * before, because the client may already have received the beginning of the message.
    */
   private void takeAgain(WatchMessage.Events events, @Nullable List<Bytes> runs) {

@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks P3 of docs/simulator.md on one watch stream, when the member produces each message. The
+ * Checks permissions on one watch stream (P3 in docs/simulator.md) whenever the member produces a
+ * message. The
  * check uses the permissions as of the last entry that the member has applied at that moment.
  */
 @OnLane("simulation")
@@ -64,8 +65,8 @@ final class WatchPermissions {
   }
 
   private void checkRefusal(Watcher watcher, Reason reason) {
-    // A user's token can be refused for many reasons, so such refusals are not checked. Root
-    // authenticates with a certificate instead of a token.
+    // Check only the refusals that permissions must explain. An ordinary user can also be refused
+    // because of the token, but root uses a certificate and has no token.
     boolean needsCause = reason instanceof Reason.PermissionDenied || user.equals(Users.ROOT);
     if (needsCause && isPermittedSince(watcher.sinceIndex(), watcher)) {
       violated("wrongly responds with " + reason + " to", watcher);

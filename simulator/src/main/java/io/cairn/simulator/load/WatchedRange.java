@@ -33,7 +33,7 @@ final class WatchedRange {
   private long createdRevision = -1;
   private List<Received> messages = new ArrayList<>();
 
-  /** Draws a random range; a single key if {@code narrow}. */
+  /** Picks a random range to watch. If {@code narrow} is true, the range is a single key. */
   WatchedRange(Rng rng, boolean narrow) {
     this.range =
         switch (narrow ? 1 : rng.below(5)) {
@@ -57,12 +57,12 @@ final class WatchedRange {
     return startRevision > revision;
   }
 
-  /** Restarts at {@code revision}. */
+  /** Makes the next watch request start at {@code revision}. */
   void restartFrom(long revision) {
     next = revision;
   }
 
-  /** Requests the events that have not been received yet. */
+  /** Builds a watch request that starts at the first revision not yet received. */
   WatchRequest request(long watchId) {
     startRevision = next;
     createdRevision = -1;
@@ -100,14 +100,15 @@ final class WatchedRange {
     long last = 0;
     if (!events.isEmpty()) {
       last = KeyValueFormat.decode(events.getLast().keyValue()).modRevision();
-      // A revision that continues in the next message counts only when it is complete.
+      // If the message is a fragment, its last revision is incomplete and does not count as
+      // received.
       next = Math.max(next, message.fragment() ? last : last + 1);
     }
     return last;
   }
 
   void progress(long revision) {
-    // Keep only the last of consecutive progress notifications, because there are many.
+    // Progress notifications are frequent. If several arrive in a row, keep only the last one.
     if (!messages.isEmpty()
         && messages.getLast() instanceof Received.Progress(long before)
         && before <= revision) {

@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class WatchingClient {
   private static final long MILLI = 1_000_000;
 
-  /** The average number of a client's actions in a run, other than reading. */
+  /** The average number of actions that a client takes during a run, not counting message reads. */
   private static final int ACTS_PER_RUN = 12;
 
   private static final int WATCHERS_MAX = 4;
@@ -49,13 +49,13 @@ public final class WatchingClient {
 
   /** How a client reads its messages. */
   public enum Pace {
-    /** Reads at once. */
+    /** The client reads each message immediately. */
     PROMPT,
-    /** Pauses for a long time after each message. */
+    /** The client pauses for a long time after each message. */
     SLOW,
-    /** Reads at once, with occasional long interruptions. */
+    /** The client usually reads immediately, but occasionally stalls for a long time. */
     STOPPING,
-    /** Reads nothing until all faults have stopped. */
+    /** The client reads nothing until all faults have stopped. */
     IDLE
   }
 
@@ -63,7 +63,7 @@ public final class WatchingClient {
    * The behaviour of a client.
    *
    * @param narrow whether its watchers are for single keys
-   * @param runMillis the duration of the faults
+   * @param runMillis the duration of the fault phase
    */
   public record Habits(Pace pace, boolean narrow, long runMillis) {}
 
@@ -96,9 +96,9 @@ public final class WatchingClient {
   private List<Said> conversation = new ArrayList<>();
 
   /**
-   * For each watcher, the position of its last progress notification in the conversation. A
-   * position is kept as long as only notifications follow it. To save memory, the watcher's next
-   * notification overwrites the message at that position.
+   * Maps each watcher ID to the position of its last progress notification in the recorded
+   * messages. To save memory, the watcher's next notification overwrites that position. The
+   * position is discarded once any other kind of message arrives.
    */
   private final Map<Long, Integer> notices = new TreeMap<>();
 
@@ -143,13 +143,14 @@ public final class WatchingClient {
     awake();
   }
 
-  /** Looks up the events of the run. */
+  /** Looks up the key changes that occurred during the run. */
   public interface Events {
-    /** Whether there is an event for such a watcher between two revisions. */
+    /** Whether any event between revisions {@code from} and {@code to} matches {@code range} and
+     * {@code flags}. */
     boolean any(KeyRange range, Watching.Flags flags, long from, long to);
   }
 
-  /** Whether each of its watchers has received everything up to {@code revision}. */
+  /** Whether all of this client's watchers have received their events up to {@code revision}. */
   public boolean hasReached(Events events, long revision) {
     return wanted.stream().allMatch(range -> range.hasReached(events, revision));
   }
@@ -174,7 +175,7 @@ public final class WatchingClient {
     send(WatchStream::requestProgress);
   }
 
-  /** Stops the client and records its watchers. */
+  /** Stops the client and records the messages that its watchers have received. */
   public void stop() {
     stopped = true;
     hangUp();
@@ -186,7 +187,8 @@ public final class WatchingClient {
         .formatted(number, habits.pace(), watchers.keySet(), connection);
   }
 
-  // Schedules the client's next action other than reading.
+  // Schedules the client's next action, such as creating or cancelling a watcher. Reads are
+  // scheduled separately.
 
   private void actLater() {
     long mean = Math.max(1, habits.runMillis() / ACTS_PER_RUN);

@@ -10,8 +10,8 @@ import io.cairn.spi.environment.OnLane;
 public interface ConsensusPart {
   /**
    * Returns the fixture that creates a member from its disk at each start. An engine may use {@code
-   * knobs} to provoke situations that are rare with its default sizes. The periods are also in each
-   * member's options.
+   * knobs} to provoke situations that are rare with its default sizes. The timing settings are also
+   * passed in each member's options.
    */
   ConsensusFixture of(Knobs knobs);
 }

@@ -4,7 +4,8 @@ package io.cairn.simulator.parts;
 import io.cairn.spi.environment.Rng;
 
 /**
- * Sizes and periods of a member, small enough to make rare paths common.
+ * A simulated member's size limits and time intervals. They are small enough to make rare code
+ * paths common.
  *
  * @param heartbeatMillis the length of a tick
  * @param electionMillis the election timeout
@@ -51,7 +52,7 @@ public record Knobs(
   private static final int RECENT_BYTES = 1 << 16;
   private static final int SHORT_SEGMENT_BYTES = 8 << 10;
 
-  /** Uses watch limits that no simulation reaches. */
+  /** Creates knobs with watch size limits so high that no simulation reaches them. */
   public Knobs(
       int heartbeatMillis,
       int electionMillis,
@@ -89,7 +90,7 @@ public record Knobs(
         0);
   }
 
-  /** Returns these knobs with other limits for watchers. */
+  /** Returns a copy with the given size limits for watchers. */
   public Knobs withWatchSizes(int otherFragmentBytes, int otherRecentBytes) {
     return new Knobs(
         heartbeatMillis,
@@ -112,7 +113,8 @@ public record Knobs(
         longestValueBytes);
   }
 
-  /** Returns these knobs with a few large values, and with log segments that can hold them. */
+  /** Returns a copy in which clients occasionally write large values, and log segments are large
+   * enough to hold them. */
   public Knobs withLongValues(int bytes, int segment) {
     return new Knobs(
         heartbeatMillis,
@@ -136,7 +138,7 @@ public record Knobs(
   }
 
   /**
-   * Returns these knobs with a log so short that a member needs a snapshot after a brief absence.
+   * Returns a copy that retains so little log that a member needs a snapshot after a brief outage.
    */
   public Knobs withShortLog() {
     return new Knobs(
@@ -160,7 +162,7 @@ public record Knobs(
         longestValueBytes);
   }
 
-  /** Draws every knob. */
+  /** Picks a random value for every knob. */
   public static Knobs draw(Rng rng) {
     int heartbeat = pick(rng, 20, 50, 100);
     return new Knobs(

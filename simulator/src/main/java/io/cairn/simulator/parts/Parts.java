@@ -8,11 +8,11 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The parts of simulated members.
+ * The consensus and storage implementations that simulated members use.
  *
  * @param consensus the consensus engine
  * @param storages the storage engines, at least one; if there are several, they are assigned to
- *     members in turn
+ *     members round-robin
  */
 public record Parts(ConsensusPart consensus, List<Storage> storages) {
   /** Copies the list. */
@@ -30,13 +30,14 @@ public record Parts(ConsensusPart consensus, List<Storage> storages) {
     return new Parts(SimulatedRaft::fixture, List.of(Storage.model()));
   }
 
-  /** Returns these parts with another consensus engine, which ignores the knobs. */
+  /** Returns a copy that uses the given consensus engine. That engine does not receive the {@link
+   * Knobs}. */
   public Parts withConsensus(ConsensusFixture fixture) {
     return new Parts(_ -> fixture, storages);
   }
 
   /**
-   * Returns these parts with real backends, which are assigned to members in turn.
+   * Returns a copy that uses real backends, which are assigned to members round-robin.
    *
    * @throws IllegalArgumentException if a backend does not keep data across a restart
    */
@@ -44,7 +45,8 @@ public record Parts(ConsensusPart consensus, List<Storage> storages) {
     return new Parts(consensus, Arrays.stream(backends).map(Storage::of).toList());
   }
 
-  /** The storage engines of a member, in all its runs. */
+  /** Returns the storage that is assigned to a member. The assignment stays the same across
+   * restarts. */
   public Storage storageOf(long member) {
     return storages.get((int) Math.floorMod(member - 1, (long) storages.size()));
   }

@@ -24,7 +24,7 @@ final class JournalTables {
 
   private final long cluster;
 
-  /** The batches by their last index. */
+  /** The batches in the log, keyed by the index of their last entry. */
   private final TreeMap<Long, Response.Batch> log = new TreeMap<>();
 
   private final Map<Long, MemberRow> members = new TreeMap<>();
@@ -72,7 +72,8 @@ final class JournalTables {
   }
 
   /**
-   * Executes an exchange. Without {@code fences}, a late exchange of a process still takes effect.
+   * Executes one request from a member. If {@code fences} is false, a delayed request takes effect
+   * even after a newer request from the same process.
    */
   Response exchange(Request request, boolean fences) {
     Request.Sender sender = request.sender();

@@ -36,11 +36,13 @@ final class SimulatedDatabase {
    * Bugs that can be planted in the journal. The kit and the simulator must detect each of them.
    */
   enum Bug {
-    /** A delayed exchange takes effect after a newer exchange (J4). */
+    /** A delayed request takes effect after a newer request, which violates J4. */
     NO_FENCE,
-    /** An exchange without a batch only reads, so a deposed primary responds (J2). */
+    /** A request without a batch runs as a read-only transaction, so a deposed primary can still
+     * respond to it. This violates J2. */
     READS_DO_NOT_WRITE,
-    /** A commit whose wait for the standby was cancelled counts as confirmed (J2). */
+    /** A commit counts as confirmed even if its wait for the standby was cancelled. This violates
+     * J2. */
     WARNINGS_ARE_IGNORED
   }
 
@@ -59,7 +61,7 @@ final class SimulatedDatabase {
 
   private @Nullable JournalTables primary;
 
-  /** The content of the standby while it lacks commits of the primary. */
+  /** The standby's tables while it lags behind the primary; null while it is up to date. */
   private @Nullable JournalTables standby;
 
   SimulatedDatabase(SharedSurroundings surroundings, Set<Bug> bugs) {

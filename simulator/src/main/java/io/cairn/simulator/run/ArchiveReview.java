@@ -24,7 +24,8 @@ import java.util.stream.LongStream;
 final class ArchiveReview {
   private static final long SECOND = 1_000_000_000;
 
-  /** The timeout for catching up. It exceeds the time until a leader lists the archive again. */
+  /** How long the archive may take to catch up. This is longer than the interval at which a leader
+   * lists the archive's objects. */
   private static final int CATCH_UP_SECONDS = 400;
 
   /**

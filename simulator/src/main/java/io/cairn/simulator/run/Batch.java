@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The outcomes of many runs, added up. */
+/** The aggregated outcomes of many simulation runs. */
 @OnLane("owner")
 public final class Batch {
   /**
@@ -101,8 +101,8 @@ public final class Batch {
           "writes torn");
 
   /**
-   * At most one in this many components may stay undecided. The limit is rounded up for small
-   * batches.
+   * The linearizability search may give up on at most one in this many components (groups of keys
+   * that are checked together). The limit is rounded up for small batches.
    */
   private static final long UNDECIDED_ONE_IN = 50;
 
@@ -115,7 +115,7 @@ public final class Batch {
   private final Speed warm = new Speed();
   private final Speed warmOfThree = new Speed();
 
-  /** The CPU time spent on an amount of virtual time. */
+  /** Measures simulation speed by comparing CPU time with virtual time. */
   private static final class Speed {
     private long runs;
     private long events;
@@ -139,9 +139,9 @@ public final class Batch {
   }
 
   /**
-   * Adds a run.
+   * Adds the outcome of a run to the batch.
    *
-   * @param cpuNanos the CPU time of its thread
+   * @param cpuNanos the CPU time of the thread that executed the run
    */
   public void add(Outcome outcome, long cpuNanos) {
     all.add(outcome, cpuNanos);
@@ -173,7 +173,8 @@ public final class Batch {
   }
 
   /**
-   * Whether the search gave up on more than one in fifty components. The search is then unreliable.
+   * Whether the linearizability search gave up on more than one in fifty groups of keys. If so, its
+   * results are unreliable.
    */
   public boolean leavesTooMuchUndecided() {
     long undecided = reached.getOrDefault("search undecided", 0L);
@@ -188,7 +189,7 @@ public final class Batch {
   }
 
   /**
-   * The statistics of the batch, line by line.
+   * Formats the batch's statistics as lines of text.
    *
    * @param processNanos the CPU time of the process, including JIT compilation and garbage
    *     collection

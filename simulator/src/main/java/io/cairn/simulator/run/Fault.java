@@ -6,25 +6,26 @@ import java.util.List;
 /** A fault or an operator's action. The member is given by its number, or {@link #LEADER}. */
 public sealed interface Fault {
   /**
-   * A placeholder for the leader at the time of the fault. In a restart, this value means any
-   * member that is down.
+   * A member number that stands for whichever member is the leader when the fault occurs. In a
+   * {@link Restart}, it stands for any member that is down.
    */
   long LEADER = 0;
 
-  /** A process is killed. With {@code power}, its disk loses unsynced data. */
+  /** A member's process is killed. If {@code power} is true, the power fails too, and unsynced data
+   * may be lost. */
   record Crash(long member, boolean power) implements Fault {}
 
-  /** The power fails during a disk operation, after this many further operations. */
+  /** The disk completes the given number of operations, and the power fails during the next one. */
   record Within(long member, int operations) implements Fault {}
 
-  /** A process starts, unless it is running. */
+  /** A member's process is started, unless it is already running. */
   record Restart(long member) implements Fault {}
 
-  /** A process is paused; its clock continues. */
+  /** A member's process is paused while its clock keeps running. */
   record Pause(long member, long millis) implements Fault {}
 
   /**
-   * A machine changes its properties.
+   * The clocks or the speed of a member's machine change.
    *
    * @param clockPerMille the rate of its clock, 1000 if exact
    * @param wallOffsetMillis the error of its wall clock
@@ -47,7 +48,7 @@ public sealed interface Fault {
    *
    * @param delayMicros the mean delay
    * @param lossPerMille how many of a thousand messages are lost
-   * @param wildPerMille how many of a thousand are duplicated, and how many are reordered
+   * @param wildPerMille the rate of both duplication and reordering, per thousand messages
    */
   record Wires(long delayMicros, int lossPerMille, int wildPerMille) implements Fault {}
 
@@ -55,7 +56,7 @@ public sealed interface Fault {
   record Break(long a, long b) implements Fault {}
 
   /**
-   * A disk changes its properties.
+   * The latency or the error rates of a member's disk change.
    *
    * @param slowMillis the duration of a slow sync
    * @param slowPerMille how many of a thousand syncs are slow
@@ -66,9 +67,10 @@ public sealed interface Fault {
       implements Fault {}
 
   /**
-   * A bit of the log flips on a member that is down.
+   * One bit flips in a stopped member's log.
    *
-   * @param perMille the position, in thousandths of the part of the log that is known to be durable
+   * @param perMille the bit's relative position, in thousandths. Only the log data that is known to
+   * be durable counts
    */
   record Rot(long member, int perMille) implements Fault {}
 
@@ -80,13 +82,13 @@ public sealed interface Fault {
    */
   record Spoil(long member, int perMille) implements Fault {}
 
-  /** The directory of a member that is down is emptied. */
+  /** A stopped member's data directory is emptied. */
   record Wipe(long member) implements Fault {}
 
   /** The directory of a member is copied, whether or not the member is running. */
   record Copy(long member) implements Fault {}
 
-  /** The directory of a member that is down is replaced by its earlier copy. */
+  /** A stopped member's data directory is replaced by an earlier copy. */
   record RollBack(long member) implements Fault {}
 
   /**
@@ -95,7 +97,7 @@ public sealed interface Fault {
    */
   record AutoRejoin() implements Fault {}
 
-  /** Sets the free space of a disk; negative for unlimited. */
+  /** Sets the free space on a member's disk. A negative value means unlimited space. */
   record Room(long member, long bytes) implements Fault {}
 
   /** The leader is asked to transfer leadership. */
@@ -122,7 +124,7 @@ public sealed interface Fault {
   /** Raises or clears a NOSPACE alarm. */
   record Alarm(long member, boolean raise) implements Fault {}
 
-  /** A fault and its moment, in milliseconds from the beginning. */
+  /** A fault and its scheduled time, in milliseconds from the start of the run. */
   record Timed(long atMillis, Fault fault) {}
 
   /** The classes of faults. A seed enables or disables each class. */
@@ -135,7 +137,7 @@ public sealed interface Fault {
     ALL_DOWN,
     /** Pauses and slow machines. */
     PAUSE,
-    /** Clocks with errors. */
+    /** Clock drift and skew. */
     CLOCK,
     /** Partitions. */
     PARTITION,
@@ -161,7 +163,7 @@ public sealed interface Fault {
     ALARM
   }
 
-  /** The class of a fault. */
+  /** Returns the class to which this fault belongs. */
   default Kind kind() {
     return switch (this) {
       case Crash crash -> crash.power() ? Kind.POWER : Kind.KILL;

@@ -21,7 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Carries out the faults of a plan. */
+/** Injects the faults that a plan specifies. */
 @OnLane("simulation")
 final class Nemesis {
   private static final long MILLI = 1_000_000;
@@ -29,13 +29,13 @@ final class Nemesis {
   private final SimulatedCluster cluster;
   private final CoverageCounters coverageCounters;
 
-  /** The ids of added members, by their number in the plan. */
+  /** Maps the number of each added member in the plan to its member ID. */
   private final Map<Long, Long> joined = new TreeMap<>();
 
   /** Members for which an alarm may have been raised. */
   private final Set<Long> alarmed = new TreeSet<>();
 
-  /** Whether any members are to be added. */
+  /** Whether the plan adds any members. */
   private boolean grows;
 
   private boolean over;
@@ -296,7 +296,8 @@ final class Nemesis {
         });
   }
 
-  /** Asks a member to raise or clear the NOSPACE alarm of member {@code about}. */
+  /** Asks {@code member} to raise or clear a NOSPACE alarm. {@code about} is the ID of the member
+   * that the alarm concerns. */
   private void alarm(SimulatedMember member, long about, boolean raise) {
     alarmed.add(about);
     Alarm.Action action = raise ? Alarm.Action.ACTIVATE : Alarm.Action.DEACTIVATE;

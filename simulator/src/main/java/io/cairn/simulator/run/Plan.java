@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param idlePercent the percentage of watching clients that read nothing until the faults stop
  * @param users whether clients act as users, whose roles and permissions change during the run
  * @param millis the duration of the fault phase
- * @param knobs the sizes and periods of members
+ * @param knobs the members' size limits and time intervals
  * @param scale how much the product's constants are reduced
  * @param mix the workload of clients
  * @param faults the faults, in order of time
@@ -45,13 +45,13 @@ public record Plan(
     faults = List.copyOf(faults);
   }
 
-  /** Returns this plan with other faults. */
+  /** Returns a copy of this plan with the given faults. */
   public Plan withFaults(List<Fault.Timed> others) {
     return new Plan(
         seed, members, clients, watchers, idlePercent, users, millis, knobs, scale, mix, others);
   }
 
-  /** Returns this plan with another load. */
+  /** Returns a copy of this plan with the given workload. */
   public Plan withLoad(int otherClients, int otherWatchers, Mix otherMix) {
     return new Plan(
         seed,
@@ -67,19 +67,19 @@ public record Plan(
         faults);
   }
 
-  /** Returns this plan with access control on or off. */
+  /** Returns a copy of this plan with access control enabled or disabled. */
   public Plan withUsers(boolean others) {
     return new Plan(
         seed, members, clients, watchers, idlePercent, others, millis, knobs, scale, mix, faults);
   }
 
-  /** Returns this plan at another scale. */
+  /** Returns a copy of this plan with the given scale. */
   public Plan withScale(Scale other) {
     return new Plan(
         seed, members, clients, watchers, idlePercent, users, millis, knobs, other, mix, faults);
   }
 
-  /** Returns this plan with another duration. */
+  /** Returns a copy of this plan with the given duration. */
   public Plan withMillis(long others) {
     return new Plan(
         seed, members, clients, watchers, idlePercent, users, others, knobs, scale, mix, faults);
@@ -192,14 +192,14 @@ public record Plan(
         new Knobs(
             all[0], all[1], all[2], all[3], all[4], all[5], all[6], all[7], all[8], all[9], all[10],
             all[11], all[12], all[13], all[14]);
-    // Older schedules have no knobs for watchers.
+    // The watch size limits are optional, because older schedule files omit them.
     if (all.length > 16) {
       knobs = knobs.withWatchSizes(all[15], all[16]);
     }
     return all.length > 17 ? knobs.withLongValues(all[17], all[2]) : knobs;
   }
 
-  /** Words of the form {@code name=number}. */
+  /** Parses and holds fields of the form {@code name=number}. */
   private static final class Fields {
     private final Map<String, Long> values = new TreeMap<>();
 

@@ -27,7 +27,7 @@ final class Repairs {
   /** The repaired members, which form a majority; empty while faults continue. */
   private final List<SimulatedMember> core = new ArrayList<>();
 
-  /** How often each removed member was started again. */
+  /** Maps each removed member's ID to the number of times it has been restarted. */
   private final Map<Long, Integer> broughtBack = new TreeMap<>();
 
   Repairs(SimulatedCluster cluster, Rng rng) {
@@ -52,8 +52,8 @@ final class Repairs {
 
   /**
    * Keeps a member faulty: stopped, or disconnected in one or both directions. The member is never
-   * reachable from only part of the repaired majority. A partly reachable member could preserve the
-   * quorum of a leader that the other members never hear from.
+   * reachable from only part of the repaired majority. Otherwise this member could help a leader
+   * keep its quorum although the remaining members cannot hear that leader.
    */
   private void stayBroken(SimulatedMember other) {
     cluster.outside().cutOff(other.id(), true);
@@ -152,13 +152,13 @@ final class Repairs {
     return false;
   }
 
-  /** Whether enough voters have their complete data. */
+  /** Whether a majority of the voters still have all their data. */
   boolean canProceed() {
     List<Long> voters = newestConfiguration().voters();
     return intact(voters).size() > voters.size() / 2;
   }
 
-  /** The members that are undamaged and need no help from others to rebuild their engine. */
+  /** Filters {@code ids} down to the members whose log and storage engine are both undamaged. */
   private List<Long> intact(List<Long> ids) {
     return undamaged(ids).stream()
         .filter(id -> {
@@ -177,7 +177,8 @@ final class Repairs {
         .toList();
   }
 
-  /** A random majority of the voters in the newest configuration that any member has applied. */
+  /** Picks a random majority of the voters. The voters come from the newest configuration that any
+   * member has applied. */
   private List<SimulatedMember> majority() {
     List<Long> voting = newestConfiguration().voters();
     List<Long> voters = new ArrayList<>(intact(voting));

@@ -25,11 +25,12 @@ import java.util.TreeSet;
 /** Checks the history of a finished run, and counts the situations that occurred in the run. */
 @OnLane("owner")
 final class Review {
-  /** How many steps the search may take per component. */
+  /** The maximum number of steps that the linearizability search may take for one group of keys. */
   private static final long SEARCH_STEPS = 200_000;
 
   /**
-   * Longer histories than this are not searched for an order. Each search step examines all calls
+   * The linearizability search is skipped for histories with more operations than this. Each search
+   * step examines all calls
    * without a response, so the search time grows faster than linearly.
    */
   private static final int SEARCHED_OPERATIONS_MAX = 20_000;
@@ -47,7 +48,7 @@ final class Review {
   }
 
   /**
-   * Checks a history and counts the situations in it.
+   * Checks a history and updates the coverage counters.
    *
    * @param mustBeAnswered the number of initial calls that must have a response
    */

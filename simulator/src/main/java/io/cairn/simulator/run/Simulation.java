@@ -51,8 +51,8 @@ public final class Simulation {
   private static final int FIRST_WATCHER = 100;
 
   /**
-   * With more watching clients than this, each client watches single keys, so that few clients
-   * receive all events.
+   * If there are more watching clients than this, they watch single keys. This limits the number of
+   * clients that receive every event.
    */
   private static final int MANY_WATCHERS = 20;
 
@@ -84,7 +84,8 @@ public final class Simulation {
   }
 
   /**
-   * Runs a plan with Cairn's own parts, and also runs its seed on bare Raft cores. The outcome
+   * Runs a plan with the default consensus and storage, and also runs the plan's seed on bare Raft
+   * cores. The outcome
    * lists all violations.
    */
   public static Outcome run(Plan plan) {
@@ -93,7 +94,8 @@ public final class Simulation {
     return plan.scale().call(simulation::run);
   }
 
-  /** Runs a plan with members made of these parts. The outcome lists all violations. */
+  /** Runs a plan with the given consensus and storage implementations. The outcome lists all
+   * violations. */
   public static Outcome run(Plan plan, Parts parts) {
     return plan.scale().call(new Simulation(plan, parts)::run);
   }
@@ -128,8 +130,8 @@ public final class Simulation {
         cluster.reached().count("halts caused by injected damage");
       }
     } catch (InvariantFailure failure) {
-      // A removal that was in progress may leave so few members that half of them are damaged. No
-      // progress is possible then.
+      // A member removal that was in progress may shrink the cluster until half of its members are
+      // damaged. The cluster then cannot make progress.
       if (failure.isAboutProgress() && !repairs.canProceed()) {
         cluster.reached().count("halts caused by injected damage");
       } else {
@@ -351,7 +353,7 @@ public final class Simulation {
     }
   }
 
-  // Phase (d): repair all members, which must agree.
+  // Phase (d): repair all members, which must then reach the same state.
   private void converge() {
     cluster.outside().heal();
     cluster.network().heal();
@@ -424,7 +426,7 @@ public final class Simulation {
 
   private void compareHashes(List<SimulatedMember> members) {
     Map<Long, MaintenanceService.KvHash> hashes = new TreeMap<>();
-    // Learners refuse this request.
+    // Learners refuse the HashKV request, so record which members refused.
     List<Long> refused = new ArrayList<>();
     long revision = members.getFirst().kernel().published().state().revision();
     for (SimulatedMember member : members) {

@@ -24,7 +24,8 @@ public final class Swarm {
   private static final long LONG_MILLIS = 300_000;
 
   /**
-   * The duration of a lease run. This is long enough for leases to be checkpointed, and for some
+   * The duration of a run that tests leases. This is long enough for leases to be checkpointed, and
+   * for some
    * checkpointed leases to expire.
    */
   private static final long LEASES_MILLIS = 1_000_000;
@@ -38,7 +39,8 @@ public final class Swarm {
   private static final int LEASE_SECONDS = 700;
   private static final int WATCH_THINK_MICROS = 350_000;
 
-  /** The largest divisor of periods; it turns five minutes into one second. */
+  /** The largest factor by which time intervals are shortened. It turns five minutes into one
+   * second. */
   private static final int TIME_DIVISOR_MAX = 300;
 
   /**
@@ -66,7 +68,7 @@ public final class Swarm {
     this.joined = members;
   }
 
-  /** The plan of a seed. */
+  /** Generates the plan for a seed. */
   public static Plan plan(long seed) {
     Plan plan = planWithoutRejoins(seed);
     Rng dice = new SplitMixRng(seed).split("lost logs");
@@ -80,7 +82,8 @@ public final class Swarm {
         : plan;
   }
 
-  /** Returns the plan with members that lose their logs and rejoin, often two at the same time. */
+  /** Returns a copy of the plan in which members lose their logs and rejoin, often two at a time.
+   */
   public static Plan withLostLogs(Plan plan, Rng dice) {
     List<Fault.Timed> faults = new ArrayList<>(plan.faults());
     faults.add(new Fault.Timed(0, new Fault.AutoRejoin()));
@@ -118,7 +121,8 @@ public final class Swarm {
         : plan;
   }
 
-  /** Returns the plan with storage engines that are damaged or deleted in turn. */
+  /** Returns a copy of the plan in which storage engines are damaged or deleted, one after another.
+   */
   public static Plan withSpoiledEngines(Plan plan, Rng dice) {
     List<Fault.Timed> faults = new ArrayList<>(plan.faults());
     for (long at = 1_000L + dice.below(2_000); at < plan.millis(); at += 500 + dice.below(3_000)) {
@@ -167,7 +171,8 @@ public final class Swarm {
   }
 
   /**
-   * Returns a long run with few calls. Half of the calls concern leases that outlive several
+   * Generates a plan for a long run with few calls. Half of the calls concern leases that outlive
+   * several
    * leaders. Each leader is paused repeatedly, so that other members can replace it.
    */
   public static Plan leases(long seed) {
@@ -189,7 +194,8 @@ public final class Swarm {
   }
 
   /**
-   * A long run with many watching clients, a quarter of which read nothing until the end. A few
+   * Generates a plan for a long run with many watching clients, a quarter of which read nothing
+   * until the end. A few
    * values are a megabyte long.
    */
   public static Plan watchers(long seed, int minutes, int clients) {
@@ -210,7 +216,7 @@ public final class Swarm {
         drawn.faults());
   }
 
-  /** A short plan for a seed and a number of members. */
+  /** Generates a short plan for the given seed and cluster size. */
   public static Plan shortPlan(long seed, int members) {
     Rng rng = new SplitMixRng(seed);
     return plan(seed, rng, rng.split("shape"), members, SHORT_MILLIS);
@@ -264,7 +270,8 @@ public final class Swarm {
       }
     }
     for (Fault.Kind kind : kinds) {
-      // Each class has a separate random stream, so that omitting one does not change the others.
+      // Each class of faults has its own random stream, so that omitting one class does not affect
+      // the others.
       new Swarm(rng.split(kind.name()), members, millis).drawClass(kind, faults);
     }
     faults.sort(Comparator.comparingLong(Fault.Timed::atMillis));
@@ -370,7 +377,8 @@ public final class Swarm {
         add(at + 50 + rng.below(1500), new Fault.Alarm(member, false));
       }
       case ROT -> {
-        // Do this at most once per seed: damage is permanent, and only a minority may be damaged.
+        // Damage a data directory at most once per seed. The damage is permanent, and only a
+        // minority of the members may be damaged.
         if (faults.isEmpty() && rng.split("roll back").below(3) == 0) {
           drawRollBack(at);
         } else if (faults.isEmpty()) {

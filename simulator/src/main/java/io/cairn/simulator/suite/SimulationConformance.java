@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests whether a whole cluster with given consensus and storage implementations keeps its
+ * Tests whether a whole cluster with the given consensus and storage implementations keeps its
  * guarantees under faults.
  *
  * <p>A subclass names the {@link #parts}. The suite runs some fixed seeds, and fresh seeds from
@@ -32,10 +32,10 @@ public abstract class SimulationConformance {
   private static final int SEEDS = 10;
   private static final int MEMBERS = 3;
 
-  /** The parts of members. */
+  /** Returns the consensus and storage implementations to test. */
   protected abstract Parts parts();
 
-  /** The number of fixed seeds, counted from 1, that every run repeats. */
+  /** The number of fixed seeds that are tested every time. These seeds are 1, 2, 3 and so on. */
   protected int seeds() {
     return SEEDS;
   }
@@ -45,7 +45,7 @@ public abstract class SimulationConformance {
     return MEMBERS;
   }
 
-  /** The seeds of this run. */
+  /** Returns the seeds to use in this test run. */
   Stream<Long> drawn() {
     return System.getProperty("cairn.seed") == null
         ? Stream.concat(LongStream.rangeClosed(1, seeds()).boxed(), Seeds.ofThisRun())
@@ -64,7 +64,8 @@ public abstract class SimulationConformance {
   }
 
   /**
-   * A run cannot be repeated or debugged if its parts read a real clock or use their own threads.
+   * A run cannot be repeated or debugged if the implementations under test read a real clock or use
+   * their own threads.
    */
   @Test
   @DisplayName("the same seed reproduces the same run")

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The base class for simulation tests of given parts, and the files for debugging a failure.
+ * Provides the base class for testing consensus and storage implementations in the simulator, and
+ * writes debugging files after a failure.
  *
  * <p>Start reading at {@link io.cairn.simulator.suite.SimulationConformance}. This package never
  * looks inside a run; {@code run} does that.

@@ -5,15 +5,15 @@ import io.cairn.spi.store.KeyRange;
 
 /** The access that a request needs. */
 public sealed interface Access {
-  /** Read the keys of a range. */
+  /** Read access to the keys in a range. */
   record Read(KeyRange range) implements Access {}
 
-  /** Write the keys of a range. */
+  /** Write access to the keys in a range. */
   record Write(KeyRange range) implements Access {}
 
-  /** Any operation that every authenticated caller may perform. */
+  /** Access that requires only an authenticated caller. */
   record Known() implements Access {}
 
-  /** Administer the cluster. */
+  /** Administrative access to the cluster. */
   record Administer() implements Access {}
 }

@@ -32,7 +32,8 @@ public interface AccessControl {
   AuthResult apply(long index, AuthRequest command, List<Mutation> batch);
 
   /**
-   * The heap memory of the applied users and roles. The member reserves this much memory for them.
+   * The heap memory that the current users and roles occupy. The member reserves this much memory
+   * for them.
    */
   default long heapBytes() {
     return 0;
@@ -50,6 +51,6 @@ public interface AccessControl {
     return () -> {};
   }
 
-  /** The state after the last command applied. */
+  /** Returns the access control state as of the last applied command. */
   AccessView view();
 }

@@ -6,24 +6,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable state of access control that exposes its users and roles. The view of every
+ * An immutable view of the access control state, in which users and roles can be looked up. The
+ * view of every
  * manageable {@link AccessControl} implements this interface (A3).
  */
 @ThreadSafe
 public interface AccessDirectory extends AccessView {
-  /** The user of that name, or null. */
+  /** Returns the user with the given name, or null if there is none. */
   @Nullable UserRecord findUser(String name);
 
-  /** The role of that name, or null. */
+  /** Returns the role with the given name, or null if there is none. */
   @Nullable RoleRecord findRole(String name);
 
-  /** Whether a role of that name exists. */
+  /** Whether a role with the given name exists. */
   default boolean hasRole(String name) {
     return findRole(name) != null;
   }
 
   /**
-   * The oldest auth revision whose tokens can still be valid for a user (A9). This revision is
+   * Returns the earliest auth revision at which a valid token for {@code user} can have been issued
+   * (A9). This revision is
    * never earlier than the user's creation, the user's last password change, or the last time
    * access control was disabled. The result may differ between members, so it must not affect how
    * an entry is applied.

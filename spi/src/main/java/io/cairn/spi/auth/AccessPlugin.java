@@ -11,9 +11,10 @@ import io.cairn.spi.plugin.PluginContext;
  */
 @ThreadSafe
 public interface AccessPlugin extends Plugin {
-  /** The two parts of access control. */
+  /** The plugin's two components: one checks permissions, and the other authenticates callers. */
   record Parts(AccessControl control, Authenticator authenticator) {}
 
-  /** Creates the parts. The context offers the {@link PasswordCheck} of each login plugin. */
+  /** Creates the access control and the authenticator. The context offers the {@link PasswordCheck}
+   * of each login plugin. */
   Parts create(PluginContext context);
 }

@@ -34,14 +34,14 @@ public final class AccessTable {
   /** The key of the row that says whether authentication is enabled. */
   public static final Bytes ENABLED = Bytes.utf8("e");
 
-  /** The key of the row with the revision. */
+  /** The key of the row that stores the auth revision. */
   public static final Bytes REVISION = Bytes.utf8("v");
 
   private static final int NAME_BYTES_MAX = 200;
 
   /** The kinds of rows. */
   public enum Kind {
-    /** One of the two rows with settings. */
+    /** A row that stores a setting: the enabled flag or the auth revision. */
     SETTING,
     /** A user. */
     USER,
@@ -51,7 +51,7 @@ public final class AccessTable {
 
   private AccessTable() {}
 
-  /** The kind of the row with {@code key}. */
+  /** Returns the kind of row that is stored under {@code key}. */
   public static Kind kindOf(Bytes key) {
     if (key.equals(ENABLED) || key.equals(REVISION)) {
       return Kind.SETTING;
@@ -63,33 +63,33 @@ public final class AccessTable {
     };
   }
 
-  /** The key of a user. */
+  /** Returns the row key under which a user is stored. */
   public static Bytes userKey(String name) {
     return key('u', 'U', name);
   }
 
-  /** The key of a role. */
+  /** Returns the row key under which a role is stored. */
   public static Bytes roleKey(String name) {
     return key('r', 'R', name);
   }
 
-  /** Stores whether authentication is enabled. */
+  /** Returns a mutation that stores whether authentication is enabled. */
   public static Mutation putEnabled(boolean enabled) {
     return new Mutation.Put(TABLE, ENABLED, Bytes.of(new byte[] {(byte) (enabled ? 1 : 0)}));
   }
 
-  /** Stores the revision. */
+  /** Returns a mutation that stores the auth revision. */
   public static Mutation putRevision(long revision) {
     return new Mutation.Put(
         TABLE, REVISION, Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(revision).array()));
   }
 
-  /** Stores a user. */
+  /** Returns a mutation that stores a user. */
   public static Mutation put(UserRecord user) {
     return new Mutation.Put(TABLE, userKey(user.name()), user.encode());
   }
 
-  /** Stores a role. */
+  /** Returns a mutation that stores a role. */
   public static Mutation put(RoleRecord role) {
     return new Mutation.Put(TABLE, roleKey(role.name()), role.encode());
   }

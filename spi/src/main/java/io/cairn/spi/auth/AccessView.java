@@ -5,7 +5,7 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Reason;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable state of access control (A3). */
+/** An immutable view of the access control state (A3). */
 @ThreadSafe
 public interface AccessView {
   /** Whether authentication is enabled. */

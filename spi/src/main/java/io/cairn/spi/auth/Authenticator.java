@@ -17,6 +17,6 @@ public interface Authenticator {
   /** Treats every caller as anonymous. */
   Authenticator ANONYMOUS = (_, _) -> CompletableFuture.completedFuture(Identity.ANONYMOUS);
 
-  /** The identity that the caller's token or certificate proves. */
+  /** Determines the caller's identity from its token or certificate. */
   CompletionStage<Identity> identify(Caller caller, AccessView view);
 }

@@ -23,7 +23,7 @@ public interface LoginAuthenticator extends Authenticator {
   sealed interface Login {
     /** A token that is valid without being replicated. */
     record Token(String token) implements Login {
-      /** Omits the token. */
+      /** Returns a description that omits the token. */
       @Override
       public String toString() {
         return "Token[]";
@@ -39,7 +39,7 @@ public interface LoginAuthenticator extends Authenticator {
      * @param command the command to replicate; its password is the fingerprint
      */
     record Command(String secret, AuthRequest.Authenticate command) implements Login {
-      /** Omits the secret. */
+      /** Returns a description that omits the secret. */
       @Override
       public String toString() {
         return "Command[" + command + "]";

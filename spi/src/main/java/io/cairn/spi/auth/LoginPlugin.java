@@ -9,6 +9,7 @@ import java.util.Optional;
 /** A plugin of the kind {@code LOGIN}. All login plugins of a server are active together. */
 @ThreadSafe
 public interface LoginPlugin extends Plugin {
-  /** Creates the check; empty if this plugin's options switch it off. */
+  /** Creates the password check. Returns an empty value if this plugin's options disable the check.
+   */
   Optional<PasswordCheck> create(PluginContext context);
 }

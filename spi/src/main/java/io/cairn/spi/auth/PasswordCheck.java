@@ -31,7 +31,8 @@ public interface PasswordCheck {
    * An account that has logged in.
    *
    * @param user the name that the log and the audit log show
-   * @param roles the names of the store's roles that the account has until its token expires
+   * @param roles the names of roles in the store. The account has these roles until its token
+   * expires
    */
   record Account(String user, List<String> roles) {
     private static final int CHARACTERS_MAX = 16_384;

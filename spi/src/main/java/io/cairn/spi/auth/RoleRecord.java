@@ -27,14 +27,14 @@ public record RoleRecord(String name, List<Permission> permissions) {
     permissions = List.copyOf(permissions);
   }
 
-  /** The stored form: the name, followed by the stored form of each permission. */
+  /** Encodes this role for storage: first the name, then each permission. */
   public Bytes encode() {
     FieldWriter out = new FieldWriter().bytes(NAME >>> 3, Bytes.utf8(name));
     permissions.forEach(permission -> write(permission, out));
     return out.finish();
   }
 
-  /** The stored form of one permission. */
+  /** Encodes one permission for storage. */
   public static Bytes encodePermission(Permission permission) {
     return write(permission, new FieldWriter()).finish();
   }

@@ -26,12 +26,12 @@ public record UserRecord(String name, Bytes password, List<String> roles, boolea
     roles = List.copyOf(roles);
   }
 
-  /** This user with other roles. */
+  /** Returns a copy of this user with the given roles. */
   public UserRecord withRoles(List<String> others) {
     return new UserRecord(name, password, others, noPassword);
   }
 
-  /** The stored form. */
+  /** Encodes this user for storage. */
   public Bytes encode() {
     FieldWriter out =
         new FieldWriter().bytes(NAME >>> 3, Bytes.utf8(name)).bytes(PASSWORD >>> 3, password);
@@ -79,7 +79,7 @@ public record UserRecord(String name, Bytes password, List<String> roles, boolea
     return new UserRecord(name, password, roles, noPassword);
   }
 
-  /** Omits the hash. */
+  /** Returns a description that omits the password hash. */
   @Override
   public String toString() {
     return "UserRecord[name=" + name + ", roles=" + roles + ", noPassword=" + noPassword + "]";

@@ -10,7 +10,7 @@ import java.util.List;
  * @param learners the IDs of the members without a vote, in the same order
  */
 public record Configuration(List<Long> voters, List<Long> learners) {
-  /** No members. */
+  /** The configuration without any members. */
   public static final Configuration EMPTY = new Configuration(List.of(), List.of());
 
   /** Sorts both lists. */

@@ -13,15 +13,16 @@ import io.cairn.spi.store.Bytes;
 public record ConfigurationChange(Kind kind, long member, Bytes context) {
   /** The kinds of membership changes. */
   public enum Kind {
-    /** A new member that votes. */
+    /** A new member joins as a voter. */
     ADD_VOTER,
-    /** A new member without a vote. */
+    /** A new member joins as a learner, which has no vote. */
     ADD_LEARNER,
     /** A learner becomes a voter. */
     PROMOTE,
     /** The member leaves permanently. */
     REMOVE,
-    /** Only the state machine's data about the member changes. */
+    /** The member's metadata in the state machine changes. The sets of voters and learners stay the
+     * same. */
     UPDATE
   }
 }

@@ -13,7 +13,8 @@ public final class ConsensusException extends RuntimeException {
     LEADER_CHANGED,
     /** The request timeout passed. */
     TIMED_OUT,
-    /** The target of a transfer is not a voter, or this member does not lead. */
+    /** A leadership transfer was refused, because the target is not a voter or this member is not
+     * the leader. */
     TRANSFER_REFUSED,
     /** The engine has stopped. */
     STOPPED,
@@ -24,14 +25,15 @@ public final class ConsensusException extends RuntimeException {
   private final Kind kind;
   private final boolean isLogLost;
 
-  /** Creates a failure; the message says what was expected, what was found and what to do. */
+  /** Creates the exception. The message should say what was expected, what was found and what to
+   * do. */
   public ConsensusException(Kind kind, String message) {
     super(message);
     this.kind = kind;
     this.isLogLost = false;
   }
 
-  /** Creates a failure with a cause. */
+  /** Creates the exception with an underlying cause. */
   public ConsensusException(Kind kind, String message, Throwable cause) {
     this(kind, message, cause, false);
   }
@@ -43,7 +45,7 @@ public final class ConsensusException extends RuntimeException {
     this.isLogLost = isLogLost;
   }
 
-  /** Creates a failure of kind {@link Kind#LOG} for which {@link #isLogLost} is true. */
+  /** Creates an exception of kind {@link Kind#LOG} for which {@link #isLogLost} is true. */
   public static ConsensusException logLost(String message, @Nullable Throwable cause) {
     return new ConsensusException(Kind.LOG, message, cause, true);
   }

@@ -86,7 +86,7 @@ public record ConsensusOptions(
   }
 
   /**
-   * An earlier name.
+   * An alias for {@link #forceNewCluster}.
    *
    * @deprecated use {@link #forceNewCluster}
    */
@@ -96,7 +96,7 @@ public record ConsensusOptions(
   }
 
   /**
-   * An earlier name.
+   * An alias for {@link #initialElectionTickAdvance}.
    *
    * @deprecated use {@link #initialElectionTickAdvance}
    */

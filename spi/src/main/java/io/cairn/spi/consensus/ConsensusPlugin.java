@@ -14,8 +14,8 @@ public interface ConsensusPlugin extends Plugin {
   Consensus create(PluginContext context, ConsensusOptions options);
 
   /**
-   * Returns an inspector for this engine's files. By default, every member is assumed to have had
-   * contact with other members.
+   * Returns an inspector for this engine's files. The default inspector always reports that the
+   * member has had contact with its peers.
    */
   default StoppedMember stoppedMember() {
     return _ -> true;

@@ -9,7 +9,7 @@ public enum DropReason {
   CHANGE_REFUSED,
   /** Leadership is being transferred, or this member has been removed. */
   DROPPED,
-  /** Another entry was committed in its place. */
+  /** A different entry was committed at the proposal's log index. */
   REPLACED,
   /** No leader was found in time. */
   NO_LEADER,

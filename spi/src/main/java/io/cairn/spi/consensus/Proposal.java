@@ -5,12 +5,12 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 
 /**
- * A command proposed for the log. The proposer's object is returned with the entry when the command
- * is applied (C3).
+ * A command proposed for the log. On the proposing member, this object is passed to the state
+ * machine with the committed entry (C3).
  */
 @ThreadSafe
 public interface Proposal {
-  /** The bytes to replicate; the same slice at every call. */
+  /** Returns the bytes to replicate. Every call returns the same slice. */
   Bytes payload();
 
   /**
@@ -23,7 +23,8 @@ public interface Proposal {
   }
 
   /**
-   * Reports that the proposal will not be returned in an entry. The engine calls this on one of its
+   * Reports that the engine has dropped this proposal, and will not pass this object to the state
+   * machine. The engine calls this on one of its
    * lanes, or within the proposing call if the proposal is refused at once. This method must return
    * quickly.
    */

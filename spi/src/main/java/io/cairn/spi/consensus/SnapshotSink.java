@@ -22,7 +22,7 @@ public interface SnapshotSink extends AutoCloseable {
   Bytes resumeFrom();
 
   /**
-   * Accepts the next part.
+   * Accepts the next snapshot part.
    *
    * @throws RuntimeException if the part is damaged or does not follow the previous part
    */

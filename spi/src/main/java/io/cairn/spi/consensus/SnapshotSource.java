@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("snapshot")
 public interface SnapshotSource extends AutoCloseable {
   /**
-   * Returns the next part, or null after the last part. A part is at most about 1 MiB. The state
+   * Returns the next snapshot part, or null after the last part. A part is at most about 1 MiB. The
+   * state
    * machine continues to apply entries meanwhile; the snapshot's log position is therefore fixed
    * only by the last parts.
    */
@@ -27,13 +28,14 @@ public interface SnapshotSource extends AutoCloseable {
   boolean fallsBehind();
 
   /**
-   * The position in the log of the snapshot that was sent.
+   * Returns the log position that the sent snapshot reflects.
    *
    * @throws IllegalStateException before {@link #next} has returned null
    */
   AppliedPoint point();
 
-  /** Releases the source's resources. This method may be called before the last part. */
+  /** Releases the source's resources. This method may be called before the whole snapshot has been
+   * read. */
   @Override
   void close();
 }

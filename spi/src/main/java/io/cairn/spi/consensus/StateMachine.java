@@ -50,7 +50,8 @@ public interface StateMachine {
   @OnLane("snapshot")
   SnapshotSink receiveSnapshot();
 
-  /** The highest index whose effects survive a power cut without the log (C10). */
+  /** The highest log index whose effects the state machine has stored durably. Entries up to this
+   * index need no replay after a power cut (C10). */
   @OnLane("any")
   long durableIndex();
 

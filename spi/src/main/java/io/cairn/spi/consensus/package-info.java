@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The contract of a consensus engine, which replicates commands to all members in one order.
+ * The contract of a consensus engine, which replicates commands to all members in the same order.
  *
  * <p>A {@link io.cairn.spi.consensus.Consensus} appends proposals to a replicated log and passes
  * the committed ones, in order, to a {@link io.cairn.spi.consensus.StateMachine}. The engine never

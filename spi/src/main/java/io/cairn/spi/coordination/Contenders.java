@@ -21,7 +21,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The contenders for a name, served in the order in which their keys were created. */
+/** Queues the clients that contend for a named lock or election. Contenders are served in the order
+ * in which their keys were created. */
 @ThreadSafe
 final class Contenders {
   /** The TTL of the lease that is granted automatically if the client supplies none. */
@@ -47,17 +48,17 @@ final class Contenders {
    */
   record Place(Bytes name, KeyValue own, boolean oldest, ResponseHeader header) {}
 
-  /** The range of the keys of all contenders for {@code name}. */
+  /** Returns the key range that holds all contenders for {@code name}. */
   static KeyRange keys(Bytes name) {
     return KeyRange.prefix(joined(name, SEPARATOR));
   }
 
-  /** The request for the oldest key in a range. */
+  /** Builds a request for the oldest key in a range. */
   static RangeRequest oldest(KeyRange keys) {
     return byCreation(keys, SortOrder.ASCEND, 0);
   }
 
-  /** The request for the newest contender that is older than {@code place}. */
+  /** Builds a request for the contender directly ahead of {@code place} in the queue. */
   static RangeRequest predecessor(Place place) {
     return byCreation(
         KeyRange.prefix(place.name()), SortOrder.DESCEND, place.own().createRevision() - 1);
@@ -69,8 +70,8 @@ final class Contenders {
   }
 
   /**
-   * Finds the position of a lease in the queue for {@code name}, and appends the lease if it is not
-   * queued.
+   * Returns a contender's position in the queue for {@code name}, adding the contender if
+   * necessary. The lease identifies the contender.
    */
   CompletionStage<Place> enter(Caller caller, Bytes name, long lease, Bytes value) {
     if (lease == 0) {
@@ -155,7 +156,8 @@ final class Contenders {
   }
 
   /**
-   * The condition that a key was created at {@code revision}; 0 means that the key does not exist.
+   * Builds a comparison that holds if {@code key} was created at {@code revision}. With revision 0,
+   * it holds if the key does not exist.
    */
   static Compare createdAt(Bytes key, long revision) {
     return new Compare(

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.coordination;
 
-/** A lock or an election was refused; the message is the one that etcd's clients expect. */
+/** Thrown when a lock or election request is refused. The message is the one that etcd's clients
+ * expect. */
 public final class CoordinationException extends RuntimeException {
-  /** A refusal with {@code message}. */
+  /** Creates the exception with the given message. */
   public CoordinationException(String message) {
     super(message, null, false, false);
   }

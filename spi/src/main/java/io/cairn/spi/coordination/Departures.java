@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class Departures {
   static final int IN_FLIGHT_MAX = 256;
 
-  /** The memory for the objects of a queued deletion, without its key and token. */
+  /** The memory overhead of a queued deletion, excluding its key and token. */
   private static final int DEPARTURE_BYTES = 384;
 
   private record Departure(
@@ -42,13 +42,13 @@ final class Departures {
 
   private final BiFunction<Caller, TxnRequest, CompletionStage<TxnResult>> txn;
 
-  // These fields are guarded by this.
+  // These fields are guarded by this object's lock.
   private final SequencedMap<Bytes, Departure> queue = new LinkedHashMap<>();
   private final Map<Bytes, Departure> inFlight = new LinkedHashMap<>();
 
   /**
-   * The number of deletions in flight. It exceeds the size of the map if several calls with the
-   * same lease have stopped waiting together.
+   * The number of deletions in flight. One key can have several, if calls with the same lease stop
+   * waiting together. This count can therefore exceed the number of keys being deleted.
    */
   private int inFlightCount;
 
@@ -110,7 +110,8 @@ final class Departures {
   private void sendQueued() {
     for (Departure next = take(); next != null; next = take()) {
       CompletableFuture<?> finished = send(next);
-      // Continue the loop after an immediate result, so that refusals do not cause recursion.
+      // If the deletion has already finished, continue in this loop. A callback would recurse once
+      // for each deletion that is refused immediately.
       if (!finished.isDone()) {
         var _ = finished.thenRun(this::sendQueued);
       }

@@ -25,7 +25,7 @@ public final class Elections {
   private final StoreService store;
   private final Contenders contenders;
 
-  /** Elections in {@code store}. */
+  /** Creates an election service that keeps its keys in {@code store}. */
   public Elections(StoreService store) {
     this.store = store;
     this.contenders = new Contenders(store);
@@ -41,10 +41,10 @@ public final class Elections {
    */
   public record Term(Bytes name, Bytes key, long revision, long lease) {}
 
-  /** A term that was won. */
+  /** The result of a successful campaign, with the new term of leadership. */
   public record Won(ResponseHeader header, Term term) {}
 
-  /** The value that the leader proclaims, with the leader's key. */
+  /** The leader's key and the value that the leader has proclaimed. */
   public record Leader(ResponseHeader header, KeyValue kv) {}
 
   /**
@@ -98,7 +98,7 @@ public final class Elections {
         });
   }
 
-  /** Ends a term, if it has not ended. */
+  /** Gives up leadership. This has no effect if the term has already ended. */
   public CompletionStage<TxnResult> resign(Caller caller, @Nullable Term term) {
     return term == null
         ? termMissing()
@@ -121,7 +121,7 @@ public final class Elections {
         new CoordinationException("\"leader\" field must be provided"));
   }
 
-  /** The current leader. */
+  /** Looks up the current leader of the named election. */
   public CompletionStage<Leader> leader(Caller caller, Bytes name) {
     return store
         .kv()

@@ -24,16 +24,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Delivers the changes of a range of keys, one change per request. */
+/** Delivers the changes to a key range, one for each call of {@link #next}. */
 @OnLane("executor of the call")
 final class KeyChanges implements AutoCloseable {
-  /** The memory for the objects of a change, without its key and value. */
+  /** The memory overhead of a buffered change, excluding its key and value. */
   private static final int CHANGE_BYTES = 160;
 
   private final Executor lane;
   private final WatchStream stream;
 
-  /** Changes that came in one message and have not been requested. */
+  /** The changes from the last watch message that {@link #next} has not returned yet. */
   private final Queue<Change> changes = new ArrayDeque<>();
 
   private final MemoryCharge charge;
@@ -42,14 +42,14 @@ final class KeyChanges implements AutoCloseable {
   private boolean closed;
 
   /**
-   * A change.
+   * A put or deletion of one key.
    *
    * @param header the header of the message that contained it
    * @param kv the key-value; for a deletion, only the key and the revision
    */
   record Change(ResponseHeader header, KeyValue kv, boolean deletion) {}
 
-  /** Watches {@code keys} from {@code revision} on, for {@code caller}. */
+  /** Watches {@code keys} on behalf of {@code caller}, starting at {@code revision}. */
   KeyChanges(WatchService watch, Caller caller, KeyRange keys, long revision) {
     this(watch, caller, caller.call(), keys, revision, false);
   }
@@ -78,7 +78,7 @@ final class KeyChanges implements AutoCloseable {
     lane.execute(this::pull);
   }
 
-  /** The next change. Only one call may be pending at a time. */
+  /** Returns the next change. Only one call may be pending at a time. */
   CompletionStage<Change> next() {
     CompletableFuture<Change> next = new CompletableFuture<>();
     asked = next;

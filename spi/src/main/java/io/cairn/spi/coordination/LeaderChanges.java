@@ -22,7 +22,8 @@ public final class LeaderChanges implements AutoCloseable {
   private final Caller caller;
   private final KeyRange contenders;
 
-  /** The changes of the current leader's key, or of all keys while there is no leader. */
+  /** The watch on the current leader's key. While there is no leader, it covers all keys of the
+   * election. */
   private @Nullable KeyChanges changes;
 
   private boolean closed;
@@ -33,7 +34,8 @@ public final class LeaderChanges implements AutoCloseable {
     this.contenders = contenders;
   }
 
-  /** The next leader or value. Only one call may be pending at a time. */
+  /** Waits for the next leader or the next proclaimed value. Only one call may be pending at a
+   * time. */
   public CompletionStage<Leader> next() {
     KeyChanges present = changes;
     return present == null ? search() : following(present);

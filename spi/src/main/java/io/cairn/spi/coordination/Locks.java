@@ -12,20 +12,21 @@ import io.cairn.spi.store.StoreService;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Locks that last as long as a lease, or until they are released. */
+/** Distributed locks. A lock is held until it is released, or until its lease expires or is
+ * revoked. */
 @ThreadSafe
 public final class Locks {
   private final StoreService store;
   private final Contenders contenders;
 
-  /** Locks in {@code store}. */
+  /** Creates a lock service that keeps its keys in {@code store}. */
   public Locks(StoreService store) {
     this.store = store;
     this.contenders = new Contenders(store);
   }
 
   /**
-   * A lock.
+   * A lock that has been acquired.
    *
    * @param key the key that exists as long as the lock is held; comparing it in a transaction makes
    *     a write depend on the lock
@@ -59,7 +60,8 @@ public final class Locks {
                     header -> new Held(header, place.own().key(), place.own().createRevision())));
   }
 
-  /** Releases a lock, or leaves its queue. */
+  /** Releases a lock. If the contender is still waiting for the lock, it is removed from the queue.
+   */
   public CompletionStage<DeleteResult> unlock(Caller caller, Bytes key) {
     return store.kv().delete(caller, new DeleteRequest(KeyRange.single(key), false));
   }

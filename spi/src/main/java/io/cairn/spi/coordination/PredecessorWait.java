@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until a contender is the oldest. This class watches the next older key, and searches again
+ * Waits until a contender is first in the queue for a lock or election. This class watches the key
+ * of the preceding contender, and searches again
  * when that key is deleted.
  *
  * <p>The steps are not chained into one future, so the memory of a wait does not grow with the

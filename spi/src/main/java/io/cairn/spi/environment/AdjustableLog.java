@@ -4,6 +4,6 @@ package io.cairn.spi.environment;
 /** A log whose level an operator can change while the member runs. */
 @ThreadSafe
 public interface AdjustableLog extends EventLog {
-  /** Writes events of level {@code least} and above from now on. */
+  /** Sets the minimum level of the events that are logged. */
   void setLevel(Level least);
 }

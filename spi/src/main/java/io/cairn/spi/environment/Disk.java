@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A directory tree of a member (X5, X6). Paths are relative, with {@code /} between names.
+ * A member's directory tree (X5, X6). Paths are relative, with {@code /} between names.
  *
  * <p><b>Threads.</b> Any thread that is never interrupted. An interrupt closes a file for all its
  * users. <b>Blocking.</b> Every method may block. <b>Failure.</b> {@link IOException}, whose
@@ -19,16 +19,16 @@ public interface Disk {
   /** Creates a file that does not exist yet. */
   DiskFile create(String path) throws IOException;
 
-  /** Whether there is a file or directory of that name. */
+  /** Whether a file or directory exists at {@code path}. */
   boolean exists(String path) throws IOException;
 
   /** Renames a file, replacing any existing file with the new name. */
   void rename(String from, String to) throws IOException;
 
-  /** Removes a file or an empty directory; succeeds if there is none. */
+  /** Removes a file or an empty directory. A missing path is not an error. */
   void remove(String path) throws IOException;
 
-  /** Creates a directory and its parents where they are missing. */
+  /** Creates a directory and any missing parents. An existing directory is not an error. */
   void createDirectories(String path) throws IOException;
 
   /** The names in a directory, sorted; empty if there is no such directory. */

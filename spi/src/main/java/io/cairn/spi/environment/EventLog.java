@@ -24,7 +24,7 @@ public interface EventLog {
   }
 
   /**
-   * A named value of an event.
+   * A named value that is attached to a log event.
    *
    * @param name the name, in lower case with hyphens; the same as in etcd's logs if etcd has the
    *     event
@@ -38,7 +38,7 @@ public interface EventLog {
   /** Writes one event. */
   void log(Level level, String message, Field... fields);
 
-  /** Shorthand for a field. */
+  /** Creates a {@link Field}. */
   static Field field(String name, Object value) {
     return new Field(name, value);
   }

@@ -5,13 +5,13 @@ package io.cairn.spi.environment;
 public final class InvariantViolation extends Error {
   private static final long serialVersionUID = 1L;
 
-  /** The message states what went wrong. */
+  /** Creates the error with a message that states what went wrong. */
   public InvariantViolation(String message) {
     super(message);
   }
 
   /**
-   * Throws unless {@code holds}.
+   * Throws an {@link InvariantViolation} if {@code holds} is false.
    *
    * @param expectation a clause that completes "expected that"; a constant, so that a check
    *     allocates nothing

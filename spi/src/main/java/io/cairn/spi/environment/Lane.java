@@ -10,9 +10,10 @@ package io.cairn.spi.environment;
  */
 @ThreadSafe
 public interface Lane {
-  /** The lane's name, as in metrics and thread names. */
+  /** The lane's name, which appears in metrics and thread names. */
   String name();
 
-  /** Runs {@code task} after all tasks submitted before. Ignored once the lane has stopped. */
+  /** Runs {@code task} after all previously submitted tasks. The task is ignored if the lane has
+   * stopped. */
   void execute(Runnable task);
 }

@@ -18,7 +18,7 @@ public final class LazyLane implements Supplier<Lane> {
   // This field is written once under the lock, and is read without the lock.
   private volatile @Nullable Lane lane;
 
-  /** Prepares a lane of {@code scheduler} without creating it. */
+  /** Creates the holder. The lane itself is obtained from {@code scheduler} on first use. */
   public LazyLane(Scheduler scheduler, String name) {
     this.scheduler = scheduler;
     this.name = name;

@@ -12,6 +12,6 @@ import java.lang.annotation.Target;
 @Retention(RetentionPolicy.CLASS)
 @Target({ElementType.TYPE, ElementType.METHOD})
 public @interface OnLane {
-  /** The lane's name, or a word for the owner, such as {@code caller}. */
+  /** The name of the lane or of the owner, for example {@code caller}. */
   String value();
 }

@@ -2,7 +2,8 @@
 package io.cairn.spi.environment;
 
 /**
- * A stream of random numbers with one owner; {@link #split} creates independent streams for others.
+ * A stream of random numbers that only one owner may use. Call {@link #split} to create an
+ * independent stream for another owner.
  */
 @OnLane("owner")
 public interface Rng {

@@ -45,7 +45,7 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
     return ScopedValue.where(CURRENT, this).call(work::get);
   }
 
-  /** The number of items to use for a batch that has {@code usual} items in production. */
+  /** Returns the scaled batch size, given the {@code usual} number of items in production. */
   public static int count(int usual) {
     return isUsed ? Math.min(usual, CURRENT.orElse(FULL).countMax) : usual;
   }

@@ -10,7 +10,7 @@ public interface Scheduler {
   /** Runs {@code task} on {@code lane} once at least {@code delayNanos} have passed. */
   Cancellable after(long delayNanos, Lane lane, Runnable task);
 
-  /** A task that has not run yet. */
+  /** A handle for cancelling a delayed task. */
   @ThreadSafe
   interface Cancellable {
     /** Cancels the task, unless it has already started. */

@@ -12,7 +12,7 @@ final class AgedBytes {
   /** The age at which a byte has its full weight. */
   static final int FULL_WEIGHT_TICKS = 64;
 
-  /** A tick has 2^24 ns, about 17 ms. */
+  /** Converts nanoseconds to ticks. A tick lasts 2^24 ns, about 17 ms. */
   private static final int TICK_SHIFT = 24;
 
   private long total;
@@ -53,14 +53,16 @@ final class AgedBytes {
     }
   }
 
-  /** The weighted sum. The weight of a byte grows with its age, from 1/64 to 1. */
+  /** Returns the number of held bytes, weighted by age. A byte's weight grows from 1/64 to 1 as it
+   * ages. */
   long weight(long nowNanos) {
     long tick = nowNanos >> TICK_SHIFT;
     var _ = advanceTo(tick);
     return total - current.bytes - previous.bytes + current.weight(tick) + previous.weight(tick);
   }
 
-  /** Returns the number of periods by which {@code tick} precedes the current period. */
+  /** Advances the current period if {@code tick} lies beyond it. Returns the age of {@code tick} in
+   * periods. */
   private long advanceTo(long tick) {
     long own = Math.floorDiv(tick, FULL_WEIGHT_TICKS);
     if (own > period) {

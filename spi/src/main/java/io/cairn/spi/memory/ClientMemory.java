@@ -20,7 +20,8 @@ import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
 /**
- * The limit on the memory that all client connections hold together, and the policy at that limit.
+ * Limits the total memory of all client connections, and decides what happens when the limit is
+ * reached.
  *
  * <p>With a plain limit, the first clients to fill the memory would lock all others out. The policy
  * therefore compares the <i>weight</i> of connections. The weight counts bytes by their age: a byte
@@ -72,19 +73,19 @@ public final class ClientMemory implements MetricSource {
   private final AtomicLong evictions = new AtomicLong();
   private final AtomicLong nextWarningNanos;
 
-  /** Set by the one thread that is choosing accounts to evict. */
+  /** Whether a thread is choosing accounts to evict. Only one thread at a time may do so. */
   private final AtomicBoolean isEvicting = new AtomicBoolean();
 
-  /** The open accounts. Guarded by its own lock. */
+  /** The open accounts. Access is synchronized on the set itself. */
   private final Set<MemoryAccount> accounts = new LinkedHashSet<>();
 
-  // The following fields are written rarely and read by every thread that settles a charge.
+  // The following fields are rarely written. Every thread that calls settle() reads them.
   private volatile long capacity;
   private volatile long reportedStep;
   private volatile LongConsumer listener = _ -> {};
 
   /**
-   * Creates a limit without accounts.
+   * Creates the memory limit, with no accounts open yet.
    *
    * @param capacity the limit in bytes, at least 1024
    * @param nanos a monotonic clock
@@ -190,7 +191,8 @@ public final class ClientMemory implements MetricSource {
     return weight > capacity / HEAVY_DIVISOR;
   }
 
-  /** Whether an account that would have {@code weight} may reserve {@code bytes} more. */
+  /** Whether an account may reserve {@code bytes} additional bytes. {@code weight} is the weight
+   * that the account would then have. */
   boolean admits(long bytes, long weight) {
     long limit = isHeavy(weight) ? lowWater() : capacity + capacity / 4;
     return usedBytes() + bytes <= limit;
@@ -230,7 +232,8 @@ public final class ClientMemory implements MetricSource {
     warn("refused a request", account);
   }
 
-  /** Applies the policy after reservations have changed. */
+  /** Enforces the memory limit after reservations have changed, evicting connections if necessary.
+   */
   void settle() {
     // Loop, because other threads keep charging memory during an eviction and leave the next
     // eviction to this thread.

@@ -8,8 +8,9 @@ import java.util.List;
 /**
  * Chooses the connections to close when clients exceed their memory limit.
  *
- * <p>Weight alone is not enough. When a pause of the member delays all requests, one small request
- * outweighs the large buffers that a flood of requests has just filled. Yet closing the small
+ * <p>A connection's weight (its memory, weighted by age) is not a sufficient criterion. A pause of
+ * the member ages all pending requests. One small, old request can then outweigh the large, new
+ * buffers of a request flood. Yet closing the small
  * request's connection frees almost nothing. Small connections are therefore exempt, up to a total
  * of 13/16 of the capacity. The oldest are exempted first. All other connections are closed in
  * order of decreasing weight.
@@ -20,7 +21,8 @@ final class EvictionChoice {
 
   private EvictionChoice() {}
 
-  /** The accounts to evict so that the remaining ones reserve at most {@code targetBytes}. */
+  /** Chooses the accounts to evict, so that the remaining ones reserve at most {@code targetBytes}.
+   */
   static List<MemoryAccount> of(List<Candidate> oldestFirst, long capacity, long targetBytes) {
     // The exempt amount is 13/16 of the capacity. That is more than the 3/4 that idle connections
     // may use, and less than the eviction target.

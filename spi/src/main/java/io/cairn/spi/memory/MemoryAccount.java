@@ -34,7 +34,7 @@ public final class MemoryAccount implements AutoCloseable {
   private final long fixedBytes;
   private final Runnable evict;
 
-  // Guarded by this, like the fields of the account's charges.
+  // This account's lock guards the following fields, and also the fields of its charges.
   private final AgedBytes held = new AgedBytes();
   private long reservedBytes = SPARE_BYTES;
 
@@ -58,7 +58,7 @@ public final class MemoryAccount implements AutoCloseable {
     this.lastChargeNanos = memory == null ? 0 : memory.nanos();
   }
 
-  /** Creates an empty charge that is released at the latest when the account is closed. */
+  /** Creates an empty charge. Closing the account releases the charge automatically. */
   public MemoryCharge newCharge() {
     return new MemoryCharge(this, false);
   }
@@ -84,7 +84,8 @@ public final class MemoryAccount implements AutoCloseable {
     return memory != null && memory.isHeavy(weight(memory.nanos()));
   }
 
-  /** Releases all charges except the lasting ones. Closing twice is harmless. */
+  /** Releases all charges except those created by {@link #newLastingCharge}. Closing twice is
+   * harmless. */
   @Override
   public void close() {
     if (memory == null) {
@@ -153,7 +154,8 @@ public final class MemoryAccount implements AutoCloseable {
         || memory.admits(missing, weight(memory.nanos()) + change / AgedBytes.FULL_WEIGHT_TICKS);
   }
 
-  /** Returns whether the reservation has changed. */
+  /** Adds {@code change} bytes to the charge, and returns whether the account's reservation has
+   * changed. */
   private boolean apply(ClientMemory memory, MemoryCharge charge, long change) {
     if (charge.bytes == 0) {
       lastChargeNanos = memory.nanos();
@@ -194,7 +196,8 @@ public final class MemoryAccount implements AutoCloseable {
                 this, reservedBytes(), weight(nowNanos), held.total() <= SMALL_BYTES));
   }
 
-  /** The time since the last charge began; negative if the account holds memory or is evicted. */
+  /** Returns the time since one of the account's charges last became non-empty. The result is
+   * negative if the account holds memory or has been evicted. */
   synchronized long idleNanos(long nowNanos) {
     return held.total() == 0 && !isEvicted ? nowNanos - lastChargeNanos : -1;
   }

@@ -20,7 +20,7 @@ public final class MemoryCharge implements AutoCloseable {
   private final MemoryAccount account;
   final boolean isLasting;
 
-  // Guarded by the account.
+  // These fields are guarded by the account's lock.
   long bytes;
   long startNanos;
 

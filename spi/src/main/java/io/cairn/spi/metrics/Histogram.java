@@ -16,14 +16,14 @@ public final class Histogram {
   private static final double NANOS_PER_SECOND = 1e9;
 
   /**
-   * The number of recorded units per published unit. It is a divisor, because division rounds
-   * better than multiplication.
+   * The number of recorded units per published unit, such as nanoseconds per second. Dividing by it
+   * is more accurate than multiplying by its reciprocal.
    */
   private final double divisor;
 
   private final double[] bounds;
 
-  /** The bounds in recorded units. */
+  /** The upper bounds of the buckets, in the unit in which values are recorded. */
   private final long[] limits;
 
   /** One counter per bound, and one more for values above all bounds. */
@@ -47,7 +47,7 @@ public final class Histogram {
   }
 
   /**
-   * A histogram of times, recorded in nanoseconds and published in seconds.
+   * Creates a histogram of durations, which are recorded in nanoseconds and published in seconds.
    *
    * @param first the first bound, in seconds; each further bound is twice the previous bound
    * @param count the number of bounds
@@ -57,7 +57,8 @@ public final class Histogram {
   }
 
   /**
-   * A histogram of arbitrary values, with {@code count} bounds that double from {@code first} on.
+   * Creates a histogram with {@code count} bucket bounds. The bounds start at {@code first} and
+   * double each time.
    *
    * @param divisor the number of recorded units in one unit of the bounds
    */
@@ -71,7 +72,7 @@ public final class Histogram {
     return new Histogram(divisor, bounds);
   }
 
-  /** A histogram of times with the given bounds in seconds, ascending. */
+  /** Creates a histogram of durations. The bucket bounds are in seconds, in ascending order. */
   public static Histogram ofSeconds(double... bounds) {
     return new Histogram(NANOS_PER_SECOND, bounds.clone());
   }
@@ -120,7 +121,8 @@ public final class Histogram {
   }
 
   /**
-   * Forwards each later value to {@code further}, on the thread that records it. Consumers that
+   * Registers a consumer for all values recorded from now on. The consumer runs on the recording
+   * thread. Consumers that
    * were registered earlier still receive each value.
    */
   public void forward(DoubleConsumer further) {

@@ -6,15 +6,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 
-/** All metric sources of one server, in the order in which the server's parts were started. */
+/** All metric sources of one server, in the order in which the server's components were started. */
 @ThreadSafe
 public final class MetricRegistry {
   private final List<MetricSource> sources = new CopyOnWriteArrayList<>();
 
-  /** Adds {@code part} if it publishes metrics and has not been added. */
+  /** Registers {@code part} if it is a {@link MetricSource} and is not registered yet. */
   @SuppressWarnings(
-      "ReferenceEquality") // Compare by identity, because equal sources may measure different
-  // parts.
+      "ReferenceEquality") // Equal sources may measure different components.
   public void add(Object part) {
     if (part instanceof MetricSource source && sources.stream().noneMatch(each -> each == part)) {
       sources.add(source);
@@ -22,7 +21,7 @@ public final class MetricRegistry {
   }
 
   /**
-   * Collects from all sources.
+   * Collects the metrics from all sources.
    *
    * @param failed called for a source that throws, with the exception; an {@link Error} is wrapped
    *     in an exception. The values that the source had already reported are kept.
@@ -34,8 +33,8 @@ public final class MetricRegistry {
       } catch (RuntimeException e) {
         failed.accept(source, e);
       } catch (Error e) {
-        // This happens if a class is missing from the runtime, for example. Metrics must never stop
-        // a member.
+        // A source can throw an Error, for example if a class is missing at run time. Metrics must
+        // never stop a member.
         failed.accept(source, new IllegalStateException(e.toString(), e));
       }
     }

@@ -4,7 +4,7 @@ package io.cairn.spi.metrics;
 import io.cairn.spi.environment.OnLane;
 
 /**
- * Receives the values of one collection.
+ * Receives the metric values during one scrape.
  *
  * <p>Labels are given as alternating names and values: {@code add(3, "method", "Put", "code",
  * "OK")}.
@@ -17,7 +17,7 @@ public interface MetricSink {
     /** Adds one value. */
     void add(double value, String... labels);
 
-    /** Adds an integer; values from 2<sup>53</sup> on lose precision. */
+    /** Adds an integer value. Values above 2<sup>53</sup> may lose precision. */
     default void add(long value, String... labels) {
       add((double) value, labels);
     }
@@ -40,8 +40,8 @@ public interface MetricSink {
   Distributions histogram(String name, String help);
 
   /**
-   * Reports a summary: the number of observations and their sum. A sink without such a type
-   * publishes two counters.
+   * Reports a summary: the number of observations and their sum. A sink that does not support
+   * summaries publishes two counters instead.
    */
   default void summary(String name, String help, double sum, long count) {
     counter(name + "_sum", help).add(sum);

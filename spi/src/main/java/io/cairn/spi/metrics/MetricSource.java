@@ -4,9 +4,10 @@ package io.cairn.spi.metrics;
 import io.cairn.spi.environment.ThreadSafe;
 
 /**
- * A part of the server that publishes metrics (M1-M4).
+ * A server component that publishes metrics (M1-M4).
  *
- * <p><b>Threads.</b> {@link #collect} is called on a dedicated lane, concurrently with the part's
+ * <p><b>Threads.</b> {@link #collect} is called on a dedicated lane, concurrently with the
+ * component's
  * other work. <b>Failure.</b> An exception is logged, and the other sources are still collected.
  */
 @ThreadSafe

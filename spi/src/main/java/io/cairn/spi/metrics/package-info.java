@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The contract for publishing metrics, for parts of a server and for plugins.
+ * The contract through which server components and plugins publish metrics.
  *
- * <p>A part keeps its counters in plain fields and reports the values on request. The part does not
+ * <p>A component keeps its counters in plain fields and reports the values on request. The
+ * component does not
  * know who reads the values. The reader is the server's endpoint {@code /metrics}, or the
- * OpenTelemetry SDK of a program that embeds the server. A part without metrics need not implement
+ * OpenTelemetry SDK of a program that embeds the server. A component without metrics need not
+ * implement
  * anything. The server looks for the interface {@link MetricSource} on engines, consensus, networks
  * and transports, and takes further sources from the distribution's Dagger modules ({@code @IntoSet
  * MetricSource}).

@@ -30,7 +30,8 @@ public interface MemberNetwork extends PeerNetwork {
   void expectCertificatesFor(String name);
 
   /**
-   * Responds to {@link #ask} with {@code description} until {@link #start}. Without this call, or
+   * Sets the response to {@link #ask} requests that arrive before {@link #start} is called. Without
+   * this call, or
    * if the network ignores this call, such requests fail.
    */
   default void describeUntilStart(Bytes description) {}

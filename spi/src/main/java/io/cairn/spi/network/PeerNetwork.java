@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public interface PeerNetwork {
-  /** The purpose of a message; each channel has its own connection and bounds. */
+  /** The kind of traffic that a message belongs to. Each channel has its own connection and limits.
+   */
   enum Channel {
     /** Raft messages. */
     CONSENSUS,
@@ -37,7 +38,7 @@ public interface PeerNetwork {
     void received(long from, Bytes message);
   }
 
-  /** Responds to requests of other members. */
+  /** Responds to requests from other members. */
   @FunctionalInterface
   interface Responder {
     /** Responds to one request; the stage may fail. */
@@ -57,7 +58,7 @@ public interface PeerNetwork {
     CompletionStage<Bytes> respond(Predicate<String> isCertifiedFor, Bytes request);
   }
 
-  /** Observes connections. */
+  /** Observes the state of the connections to peers. */
   @OnLane("network")
   interface Watcher {
     /**
@@ -84,7 +85,7 @@ public interface PeerNetwork {
     void refused(long member, Refusal refusal);
   }
 
-  /** Why a member refuses another. */
+  /** The reason why a member refuses a connection from a peer. */
   enum Refusal {
     /** The refused member has been removed from the cluster ({@link #forget}). */
     REMOVED,
@@ -112,7 +113,8 @@ public interface PeerNetwork {
     @Nullable String refuses(long member, long incarnation, long boot);
 
     /**
-     * The reason to refuse a peer that may have {@linkplain PeerNetwork#present presented the
+     * Returns the reason to refuse a peer, or null to accept the peer. The peer may have
+     * {@linkplain PeerNetwork#present presented the
      * history of its data directory}.
      *
      * @param evidence the history that the peer has presented; empty if it presents none
@@ -139,16 +141,18 @@ public interface PeerNetwork {
   /** How long the connection to another member has been up, or {@link #DISCONNECTED}. */
   long connectedNanos(long member);
 
-  /** Sends a message, or drops it. */
+  /** Sends a message on a best-effort basis. The message may be dropped. */
   void send(long member, Channel channel, Bytes message);
 
   /** Sends a request; the stage fails if there is no response within {@code timeoutNanos}. */
   CompletionStage<Bytes> request(long member, Bytes request, long timeoutNanos);
 
-  /** Registers the only receiver of a channel. Call it before any message can arrive. */
+  /** Registers the receiver for a channel, which can have only one. Call this method before any
+   * message can arrive. */
   void receive(Channel channel, Receiver receiver);
 
-  /** Registers the only responder. Call it before any request can arrive. */
+  /** Registers the responder for peer requests. There can be only one. Call this method before any
+   * request can arrive. */
   void respond(Responder responder);
 
   /**
@@ -158,7 +162,8 @@ public interface PeerNetwork {
   void watch(Watcher watcher);
 
   /**
-   * Registers the gate, which may be called on any thread. Register it before the first connection.
+   * Registers the {@link Gate} that decides which peers may connect. The gate may be called on any
+   * thread. Register it before the first connection.
    */
   void admit(Gate gate);
 
@@ -176,7 +181,7 @@ public interface PeerNetwork {
    */
   void describe(Supplier<Bytes> description);
 
-  /** Requests the description ({@link #describe}) of the member at a peer URL. */
+  /** Requests the {@linkplain #describe cluster description} from the member at a peer URL. */
   CompletionStage<Bytes> ask(String url, long timeoutNanos);
 
   /**

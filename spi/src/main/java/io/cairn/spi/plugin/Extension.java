@@ -4,15 +4,18 @@ package io.cairn.spi.plugin;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.StoreService;
 
-/** A part that runs alongside the store, or that other plugins find by its type. */
+/** A component that runs alongside the store, or that provides a service which other plugins look
+ * up by type. */
 @ThreadSafe
 public interface Extension {
   /**
-   * Starts the part once the store has recovered its state. The cluster may have no leader yet.
+   * Starts the extension once the store has recovered its state. The cluster may have no leader
+   * yet.
    * This method must not wait for a leader.
    */
   default void start(StoreService store) {}
 
-  /** Stops a part that has been started, while the store still runs. */
+  /** Stops the extension. The server calls this only for a started extension, and before stopping
+   * the store. */
   default void stop() {}
 }

@@ -4,9 +4,10 @@ package io.cairn.spi.plugin;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.Optional;
 
-/** A plugin of the kind {@code EXTENSION}. All extensions of a server run. */
+/** A plugin of the kind {@code EXTENSION}. A server runs all of its extensions. */
 @ThreadSafe
 public interface ExtensionPlugin extends Plugin {
-  /** Creates the extension; empty if its options switch it off. */
+  /** Creates the extension. Returns an empty value if this plugin's options disable the extension.
+   */
   Optional<Extension> create(PluginContext context);
 }

@@ -5,15 +5,15 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.util.List;
 
 /**
- * Reports the problems of a part. If a plugin's part implements this interface, the server runs the
- * check (P9).
+ * Reports a component's problems. If a plugin creates a component that implements this interface,
+ * the server runs the check (P9).
  */
 @ThreadSafe
 public interface HealthCheck {
   /** The current problems; empty if all is well. This method must not block. */
   List<Problem> problems();
 
-  /** The consequence of a problem. */
+  /** How seriously a problem affects the member. */
   enum Severity {
     /** The member serves its clients, but an operator should act. */
     WARNING,

@@ -5,8 +5,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * An option of the server. It is a flag, an environment variable, a key of the configuration file
- * and an entry of the help (P7).
+ * A server option. It can be set by a flag, an environment variable or the configuration file, and
+ * it appears in the help text (P7).
  *
  * @param name the name, without leading hyphens
  * @param type the type of the value, which the server checks
@@ -52,27 +52,27 @@ public record Option(
     }
   }
 
-  /** An option that has an effect and is not secret. */
+  /** Creates an ordinary option, which is neither ignored nor secret. */
   public static Option of(String name, Type type, String defaultValue, String help) {
     return new Option(name, type, defaultValue, help, false, "");
   }
 
-  /** A string that is empty by default. */
+  /** Creates a string option that is empty by default. */
   public static Option text(String name, String help) {
     return of(name, Type.TEXT, "", help);
   }
 
-  /** A switch that is off by default. */
+  /** Creates a boolean option that is false by default. */
   public static Option flag(String name, String help) {
     return of(name, Type.BOOL, "false", help);
   }
 
-  /** An integer that is not negative. */
+  /** Creates an option whose value is a non-negative integer. */
   public static Option number(String name, long defaultValue, String help) {
     return of(name, Type.UNSIGNED, Long.toString(defaultValue), help);
   }
 
-  /** This option with a value that is hidden in the log. */
+  /** Returns a copy of this option whose value is hidden in the log. */
   public Option asSecret() {
     return new Option(name, type, defaultValue, help, true, ignoredBecause);
   }

@@ -5,10 +5,11 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.util.List;
 
 /**
- * A part of a server that a distribution lists, or that an operator adds as a jar (P1-P9).
+ * Provides a server component. A plugin is either built into a distribution or added by an operator
+ * as a jar (P1-P9).
  *
  * <p>A plugin implements the subinterface of its {@linkplain PluginDescriptor.Kind kind}. That
- * subinterface has the method that creates the actual part.
+ * subinterface has the method that creates the component.
  */
 @ThreadSafe
 public interface Plugin {

@@ -13,12 +13,12 @@ import java.util.Optional;
  *
  * <p>Every member offers {@link EventLog}, {@link Scheduler}, {@link TimeSource}, {@code Rng},
  * {@code Disk}, {@code ProcessExit}, {@code ClientMemory}, {@code MetricRegistry}, {@code
- * RequestTracer} and {@link PluginRegistry}. It also offers the parts that its plugins create:
+ * RequestTracer} and {@link PluginRegistry}. It also offers the components that its plugins create:
  * {@code TlsProvider}, {@code PeerNetwork}, each {@code PasswordCheck} and each {@link Extension}.
  */
 @ThreadSafe
 public interface PluginContext {
-  /** A context with fixed services, for tools and tests. */
+  /** Creates a context with a fixed set of services, for tools and tests. */
   static PluginContext of(Settings settings, Object... services) {
     List<Object> offered = List.of(services);
     return new PluginContext() {
@@ -37,16 +37,17 @@ public interface PluginContext {
   /** The values of all options. */
   Settings settings();
 
-  /** All services of a type. Call this while the plugin creates its part, not later. */
+  /** Returns all services of the given type. Call this only while the plugin is creating its
+   * component. */
   <T> List<T> all(Class<T> type);
 
-  /** The service of a type, if there is one. */
+  /** Returns the service of the given type, if there is one. */
   default <T> Optional<T> find(Class<T> type) {
     return all(type).stream().findFirst();
   }
 
   /**
-   * The service of a type.
+   * Returns the service of the given type.
    *
    * @throws IllegalStateException if there is none
    */
@@ -56,7 +57,7 @@ public interface PluginContext {
             () -> new IllegalStateException("this distribution has no " + type.getSimpleName()));
   }
 
-  /** The heap memory of the whole member, from which a part derives the limits of its caches. */
+  /** The heap size of the whole member. Components derive their cache limits from it. */
   default long heapBytes() {
     return Runtime.getRuntime().maxMemory();
   }

@@ -43,7 +43,7 @@ public record PluginDescriptor(
     EXTENSION
   }
 
-  /** Checks the name and orders the capabilities. */
+  /** Validates the name and sorts the capabilities. */
   public PluginDescriptor {
     if (!name.matches("[a-z0-9-]+")) {
       throw new IllegalArgumentException(

@@ -22,7 +22,7 @@ public final class PluginRegistry {
   private final List<Entry> running = new CopyOnWriteArrayList<>();
   private final List<Map.Entry<String, HealthCheck>> checks = new CopyOnWriteArrayList<>();
 
-  /** Records that a plugin runs. */
+  /** Registers a plugin as running. */
   public void add(Entry plugin) {
     running.add(plugin);
   }
@@ -38,7 +38,8 @@ public final class PluginRegistry {
   }
 
   /**
-   * Runs all checks, and returns their problems by name. A check that throws is reported as a
+   * Runs all checks, and returns the problems grouped by check name. A check that throws is
+   * reported as a
    * warning.
    */
   public Map<String, List<HealthCheck.Problem>> health() {

@@ -26,35 +26,36 @@ public interface Settings {
    */
   boolean isFromFile();
 
-  /** The value of an option of any type. */
+  /** Returns an option's value as a string, whatever the option's type. */
   String text(String name);
 
-  /** The value of a switch. */
+  /** Returns the value of a boolean option. */
   default boolean isTrue(String name) {
     return text(name).equals("true");
   }
 
-  /** The value of an integer. */
+  /** Returns the value of an integer option. */
   default long number(String name) {
     return Long.parseLong(text(name));
   }
 
-  /** The value of a duration, in nanoseconds. */
+  /** Returns the value of a duration option, in nanoseconds. */
   default long nanos(String name) {
     return parseNanos(text(name));
   }
 
-  /** Parses a duration in Go's syntax that is part of a value. */
+  /** Parses a duration in Go's syntax. Use this method if the duration is only part of an option's
+   * value. */
   long parseNanos(String duration);
 
-  /** The parts of a value that is separated by commas. */
+  /** Splits an option's comma-separated value into a list. */
   default List<String> words(String name) {
     return text(name).isEmpty()
         ? List.of()
         : Stream.of(text(name).split(",", -1)).map(String::strip).toList();
   }
 
-  /** The file that an option names, unless its value is empty. */
+  /** Returns an option's value as a path, or nothing if the value is empty. */
   default Optional<Path> path(String name) {
     return Optional.of(text(name)).filter(text -> !text.isEmpty()).map(Path::of);
   }

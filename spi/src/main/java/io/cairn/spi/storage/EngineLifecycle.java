@@ -19,15 +19,15 @@ public final class EngineLifecycle {
 
   private final Pins pins;
 
-  /** The lock is fair, so that commits can run between the steps of reclaiming space. */
+  /** The lock is fair, so that commits are not starved while the engine reclaims space in steps. */
   private final ReentrantLock writing = new ReentrantLock(true);
 
   /** The reason why all work is refused, or null. Written under the lock, read by any thread. */
   private volatile @Nullable String refusal;
 
   /**
-   * Starts with one pin (a counted reference), which the engine holds. {@code release} runs once,
-   * in the last {@link #unpin}.
+   * Creates the lifecycle with one pin (a counted reference), which the engine holds. {@code
+   * release} runs once, when the last pin is released.
    */
   public EngineLifecycle(Runnable release) {
     this.pins = new Pins(release);
@@ -53,7 +53,8 @@ public final class EngineLifecycle {
     }
   }
 
-  /** Takes a pin and opens a view. Closing the view must call {@link #unpin}. */
+  /** Pins the engine's resources and opens a view. The view must call {@link #unpin} when it is
+   * closed. */
   public <E extends Exception> StorageView view(ViewOpener<E> opener) throws E {
     pin();
     StorageView view = null;
@@ -67,7 +68,8 @@ public final class EngineLifecycle {
     }
   }
 
-  /** Takes the write lock for work whose failure leaves the engine usable. */
+  /** Takes the write lock. Unlike with {@link #write}, a failure under this lock leaves the engine
+   * usable. */
   public void lock() {
     writing.lock();
     String why = refusal;
@@ -82,7 +84,7 @@ public final class EngineLifecycle {
     writing.unlock();
   }
 
-  /** Keeps the engine's resources until {@link #unpin}. */
+  /** Prevents the engine's resources from being released until {@link #unpin} is called. */
   public void pin() {
     requireUsable();
     if (!pins.pin()) {
@@ -90,7 +92,7 @@ public final class EngineLifecycle {
     }
   }
 
-  /** Releases a pin. */
+  /** Releases one reference to the engine's resources. */
   public void unpin() {
     pins.unpin();
   }
@@ -124,14 +126,15 @@ public final class EngineLifecycle {
     }
   }
 
-  /** Work that changes the engine, and may throw the exception of the engine's library. */
+  /** An operation that modifies the engine. {@code E} is the exception type of the underlying
+   * storage library. */
   @FunctionalInterface
   public interface Write<E extends Exception> {
-    /** Does the work. */
+    /** Runs the operation. */
     void run() throws E;
   }
 
-  /** Opens a view, and may throw the exception of the engine's library. */
+  /** Opens a view. {@code E} is the exception type of the underlying storage library. */
   @FunctionalInterface
   public interface ViewOpener<E extends Exception> {
     /** Returns the new view. */

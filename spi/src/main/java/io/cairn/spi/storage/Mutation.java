@@ -3,7 +3,7 @@ package io.cairn.spi.storage;
 
 import io.cairn.spi.store.Bytes;
 
-/** One change of a commit. The engine may use the bytes only until the commit returns. */
+/** One change within a commit. The engine may use the bytes only until the commit returns. */
 public sealed interface Mutation {
   /** The table that changes. */
   Table table();

@@ -18,21 +18,23 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @ThreadSafe
 public final class Pins {
-  /** Zero means permanently released. Changed by any thread, with atomic operations only. */
+  /** The reference count. Zero means that the object has been released permanently. Any thread may
+   * update the count atomically. */
   private final AtomicInteger count = new AtomicInteger(1);
 
-  /** Set once, by {@link #close}; read by {@link #pin}. */
+  /** Whether {@link #close} has been called. If so, {@link #pin} refuses new pins. */
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private final Runnable release;
 
-  /** Starts with one pin, the owner's; {@code release} runs once, in the last {@link #unpin}. */
+  /** Creates the count with one pin, which the owner holds. {@code release} runs once, when the
+   * last pin is released. */
   public Pins(Runnable release) {
     this.release = release;
   }
 
   /**
-   * Takes a pin.
+   * Takes a pin, which keeps the object from being released.
    *
    * @return false if the owner has called {@link #close} or the object has been released; the
    *     caller holds no pin then
@@ -63,7 +65,7 @@ public final class Pins {
     return closed.get();
   }
 
-  /** Releases a pin of the caller. */
+  /** Releases a pin that the caller holds. */
   public void unpin() {
     if (count.decrementAndGet() == 0) {
       release.run();

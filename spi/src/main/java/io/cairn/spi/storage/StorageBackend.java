@@ -23,13 +23,14 @@ public interface StorageBackend extends Plugin {
   @Override
   PluginDescriptor descriptor();
 
-  /** Returns the backend that one member uses. A backend that has options reads them here. */
+  /** Returns this backend, configured for one member. A backend that has options reads them here.
+   */
   default StorageBackend configure(PluginContext context) {
     return this;
   }
 
   /**
-   * Opens the engine in {@link StorageOptions#directory}, creating what is missing.
+   * Opens the engine in {@link StorageOptions#directory}, creating any missing files and tables.
    *
    * @throws StorageException if the engine cannot be opened. In that case nothing is left open
    */

@@ -21,11 +21,12 @@ import java.util.List;
  */
 @ThreadSafe
 public interface StorageEngine extends AutoCloseable {
-  /** A stable view of everything committed so far (S2). */
+  /** Opens a stable view of everything committed so far (S2). */
   StorageView view();
 
   /**
-   * Applies all of {@code batch}, in order, or none of it (S3). Until the next barrier, a crash may
+   * Applies the mutations in {@code batch} atomically and in order (S3). Until the next barrier, a
+   * crash may
    * lose the batch (S4).
    */
   void commit(List<Mutation> batch);
@@ -42,7 +43,7 @@ public interface StorageEngine extends AutoCloseable {
    */
   void reclaim();
 
-  /** Releases everything (S11). */
+  /** Closes the engine and releases all its resources (S11). */
   @Override
   void close();
 }

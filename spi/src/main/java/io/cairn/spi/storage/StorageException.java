@@ -20,22 +20,23 @@ public abstract sealed class StorageException extends RuntimeException {
   public static final class Full extends StorageException {
     private static final long serialVersionUID = 1L;
 
-    /** The message names the file or directory. */
+    /** Creates the exception. The message should name the file or directory. */
     public Full(String message, Throwable cause) {
       super(message, cause);
     }
   }
 
-  /** Stored data is not what was written, or not in a form that this engine reads (S8, S12). */
+  /** The stored data is corrupt, or is in a format that this engine cannot read (S8, S12). */
   public static final class Damaged extends StorageException {
     private static final long serialVersionUID = 1L;
 
-    /** The message names the file or table. */
+    /** Creates the exception. The message should name the file or table. */
     public Damaged(String message) {
       super(message);
     }
 
-    /** The message names the file or table, and includes the engine's message. */
+    /** Creates the exception. The message should name the file or table, and include the engine's
+     * own error message. */
     public Damaged(String message, Throwable cause) {
       super(message, cause);
     }
@@ -45,12 +46,13 @@ public abstract sealed class StorageException extends RuntimeException {
   public static final class InUse extends StorageException {
     private static final long serialVersionUID = 1L;
 
-    /** The message names the directory. */
+    /** Creates the exception. The message should name the directory. */
     public InUse(String message) {
       super(message);
     }
 
-    /** The message names the directory, and includes the engine's message. */
+    /** Creates the exception. The message should name the directory, and include the engine's own
+     * error message. */
     public InUse(String message, Throwable cause) {
       super(message, cause);
     }
@@ -60,17 +62,17 @@ public abstract sealed class StorageException extends RuntimeException {
   public static final class Refused extends StorageException {
     private static final long serialVersionUID = 1L;
 
-    /** The message says what is closed, or what has failed. */
+    /** Creates the exception. The message should say what is closed or what has failed. */
     public Refused(String message) {
       super(message);
     }
   }
 
-  /** Reading or writing failed in any other way. */
+  /** A read or write failed for a reason that no other subclass covers. */
   public static final class Failed extends StorageException {
     private static final long serialVersionUID = 1L;
 
-    /** The message says what was being done, and where. */
+    /** Creates the exception. The message should say which operation failed, and where. */
     public Failed(String message, Throwable cause) {
       super(message, cause);
     }

@@ -29,12 +29,12 @@ public record StorageOptions(
   /** The longest key that an engine must accept, in bytes (S1). */
   public static final int KEY_BYTES_MAX = 255;
 
-  /** The number of open files that is enough for every engine. */
+  /** The lowest allowed limit on open files. Every engine can work within this limit. */
   public static final int OPEN_FILES_MIN = 32;
 
   private static final int OPEN_FILES_DEFAULT = 256;
 
-  /** Copies the list and checks the range. */
+  /** Copies the list of tables and validates {@code openFilesMax}. */
   public StorageOptions {
     tables = List.copyOf(tables);
     if (openFilesMax < OPEN_FILES_MIN) {

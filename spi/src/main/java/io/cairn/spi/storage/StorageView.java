@@ -32,12 +32,13 @@ public interface StorageView extends AutoCloseable {
   void get(Table table, List<Bytes> keys, Found found);
 
   /**
-   * A cursor over the keys from {@code from} (inclusive) to {@code to} (exclusive) in order (S5).
+   * Opens a cursor over the keys from {@code from} (inclusive) to {@code to} (exclusive) in order
+   * (S5).
    * An empty {@code to} means that there is no upper bound.
    */
   Cursor scan(Table table, Bytes from, Bytes to);
 
-  /** A cursor over the same keys as {@link #scan}, in reverse order (S5). */
+  /** Opens a cursor over the same keys as {@link #scan}, in reverse order (S5). */
   Cursor scanReverse(Table table, Bytes from, Bytes to);
 
   @Override

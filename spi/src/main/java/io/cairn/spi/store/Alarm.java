@@ -10,11 +10,11 @@ package io.cairn.spi.store;
 public record Alarm(long memberId, Kind kind) {
   /** The kinds of alarms. */
   public enum Kind {
-    /** No alarm; in a request: all kinds. */
+    /** No alarm. In a request, this value selects all kinds of alarms. */
     NONE,
     /** A member has reached its quota. */
     NOSPACE,
-    /** The data of members differs. */
+    /** The members' data is inconsistent. */
     CORRUPT,
     /** An unknown enum value (V10). */
     UNKNOWN

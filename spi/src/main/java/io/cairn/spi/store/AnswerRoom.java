@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The memory account of one call's response. All accounts share one bound.
+ * Accounts for the memory that one call's response uses. All such accounts share one limit.
  *
  * <p>The account belongs to the transport, which knows when a response has been sent. The store
  * reserves memory from the account while collecting the data of a large response. All reservations
@@ -35,7 +35,7 @@ public interface AnswerRoom {
 
         @Override
         public void giveBack(long bytes) {
-          // Nothing is counted.
+          // This account does not track reservations, so there is nothing to release.
         }
 
         @Override
@@ -50,7 +50,8 @@ public interface AnswerRoom {
       };
 
   /**
-   * Reserves {@code bytes} more without waiting, for data that cannot be read again later, such as
+   * Reserves additional memory without waiting. Use this method for data that cannot be read again
+   * later, such as
    * the result of a write. The call may exceed the shared bound if no other call has a reservation.
    *
    * @return false if there is not enough memory, or the call has ended; nothing is reserved then
@@ -58,7 +59,8 @@ public interface AnswerRoom {
   boolean take(long bytes);
 
   /**
-   * Reserves {@code bytes} more without waiting, for data that can be read again later. Calls that
+   * Reserves additional memory without waiting. Use this method for data that can be read again
+   * later. Calls that
    * {@link #await} memory have priority, and the shared limit is never exceeded.
    *
    * @return false if there is not enough memory; nothing is reserved then
@@ -79,8 +81,9 @@ public interface AnswerRoom {
 
   /**
    * Releases the whole reservation and waits until the call may return its result in parts. The
-   * call may then hold two parts at a time without a reservation. Completes on any thread. Fails
-   * with {@link Reason.ResponsesExhausted} if too many calls wait already, and with {@link
+   * call may then hold two parts at a time without a reservation. The stage completes on any
+   * thread. It fails with {@link Reason.ResponsesExhausted} if too many calls are already waiting,
+   * and with {@link
    * Reason.CallCanceled} if the call ends first.
    */
   CompletionStage<Void> awaitTurn();

@@ -6,7 +6,7 @@ public final class ApiVersion {
   /** The version that a server reports. */
   public static final String SERVER = "3.7.1";
 
-  /** The version that a cluster of such servers agrees on. */
+  /** The cluster version when all members report the version {@link #SERVER}. */
   public static final String CLUSTER = "3.7.0";
 
   /** The version of the storage format that a server reports. */

@@ -16,7 +16,7 @@ public sealed interface AuthRequest {
 
   /** Requests a token. */
   record Authenticate(String name, String password) implements AuthRequest {
-    /** Omits the password. */
+    /** Returns a description that omits the password. */
     @Override
     public String toString() {
       return "Authenticate[name=" + name + "]";
@@ -25,14 +25,14 @@ public sealed interface AuthRequest {
 
   /** Adds a user. */
   record UserAdd(String name, String password, boolean noPassword) implements AuthRequest {
-    /** Omits the password. */
+    /** Returns a description that omits the password. */
     @Override
     public String toString() {
       return "UserAdd[name=" + name + ", noPassword=" + noPassword + "]";
     }
   }
 
-  /** Shows a user. */
+  /** Returns a user's roles. */
   record UserGet(String name) implements AuthRequest {}
 
   /** Lists users. */
@@ -43,7 +43,7 @@ public sealed interface AuthRequest {
 
   /** Changes a password. */
   record UserChangePassword(String name, String password) implements AuthRequest {
-    /** Omits the password. */
+    /** Returns a description that omits the password. */
     @Override
     public String toString() {
       return "UserChangePassword[name=" + name + "]";
@@ -59,7 +59,7 @@ public sealed interface AuthRequest {
   /** Adds a role. */
   record RoleAdd(String name) implements AuthRequest {}
 
-  /** Shows a role. */
+  /** Returns a role's permissions. */
   record RoleGet(String name) implements AuthRequest {}
 
   /** Lists roles. */

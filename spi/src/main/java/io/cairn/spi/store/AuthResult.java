@@ -5,10 +5,10 @@ import java.util.List;
 
 /** The outcome of an {@link AuthRequest}. */
 public sealed interface AuthResult {
-  /** The header. */
+  /** The response header. */
   ResponseHeader header();
 
-  /** This result with another header. */
+  /** Returns a copy of this result with the given header. */
   default AuthResult withHeader(ResponseHeader other) {
     return switch (this) {
       case Done _ -> new Done(other);
@@ -25,9 +25,9 @@ public sealed interface AuthResult {
   /** Whether authentication is enabled, and the auth revision. */
   record Status(ResponseHeader header, boolean enabled, long authRevision) implements AuthResult {}
 
-  /** A token. */
+  /** The token that a successful login returns. */
   record Token(ResponseHeader header, String token) implements AuthResult {
-    /** Omits the token. */
+    /** Returns a description that omits the token. */
     @Override
     public String toString() {
       return "Token[header=" + header + "]";

@@ -20,10 +20,10 @@ public interface BackupStream extends AutoCloseable {
    */
   record Chunk(long remainingBytes, Bytes data, boolean last) {}
 
-  /** The next chunk. */
+  /** Returns the next chunk of the backup. */
   CompletionStage<Chunk> next();
 
-  /** Discards the rest. */
+  /** Closes the stream and discards any unread chunks. */
   @Override
   void close();
 }

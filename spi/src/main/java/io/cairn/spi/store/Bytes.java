@@ -22,7 +22,7 @@ import java.util.Objects;
  */
 public final class Bytes implements Comparable<Bytes> {
 
-  /** The slice of no bytes. */
+  /** The empty slice. */
   public static final Bytes EMPTY = new Bytes(new byte[0], 0, 0);
 
   private final byte[] array;
@@ -95,7 +95,8 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
-   * The bytes from {@code from} (inclusive) to {@code to} (exclusive), sharing the array.
+   * Returns the bytes from {@code from} (inclusive) to {@code to} (exclusive). The result shares
+   * this slice's backing array.
    *
    * @throws IndexOutOfBoundsException if they do not lie within the slice
    */
@@ -116,12 +117,13 @@ public final class Bytes implements Comparable<Bytes> {
             prefix.offset + prefix.length);
   }
 
-  /** A fresh array with the bytes. */
+  /** Copies the bytes into a new array. */
   public byte[] toByteArray() {
     return Arrays.copyOfRange(array, offset, offset + length);
   }
 
-  /** The same bytes, backed by an array that holds nothing else. */
+  /** Returns an equal slice whose backing array holds no other bytes. The bytes are copied if
+   * necessary. */
   public Bytes compact() {
     return array.length == length ? this : of(toByteArray());
   }
@@ -140,7 +142,7 @@ public final class Bytes implements Comparable<Bytes> {
     return ByteBuffer.wrap(array, offset, length).slice().asReadOnlyBuffer();
   }
 
-  /** The bytes as UTF-8 text; malformed sequences become the replacement character. */
+  /** Decodes the bytes as UTF-8. Malformed sequences become the replacement character. */
   public String toUtf8() {
     return new String(array, offset, length, StandardCharsets.UTF_8);
   }

@@ -59,7 +59,7 @@ public record Caller(
     AnswerRoom room();
 
     /**
-     * The account that is charged for the store's memory use on behalf of the caller, such as for
+     * The account that is charged when the store holds memory for the caller, for example for
      * watchers.
      */
     default MemoryAccount memory() {
@@ -82,7 +82,7 @@ public record Caller(
     }
   }
 
-  /** Omits the token. */
+  /** Returns a description that omits the token. */
   @Override
   public String toString() {
     return "Caller[certificateName=" + certificateName + ", hasToken=" + (token != null) + "]";

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletionStage;
 /** The membership of the cluster (V6-V10). */
 @ThreadSafe
 public interface ClusterService {
-  /** The members, ascending by id. */
+  /** The cluster's members, in ascending order of ID. */
   record Members(ResponseHeader header, List<Member> members) {}
 
-  /** The member added, and all members. */
+  /** The result of adding a member: the new member and the full member list. */
   record Added(ResponseHeader header, Member member, List<Member> members) {}
 
   /** Adds a member. */

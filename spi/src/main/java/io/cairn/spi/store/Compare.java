@@ -2,7 +2,7 @@
 package io.cairn.spi.store;
 
 /**
- * A comparison of a transaction.
+ * A comparison in a transaction's condition.
  *
  * @param result the required relation between the stored value and the operand
  * @param target what is compared
@@ -13,19 +13,19 @@ public record Compare(Result result, Target target, KeyRange range, Operand oper
 
   /** The relation that must hold. */
   public enum Result {
-    /** Equal. */
+    /** The stored value equals the operand. */
     EQUAL,
-    /** The stored value is greater. */
+    /** The stored value is greater than the operand. */
     GREATER,
-    /** The stored value is less. */
+    /** The stored value is less than the operand. */
     LESS,
-    /** Different. */
+    /** The stored value differs from the operand. */
     NOT_EQUAL,
-    /** An unknown enum value (V10): always holds. */
+    /** An unknown enum value (V10). A comparison with this relation always holds. */
     UNKNOWN
   }
 
-  /** What is compared. */
+  /** The field of the key-value that is compared. */
   public enum Target {
     /** The version. */
     VERSION,
@@ -37,12 +37,12 @@ public record Compare(Result result, Target target, KeyRange range, Operand oper
     VALUE,
     /** The lease. */
     LEASE,
-    /** An unknown enum value (V10): compares as equal. */
+    /** An unknown enum value (V10). With this target, the two sides are treated as equal. */
     UNKNOWN
   }
 
   /**
-   * The value that a comparison compares against. Its type shows which field the client has set.
+   * The right-hand side of a comparison. Its type shows which field the client has set.
    */
   public sealed interface Operand {
     /** No field was set. */
@@ -52,17 +52,18 @@ public record Compare(Result result, Target target, KeyRange range, Operand oper
     }
 
     /**
-     * A number.
+     * A numeric operand.
      *
      * @param target which of the numeric fields was set
      */
     record Numeric(Target target, long value) implements Operand {}
 
-    /** Bytes, to compare with a value. */
+    /** A byte string that is compared with a key's value. */
     record Value(Bytes value) implements Operand {}
   }
 
-  /** The operand as a number; 0 unless the field that matches the target was set. */
+  /** Returns the numeric operand, or 0 if the client did not set the field that matches the target.
+   */
   public long number() {
     return operand instanceof Operand.Numeric(Target kind, long value) && kind == target
         ? value

@@ -28,7 +28,7 @@ public final class EventFormat {
 
   private EventFormat() {}
 
-  /** Receives the events of a run. */
+  /** Receives each event from a run (a sequence of encoded events). */
   @FunctionalInterface
   public interface Visitor {
     /**
@@ -42,7 +42,7 @@ public final class EventFormat {
   }
 
   /**
-   * Visits each event of {@code run} in order.
+   * Visits each event in {@code run}, which is a sequence of encoded events, in order.
    *
    * @throws IllegalArgumentException if the bytes are not a run
    */

@@ -31,12 +31,12 @@ public record KeyRange(Bytes key, Bytes end) {
     return new KeyRange(key, Bytes.EMPTY);
   }
 
-  /** {@code key} and every key after it. */
+  /** Returns the range of all keys greater than or equal to {@code key}. */
   public static KeyRange from(Bytes key) {
     return new KeyRange(key, ZERO);
   }
 
-  /** Every key that begins with {@code prefix}. */
+  /** Returns the range of all keys that begin with {@code prefix}. */
   public static KeyRange prefix(Bytes prefix) {
     for (int last = prefix.length() - 1; last >= 0; last--) {
       if (prefix.byteAt(last) != (byte) 0xff) {
@@ -53,12 +53,12 @@ public record KeyRange(Bytes key, Bytes end) {
     return end.isEmpty();
   }
 
-  /** Whether the range reaches to the last key. */
+  /** Whether the range has no upper bound. */
   public boolean isOpenEnded() {
     return end.length() == 1 && end.byteAt(0) == 0;
   }
 
-  /** Whether no key can lie in the range, because it ends before it begins. */
+  /** Whether the range cannot contain any key, because its end is at or before its start. */
   public boolean isVoid() {
     return !isSingle() && !isOpenEnded() && end.compareTo(key) <= 0;
   }

@@ -2,7 +2,7 @@
 package io.cairn.spi.store;
 
 /**
- * A decoded key-value. The request path keeps the encoded form.
+ * A decoded key-value. The code that serves requests uses the encoded form instead.
  *
  * @param key the key, never empty in a stored record
  * @param createRevision the revision of the put that created this incarnation of the key
@@ -14,7 +14,7 @@ package io.cairn.spi.store;
 public record KeyValue(
     Bytes key, long createRevision, long modRevision, long version, Bytes value, long lease) {
 
-  /** This key-value with another value. */
+  /** Returns a copy of this key-value with the given value. */
   public KeyValue withValue(Bytes other) {
     return new KeyValue(key, createRevision, modRevision, version, other, lease);
   }

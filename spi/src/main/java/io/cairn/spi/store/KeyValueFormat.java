@@ -80,7 +80,7 @@ public final class KeyValueFormat {
     return Bytes.of(out);
   }
 
-  /** All fields of an encoded key-value; key and value share the array of {@code encoded}. */
+  /** Decodes a key-value. The key and the value share the backing array of {@code encoded}. */
   public static KeyValue decode(Bytes encoded) {
     Bytes key = Bytes.EMPTY;
     Bytes value = Bytes.EMPTY;
@@ -104,7 +104,7 @@ public final class KeyValueFormat {
     return new KeyValue(key, create, mod, version, value, lease);
   }
 
-  /** The key of an encoded key-value or tombstone, without decoding the rest. */
+  /** Extracts the key from an encoded key-value or tombstone, without decoding the other fields. */
   public static Bytes key(Bytes encoded) {
     WireCursor in = new WireCursor(encoded);
     if (!in.hasMore() || in.tag() != TAG_KEY) {
@@ -113,7 +113,7 @@ public final class KeyValueFormat {
     return in.bytes();
   }
 
-  /** The key-value without its value, for the response to a keys-only request. */
+  /** Strips the value from an encoded key-value, for the response to a keys-only request. */
   public static Bytes withoutValue(Bytes encoded) {
     KeyValue kv = decode(encoded);
     return kv.value().isEmpty() ? encoded : encode(kv.withValue(Bytes.EMPTY));

@@ -5,7 +5,7 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Keys and values (V6-V10). */
+/** The service that reads and writes keys (V6-V10). */
 @ThreadSafe
 public interface KvService {
   /** The default of {@link #txnElementsMax}. */

@@ -50,7 +50,7 @@ public interface LeaseService {
   /** Revokes a lease and deletes its keys. */
   CompletionStage<HeaderResult> revoke(Caller caller, long id);
 
-  /** Renews a lease, once. */
+  /** Renews a lease with a single request, without opening a stream. */
   CompletionStage<KeptAlive> keepAlive(Caller caller, long id);
 
   /**
@@ -64,13 +64,13 @@ public interface LeaseService {
    */
   Renewals open(Caller caller, Consumer<Reason> end);
 
-  /** A stream of renewals. */
+  /** A keep-alive stream, on which a client renews leases. */
   @ThreadSafe
   interface Renewals extends AutoCloseable {
     /** Renews a lease. */
     CompletionStage<KeptAlive> keepAlive(long id);
 
-    /** Ends the stream. */
+    /** Closes the stream. */
     @Override
     void close();
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  */
 @OnLane("caller")
 public non-sealed interface LongRangeResult extends RangeAnswer, AutoCloseable {
-  /** The usual size of a part; a single large key-value may exceed it. */
+  /** The target size for each part of the result. A single large key-value may exceed it. */
   int PART_BYTES = 1 << 20;
 
   /**
@@ -24,13 +24,14 @@ public non-sealed interface LongRangeResult extends RangeAnswer, AutoCloseable {
   long fieldBytes();
 
   /**
-   * Returns the next part, which has at least one key-value. Call this method until the parts add
+   * Returns the next part of the result. Each part has at least one key-value. Call this method
+   * until the parts add
    * up to {@link #fieldBytes}. The stage fails for the same reasons as a range request, in
    * particular if a compaction removes the revision meanwhile.
    */
   CompletionStage<List<Bytes>> next();
 
-  /** Discards the rest. */
+  /** Discards the parts of the result that have not been read. */
   @Override
   void close();
 }

@@ -59,7 +59,7 @@ public interface MaintenanceService {
     UNKNOWN
   }
 
-  /** The cluster's version, as major and minor number. */
+  /** The response to a downgrade request. It holds the cluster version in the form major.minor. */
   record Downgrade(ResponseHeader header, String version) {}
 
   /** Lists, raises or clears alarms. */

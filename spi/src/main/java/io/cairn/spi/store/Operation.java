@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.store;
 
-/** An operation of a transaction. */
+/** An operation within a transaction. */
 public sealed interface Operation
     permits RangeRequest, PutRequest, DeleteRequest, TxnRequest, Operation.Missing {
   /** An operation in which the client has set no request. */

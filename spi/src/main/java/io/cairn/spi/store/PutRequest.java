@@ -14,7 +14,7 @@ package io.cairn.spi.store;
 public record PutRequest(
     Bytes key, Bytes value, long lease, boolean prevKv, boolean ignoreValue, boolean ignoreLease)
     implements Operation {
-  /** A plain put. */
+  /** Creates a put request without a lease or other options. */
   public static PutRequest of(Bytes key, Bytes value) {
     return new PutRequest(key, value, 0, false, false, false);
   }

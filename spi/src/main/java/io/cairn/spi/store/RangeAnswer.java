@@ -6,7 +6,7 @@ package io.cairn.spi.store;
  * memory.
  */
 public sealed interface RangeAnswer permits RangeResult, LongRangeResult {
-  /** The header. */
+  /** The response header. */
   ResponseHeader header();
 
   /** Whether the limit truncated the result. */

@@ -60,7 +60,7 @@ public record RangeRequest(
     UNKNOWN
   }
 
-  /** All of {@code range}, at the latest revision. */
+  /** Creates a request that reads all of {@code range} at the latest revision. */
   public static RangeRequest of(KeyRange range) {
     return new RangeRequest(
         range, 0, 0, SortOrder.NONE, SortTarget.KEY, false, false, false, 0, 0, 0, 0);

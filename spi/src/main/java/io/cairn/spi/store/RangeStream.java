@@ -5,14 +5,15 @@ import io.cairn.spi.environment.OnLane;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The parts of one range, read at one revision and pulled by the transport.
+ * The result of a range request, which the transport pulls in parts. All parts are read at the same
+ * revision.
  *
  * <p><b>Threads.</b> One at a time; the next part is requested after the previous one has arrived.
  */
 @OnLane("caller")
 public interface RangeStream extends AutoCloseable {
   /**
-   * One part.
+   * One part of the range's result.
    *
    * @param result its key-values; the fields {@code header}, {@code more} and {@code count} are set
    *     in the last part only
@@ -21,12 +22,13 @@ public interface RangeStream extends AutoCloseable {
   record Part(RangeResult result, boolean last) {}
 
   /**
-   * Returns the next part. The stage fails for the same reasons as a range request, in particular
+   * Returns the next part of the result. The stage fails for the same reasons as a range request,
+   * in particular
    * if a compaction removes the revision meanwhile.
    */
   CompletionStage<Part> next();
 
-  /** Discards the rest. */
+  /** Closes the stream and discards any unread key-values. */
   @Override
   void close();
 }

@@ -15,10 +15,10 @@ public sealed interface Reason {
   /** A key that must exist is missing, or an operation of a transaction is empty. */
   record KeyNotFound() implements Reason {}
 
-  /** A put that keeps the current value contains a value. */
+  /** A put specifies a value although {@code ignoreValue} is set. */
   record ValueProvided() implements Reason {}
 
-  /** A put that keeps the current lease contains a lease. */
+  /** A put specifies a lease although {@code ignoreLease} is set. */
   record LeaseProvided() implements Reason {}
 
   /** A transaction has too many comparisons or operations. */
@@ -48,7 +48,7 @@ public sealed interface Reason {
   /** The request is larger than the configured bound. */
   record RequestTooLarge() implements Reason {}
 
-  /** Too many entries wait to be applied. */
+  /** Too many entries are waiting to be applied. */
   record TooManyRequests() implements Reason {}
 
   /** A range stream does not support sorting. */
@@ -74,7 +74,7 @@ public sealed interface Reason {
   /** The lease already exists. */
   record LeaseExists() implements Reason {}
 
-  /** There is no memory for the deadlines of further leases. */
+  /** There is not enough memory to track the expiry of another lease. */
   record TooManyLeases() implements Reason {}
 
   /** The time to live exceeds the maximum. */
@@ -234,7 +234,7 @@ public sealed interface Reason {
       LEADER_FAILURE,
       /** The connection to the quorum or to the leader was lost. */
       CONNECTION_LOST,
-      /** The applied index lagged. */
+      /** This member's applied index did not catch up in time. */
       APPLIED_INDEX,
       /** The transfer of leadership took too long. */
       LEADER_TRANSFER
@@ -256,7 +256,7 @@ public sealed interface Reason {
    */
   record ProposalDropped() implements Reason {}
 
-  /** The data of members differs. */
+  /** The members' data is inconsistent. */
   record CorruptCluster() implements Reason {}
 
   /** The client's API version is not a valid string. */

@@ -11,7 +11,7 @@ package io.cairn.spi.store;
  */
 public record ResponseHeader(long clusterId, long memberId, long revision, long term) {
 
-  /** The header of a result inside a transaction, where only the revision is set. */
+  /** Creates the header for a result inside a transaction. Only the revision is set. */
   public static ResponseHeader ofRevision(long revision) {
     return new ResponseHeader(0, 0, revision, 0);
   }

@@ -4,7 +4,7 @@ package io.cairn.spi.store;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A message of a watch stream. */
+/** A message that the store sends on a watch stream. */
 public sealed interface WatchMessage {
   /**
    * The watch id in messages that belong to no watcher: a failed creation, or progress of the whole
@@ -12,7 +12,7 @@ public sealed interface WatchMessage {
    */
   long NO_ID = -1;
 
-  /** The header. Its revision is 0 if compaction has cancelled the watcher. */
+  /** The response header. Its revision is 0 if compaction has cancelled the watcher. */
   ResponseHeader header();
 
   /** The watcher that the message is about. */
@@ -41,9 +41,9 @@ public sealed interface WatchMessage {
       implements WatchMessage {}
 
   /**
-   * Events of a watcher.
+   * A message that delivers events to a watcher.
    *
-   * @param runs the events, as runs (V4), in order
+   * @param runs the events in order; each slice is a sequence of encoded events (V4)
    * @param fragment whether the next message continues the events of this response
    */
   record Events(ResponseHeader header, long watchId, List<Bytes> runs, boolean fragment)

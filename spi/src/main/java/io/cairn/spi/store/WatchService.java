@@ -3,7 +3,7 @@ package io.cairn.spi.store;
 
 import io.cairn.spi.environment.ThreadSafe;
 
-/** Watches for changes of keys (V6-V10). */
+/** The service that watches keys for changes (V6-V10). */
 @ThreadSafe
 public interface WatchService {
   /**

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watchers of one client stream, pulled by the transport at the client's pace.
+ * A client's watch stream. The transport pulls its messages at the client's pace.
  *
  * <p>The transport calls {@link #next} and sends the messages as long as the client reads them.
  * When {@code next} returns null, the transport pauses until the store wakes it. The store buffers
@@ -51,7 +51,7 @@ public interface WatchStream extends AutoCloseable {
     return CompletableFuture.failedStage(new StoreException(new Reason.Stopped()));
   }
 
-  /** Ends all watchers without further messages. */
+  /** Cancels all watchers without sending further messages. */
   @Override
   void close();
 }

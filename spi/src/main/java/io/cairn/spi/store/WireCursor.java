@@ -16,7 +16,7 @@ public final class WireCursor {
   private final int end;
   private int at;
 
-  /** Starts before the first field of {@code message}. */
+  /** Creates a cursor that is positioned before the first field of {@code message}. */
   public WireCursor(Bytes message) {
     this.array = message.array();
     this.start = message.offset();
@@ -34,7 +34,7 @@ public final class WireCursor {
     return at - start;
   }
 
-  /** Reads a field's tag: number times eight plus wire type. */
+  /** Reads a field's tag, which is {@code fieldNumber * 8 + wireType}. */
   public int tag() {
     long tag = varint();
     if (tag < 8 || tag > 0xffff_ffffL) {
@@ -75,7 +75,7 @@ public final class WireCursor {
     return varint() != 0;
   }
 
-  /** Reads a length-delimited field, sharing the array. */
+  /** Reads a length-delimited field. The result shares the message's backing array. */
   public Bytes bytes() {
     long length = varint();
     if (length < 0 || length > end - at) {
@@ -97,7 +97,7 @@ public final class WireCursor {
     }
   }
 
-  /** The exception for malformed bytes at the current position. */
+  /** Creates an exception that reports malformed bytes at the current position. */
   public IllegalArgumentException malformed(String what) {
     return new IllegalArgumentException(what + " (at offset " + position() + ")");
   }

@@ -7,7 +7,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 
 /**
- * Creates the engines for connections of one {@linkplain TlsProvider.Role role}.
+ * Creates an {@link SSLEngine} for each connection that has a given {@linkplain TlsProvider.Role
+ * role}.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never. <b>Ownership.</b> An engine belongs to its
  * connection, which runs the engine's delegated tasks on a thread that may block (K5).
@@ -16,7 +17,7 @@ import javax.net.ssl.SSLSession;
 @ThreadSafe
 public interface TlsEngines {
   /**
-   * An engine for a new connection (K2, K3).
+   * Creates a TLS engine for a new connection (K2, K3).
    *
    * @param remoteHost the host to connect to; for a listener, the client's IP address
    * @param remotePort the remote port

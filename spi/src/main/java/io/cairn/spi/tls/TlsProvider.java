@@ -30,7 +30,7 @@ public interface TlsProvider {
     PEER_CONNECTION
   }
 
-  /** A server without TLS: no role can be opened. */
+  /** The provider for a server without TLS. Its {@link #open} method always fails. */
   TlsProvider NONE =
       new TlsProvider() {
         @Override
@@ -40,15 +40,16 @@ public interface TlsProvider {
 
         @Override
         public void refresh() {
-          // No role is open.
+          // This provider has no certificates to refresh.
         }
       };
 
-  /** Loads what connections of {@code role} need (K1). */
+  /** Loads the certificates, keys and CAs for connections with the given role (K1). */
   TlsEngines open(Role role) throws IOException;
 
   /**
-   * A context for connections to a service outside the cluster, such as a token issuer. It presents
+   * Creates a TLS context for connections to a service outside the cluster, such as a token issuer.
+   * It presents
    * no certificate. The caller enables host name verification, as HTTPS clients do by default.
    *
    * <p>By default the JDK verifies the server's certificate. A provider with its own rules for
@@ -78,7 +79,7 @@ public interface TlsProvider {
   }
 
   /**
-   * A context for connections to a service outside the cluster, from PEM files.
+   * Creates a TLS context from PEM files, for connections to a service outside the cluster.
    *
    * @throws IOException naming the file that cannot be used. A provider that does not read files
    *     always throws, as the default implementation does
@@ -88,7 +89,7 @@ public interface TlsProvider {
   }
 
   /**
-   * The files of a connection to a service outside the cluster.
+   * The TLS files for connecting to a service outside the cluster.
    *
    * @param certificate the client certificate, if there is one
    * @param key the key of that certificate
@@ -101,7 +102,7 @@ public interface TlsProvider {
       Optional<Path> caFile,
       boolean skipsVerification) {}
 
-  /** Whether the certificates of members must come from CAs that the operator has named. */
+  /** Whether peer certificates must be issued by CAs that the operator has configured. */
   default boolean hasPeerCas() {
     return false;
   }

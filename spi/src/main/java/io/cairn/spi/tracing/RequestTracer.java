@@ -6,14 +6,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Traces requests of clients.
+ * Traces client requests.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never: spans are sent in the background, and dropped if
  * they cannot be sent.
  */
 @ThreadSafe
 public interface RequestTracer {
-  /** Traces no request. */
+  /** The tracer that is used when tracing is disabled. */
   RequestTracer OFF =
       new RequestTracer() {
         @Override

@@ -22,6 +22,6 @@ public interface EarlyTransport extends SecureTransport {
   List<InetSocketAddress> listen(List<ListenAddress> addresses, TransportOptions options)
       throws IOException;
 
-  /** Serves {@code store} on the addresses of {@link #listen}. */
+  /** Serves {@code store} on the addresses that {@link #listen} has bound. */
   void serve(StoreService store);
 }

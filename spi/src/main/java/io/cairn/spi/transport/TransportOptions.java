@@ -30,7 +30,7 @@ public record TransportOptions(
   /** The bytes that a transport adds to {@link #requestBytesMax} for its own framing. */
   public static final int FRAMING_BYTES = 524_288;
 
-  /** Checks the range. */
+  /** Validates {@code connectionsMax}. */
   public TransportOptions {
     if (connectionsMax < 1) {
       throw new IllegalArgumentException(
@@ -38,7 +38,7 @@ public record TransportOptions(
     }
   }
 
-  /** Limits for a transport that does not measure durations. */
+  /** Creates options with duration measurement disabled. */
   public TransportOptions(
       int requestBytesMax,
       long concurrentStreamsMax,
@@ -72,7 +72,7 @@ public record TransportOptions(
         Integer.MAX_VALUE);
   }
 
-  /** These limits with another bound for connections. */
+  /** Returns a copy with the given connection limit. */
   public TransportOptions withConnectionsMax(int max) {
     return new TransportOptions(
         requestBytesMax,
@@ -84,7 +84,7 @@ public record TransportOptions(
         measuresDurations);
   }
 
-  /** These limits, with the measurement of call durations turned on or off. */
+  /** Returns a copy with the measurement of call durations enabled or disabled. */
   public TransportOptions withDurations(boolean measured) {
     return new TransportOptions(
         requestBytesMax,

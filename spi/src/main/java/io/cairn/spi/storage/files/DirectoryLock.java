@@ -43,7 +43,7 @@ public final class DirectoryLock implements AutoCloseable {
   /**
    * The prefix of the system properties that record locked directories. A property's name is this
    * prefix followed by the path. Properties are used because they are shared across class loaders,
-   * unlike the set above.
+   * unlike {@link #LOCKED_HERE}.
    */
   private static final String PROPERTY = "io.cairn.locked:";
 
@@ -112,7 +112,7 @@ public final class DirectoryLock implements AutoCloseable {
     file.force(true);
   }
 
-  /** Whether the lock has not been closed yet. */
+  /** Whether the lock is still held. */
   public boolean isHeld() {
     return file.isOpen();
   }

@@ -20,14 +20,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** One connection of a {@link SocketTransport}, as its protocol sees it. */
+/** One client connection to a {@link SocketTransport}. A protocol implementation uses it to read
+ * requests and send responses. */
 @OnLane("thread of the connection")
 public final class SocketClient {
   /** The memory of an idle connection: its input buffer, its socket and its thread. */
   static final int FIXED_BYTES = 16 << 10;
 
   /**
-   * The number of copies of a request or response that are in memory while its parts are joined.
+   * The number of copies of a request or response that are in memory while it is assembled into one
+   * buffer.
    */
   private static final int COPIES = 2;
 
@@ -63,7 +65,8 @@ public final class SocketClient {
   }
 
   /**
-   * The bytes of the request. A read fails if the request exceeds the size limit or the client's
+   * Returns the stream from which the request is read. A read fails if the request exceeds the size
+   * limit or the client's
    * memory limit. If the client supplied the length, read with {@link InputStream#readNBytes(int)}.
    * That method allocates memory only as bytes arrive.
    */
@@ -76,7 +79,7 @@ public final class SocketClient {
     return store;
   }
 
-  /** The caller to use for unary requests. It is anonymous until {@link #logIn}. */
+  /** The caller to use for unary requests. It is anonymous until {@link #logIn} is called. */
   public Caller caller() {
     return new Caller(token, null, false, false, new Call(address, account));
   }
@@ -87,7 +90,7 @@ public final class SocketClient {
   }
 
   /**
-   * Waits for a result of the store.
+   * Waits for a result from the store.
    *
    * @throws StoreException if the store has refused the request
    * @throws InterruptedIOException if the transport stops
@@ -117,7 +120,8 @@ public final class SocketClient {
     socket.getOutputStream().write(all);
   }
 
-  /** Releases the previous request, and waits for the next one. Returns false if none follows. */
+  /** Releases the previous request's memory, and waits for the next request. Returns false at the
+   * end of the input. */
   boolean awaitRequest() throws IOException {
     charge.close();
     requestBytes = 0;

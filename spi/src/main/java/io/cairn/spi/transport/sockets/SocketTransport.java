@@ -61,7 +61,7 @@ public final class SocketTransport implements Transport {
   private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
   private final CountDownLatch draining = new CountDownLatch(1);
 
-  /** A transport that is not started. */
+  /** Creates the transport without starting it. */
   public SocketTransport(
       PluginDescriptor descriptor, ClientMemory memory, EventLog log, Protocol protocol) {
     this.descriptor = descriptor;
