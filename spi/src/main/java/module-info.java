@@ -3,7 +3,8 @@
  * The contracts between Cairn's kernel and its replaceable parts.
  *
  * <p>Every interface can be implemented from its documentation alone, with only the JDK. Start with
- * {@code io.cairn.spi.storage} to write a storage backend, with {@code io.cairn.spi.store} to write
+ * {@code io.cairn.spi.storage} to write a storage backend. Start with {@code io.cairn.spi.store} to
+ * write
  * a transport or to embed a store.
  */
 @org.jspecify.annotations.NullMarked

@@ -18,7 +18,7 @@ final class AddressCheck {
 
   private final Resolver resolver;
 
-  /** Looks up names. May block. */
+  /** Performs DNS look-ups. Its methods may block. */
   interface Resolver {
     /** The resolver of the operating system. */
     Resolver SYSTEM =
@@ -38,10 +38,11 @@ final class AddressCheck {
           }
         };
 
-    /** The addresses of a host; none if the host is unknown. */
+    /** Resolves a host name. Returns an empty list if the host is unknown. */
     List<InetAddress> addressesOf(String host);
 
-    /** The name of an address; the address itself if it has no name. */
+    /** Returns the host name from a reverse look-up, or the address as a string if it has no name.
+     */
     String nameOf(InetAddress address);
   }
 
@@ -81,13 +82,15 @@ final class AddressCheck {
   }
 
   private boolean resolvesTo(List<String> hosts, InetAddress address) {
-    // The JDK would resolve the empty name to the loopback address.
+    // Skip empty names, which the JDK would resolve to the loopback address.
     return hosts.stream()
         .filter(host -> !host.isEmpty() && !host.startsWith("*."))
         .anyMatch(host -> resolver.addressesOf(host).contains(address));
   }
 
-  /** In this check a wildcard stands for any number of labels, unlike in a server's certificate. */
+  /** Returns whether the reverse DNS name of {@code address} matches one of {@code hosts}. A
+   * wildcard matches any number of labels here, whereas in a server certificate it matches only
+   * one. */
   private boolean isNameOf(List<String> hosts, InetAddress address) {
     String found = resolver.nameOf(address).toLowerCase(Locale.ROOT);
     String name = found.endsWith(".") ? found.substring(0, found.length() - 1) : found;

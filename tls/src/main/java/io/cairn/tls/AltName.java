@@ -23,7 +23,7 @@ record AltName(Kind kind, String value) {
   private static final Pattern URI_HOST =
       Pattern.compile("(?:[A-Za-z][A-Za-z0-9+.-]*+:)?//(?:[^/?#]*@)?([^/?#]*+)");
 
-  /** The kinds of names that Go understands. */
+  /** The kinds of names that Go's X.509 library supports. */
   enum Kind {
     EMAIL("email address"),
     DNS("DNS name"),
@@ -37,7 +37,8 @@ record AltName(Kind kind, String value) {
     }
   }
 
-  /** Decodes a {@code GeneralName}; null if it is of another kind, such as a directory name. */
+  /** Decodes a {@code GeneralName}. Returns null for an unsupported kind, such as a directory name.
+   */
   static @Nullable AltName parse(ASN1Encodable generalName) throws IOException {
     Kind kind =
         switch (Byte.toUnsignedInt(generalName.toASN1Primitive().getEncoded()[0])) {
@@ -73,7 +74,7 @@ record AltName(Kind kind, String value) {
     return uri.lookingAt() ? uri.group(1) : "";
   }
 
-  /** The address of a name of the kind {@link Kind#IP}. */
+  /** Decodes this name as an IP address. The name's kind must be {@link Kind#IP}. */
   InetAddress address() {
     try {
       return InetAddress.getByAddress(value.getBytes(ISO_8859_1));
@@ -82,7 +83,7 @@ record AltName(Kind kind, String value) {
     }
   }
 
-  /** The kind and value of a subject alternative name, for messages. */
+  /** Formats this name's kind and value for error messages. */
   String describe() {
     return kind.label + " " + Refusals.quote(kind == Kind.IP ? address().getHostAddress() : value);
   }

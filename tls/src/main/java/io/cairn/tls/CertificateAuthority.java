@@ -55,9 +55,9 @@ public final class CertificateAuthority {
 
   /** The purpose of a certificate. */
   public enum Purpose {
-    /** Members, which accept connections and connect to each other. */
+    /** A certificate for a member, which both accepts and opens connections. */
     MEMBER,
-    /** Clients. */
+    /** A certificate for a client. */
     CLIENT;
 
     private ExtendedKeyUsage usage() {
@@ -70,7 +70,7 @@ public final class CertificateAuthority {
     }
   }
 
-  /** A new CA with a self-signed certificate. */
+  /** Creates a CA with a self-signed certificate. */
   public static CertificateAuthority create(String name, int days) {
     KeyPair keys = newKeys(CURVE);
     X500Name subject = new X500Name(new RDN[] {rdn(BCStyle.CN, name)});
@@ -86,7 +86,7 @@ public final class CertificateAuthority {
   }
 
   /**
-   * The CA whose certificate and key are in these files.
+   * Loads a CA from its certificate file and key file.
    *
    * @throws IOException naming the file that cannot be used
    */
@@ -104,7 +104,8 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Whether a certificate has to be issued again. It is due if it is missing, damaged, issued by
+   * Returns whether a certificate is due for renewal. A certificate is due if it is missing,
+   * damaged, issued by
    * another CA or invalid for any of the {@code hosts}. It is also due if less than a third of its
    * lifetime is left.
    */
@@ -139,7 +140,7 @@ public final class CertificateAuthority {
     return new KeyMaterial(keys.getPrivate(), chain);
   }
 
-  /** A self-signed certificate, as etcd creates it for {@code --auto-tls}. */
+  /** Creates a self-signed certificate, as etcd does for {@code --auto-tls}. */
   static KeyMaterial selfSigned(List<String> hosts, int days) {
     KeyPair keys = newKeys(SELF_SIGNED_CURVE);
     X500Name subject = new X500Name(new RDN[] {rdn(BCStyle.O, "etcd")});
@@ -219,7 +220,8 @@ public final class CertificateAuthority {
               key);
       try {
         JcaX509ExtensionUtils identifiers = new JcaX509ExtensionUtils();
-        // Strict clients, such as Python's, require both extensions.
+        // Add the subject and authority key identifiers. Strict clients, such as Python's, require
+        // both.
         certificate
             .addExtension(
                 Extension.subjectKeyIdentifier, false, identifiers.createSubjectKeyIdentifier(key))

@@ -28,13 +28,14 @@ import org.bouncycastle.asn1.x509.Extension;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of a certificate's subject, and the hosts that they match.
+ * Holds the names of a certificate's subject, and matches hosts against them.
  *
  * @param commonName the common name of the subject; empty if there is none
  * @param altNames the subject alternative names
  */
 record CertificateNames(String commonName, List<AltName> altNames) {
-  /** Host names may contain underscores, as the names of containers do. */
+  /** Matches one label of a host name. Underscores are allowed, because container names may contain
+   * them. */
   private static final Pattern LABEL = Pattern.compile("[a-z0-9_][a-z0-9_-]*+");
 
   /** A strict IPv4 literal. The JDK would also accept shorter forms, such as {@code 127.1}. */
@@ -76,7 +77,8 @@ record CertificateNames(String commonName, List<AltName> altNames) {
   }
 
   /**
-   * The last common name of the subject. It is returned unescaped, because it may be used as a user
+   * Returns the last common name (CN) in the subject. The name is returned unescaped, because it
+   * may be used as a user
    * name.
    */
   private static String commonNameOf(X509Certificate certificate) throws IOException {
@@ -155,7 +157,8 @@ record CertificateNames(String commonName, List<AltName> altNames) {
         "x509: certificate %s; reissue it with %s as a subject alternative name", found, host);
   }
 
-  /** The address, if {@code host} is an IP literal with or without brackets; otherwise null. */
+  /** Parses {@code host} as an IP literal, with or without brackets. Returns null if it is not an
+   * IP literal. */
   static @Nullable InetAddress parseAddress(String host) {
     String bare =
         host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;

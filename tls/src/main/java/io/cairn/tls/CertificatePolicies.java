@@ -116,7 +116,7 @@ record CertificatePolicies(
     return !needsPolicy || !leaf.matching(expected, untilNoAny > 0).isEmpty();
   }
 
-  /** The policies of this certificate that its issuers allow. */
+  /** Returns the policies that this certificate asserts and that its issuers also allow. */
   private Set<String> matching(Set<String> expected, boolean honorsAny) {
     Set<String> valid = new LinkedHashSet<>(asserted);
     boolean assertsAny = valid.remove(ANY);
@@ -133,7 +133,8 @@ record CertificatePolicies(
     return mappings.stream().anyMatch(each -> each.from().equals(ANY) || each.to().equals(ANY));
   }
 
-  /** The policies that the next certificate may assert. */
+  /** Applies this CA's policy mappings, and returns the policies that the next certificate in the
+   * chain may assert. */
   private Set<String> mapped(Set<String> valid, boolean honorsMappings) {
     Set<String> next = new LinkedHashSet<>(valid);
     mappings.forEach(each -> next.remove(each.from()));

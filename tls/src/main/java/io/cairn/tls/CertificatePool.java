@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Certificates by their subject: trusted CAs, or intermediates from a handshake. Immutable. */
+/** An immutable set of certificates, indexed by subject. It holds either trusted CAs or the
+ * intermediates from a handshake. */
 final class CertificatePool {
   private final Map<String, List<ParsedCertificate>> bySubject = new LinkedHashMap<>();
 
-  /** The parse errors of the certificates that were left out, by subject. */
+  /** Maps the subject of each malformed certificate to its parse error. These certificates are left
+   * out of the pool. */
   private final Map<String, String> malformed = new LinkedHashMap<>();
 
   private CertificatePool() {}
@@ -28,7 +30,8 @@ final class CertificatePool {
     return pool;
   }
 
-  /** A pool of trusted CAs. A malformed CA certificate fails only the chains that need it. */
+  /** Creates a pool of trusted CAs. A malformed CA certificate fails only the chains that need it.
+   */
   static CertificatePool ofTrusted(Collection<X509Certificate> certificates) {
     CertificatePool pool = new CertificatePool();
     for (X509Certificate each : new LinkedHashSet<>(certificates)) {
@@ -54,7 +57,8 @@ final class CertificatePool {
         .anyMatch(each -> each.x509().equals(certificate.x509()));
   }
 
-  /** The certificates whose subject is the issuer of {@code child}, the most likely one first. */
+  /** Returns the candidate issuers of {@code child}, most likely first. A candidate's subject
+   * equals the child's issuer name. */
   List<ParsedCertificate> listIssuers(ParsedCertificate child) {
     return bySubject.getOrDefault(child.issuer(), List.of()).stream()
         .sorted(Comparator.comparing(each -> !each.isLikelyIssuerOf(child)))
@@ -62,8 +66,8 @@ final class CertificatePool {
   }
 
   /**
-   * The reason why an issuer of {@code child} was left out of the pool; null if no issuer was left
-   * out.
+   * Returns the parse error if an issuer of {@code child} was left out of the pool as malformed.
+   * Otherwise returns null.
    */
   @Nullable CertificateException findMalformedIssuer(ParsedCertificate child) {
     String reason = malformed.get(child.issuer());

@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Searches for a valid chain from a certificate to a trusted CA, by the rules of Go's {@code
  * crypto/x509}. Those rules determine what etcd accepts.
  *
- * <p>The JDK's PKIX validator is more lenient in some checks and stricter in others. It takes only
- * the name and key of a trusted CA, whereas Go also checks its dates and constraints. Only the JDK
+ * <p>The JDK's PKIX validator is more lenient in some checks and stricter in others. It uses only
+ * the name and key of a trusted CA, whereas Go also checks the CA's dates and constraints. Only the
+ * JDK
  * enforces the key usage of the leaf. Only Go enforces the extended key usage of CAs.
  *
  * <p>The search is depth-first and tries trusted CAs before intermediates. The order of the
@@ -64,7 +65,8 @@ final class ChainVerifier {
   private final Usage usage;
   private final Instant now;
 
-  /** The path from the leaf to the certificate whose issuer is sought. */
+  /** The chain built so far, starting at the leaf. The search is looking for the issuer of the last
+   * certificate. */
   private final List<ParsedCertificate> chain = new ArrayList<>();
 
   private int candidates;
@@ -109,7 +111,8 @@ final class ChainVerifier {
     throw failure == null ? unknownIssuer(leaf) : failure;
   }
 
-  /** Completes {@link #chain}, or leaves it unchanged and returns false. */
+  /** Tries to extend {@link #chain} to a trusted CA. On failure, this leaves the chain unchanged
+   * and returns false. */
   private boolean extend() throws CertificateException {
     ParsedCertificate child = chain.getLast();
     for (ParsedCertificate root : trusted.pool().listIssuers(child)) {

@@ -26,7 +26,7 @@ public final class ClientContexts {
   private ClientContexts() {}
 
   /**
-   * A context from PEM files, which are read once.
+   * Creates a TLS context from PEM files, which are read once.
    *
    * @param credentials the client certificate, if there is one
    * @param caFile the trusted CAs; if absent, the system's CAs are trusted

@@ -21,7 +21,7 @@ final class EncryptedKeys {
 
   /** Decrypts a {@link PEMEncryptedKeyPair} or a {@link PKCS8EncryptedPrivateKeyInfo}. */
   static PrivateKeyInfo decrypt(Object encrypted, char[] secret) throws IOException {
-    // The JDK does not support all ciphers of openssl.
+    // Use BouncyCastle, because the JDK does not support all of OpenSSL's ciphers.
     Provider ciphers = new BouncyCastleProvider();
     try {
       return encrypted instanceof PEMEncryptedKeyPair pair

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * JDK alone would reject a malformed extension only if it is critical. Immutable.
  */
 final class ParsedCertificate {
-  /** The extensions that verification accepts as critical, whatever they contain. */
+  /** The extensions that may be marked critical without failing verification, regardless of their
+   * content. */
   private static final List<ASN1ObjectIdentifier> UNDERSTOOD =
       List.of(
           Extension.basicConstraints,
@@ -42,7 +43,7 @@ final class ParsedCertificate {
           Extension.policyConstraints,
           Extension.policyMappings);
 
-  /** RFC 5280 forbids marking these as critical. */
+  /** The extensions that must not be marked critical, according to RFC 5280. */
   private static final List<ASN1ObjectIdentifier> NEVER_CRITICAL =
       List.of(
           Extension.authorityInfoAccess,
@@ -114,7 +115,8 @@ final class ParsedCertificate {
     return ASN1Primitive.fromByteArray(value);
   }
 
-  /** The elements of an extension that is a sequence; none if the certificate does not have it. */
+  /** Returns the elements of a sequence-valued extension, or an empty list if the extension is
+   * absent. */
   static List<ASN1Encodable> elements(X509Certificate x509, ASN1ObjectIdentifier id)
       throws IOException {
     ASN1Primitive value = extension(x509, id);
@@ -244,12 +246,12 @@ final class ParsedCertificate {
         && names.equals(other.names);
   }
 
-  /** The name of the issuer in quotes, for messages. */
+  /** Returns the quoted issuer name, for use in error messages. */
   String describeIssuer() {
     return quote(x509.getIssuerX500Principal());
   }
 
-  /** The name of the subject in quotes, for messages. */
+  /** Returns the quoted subject name, for use in error messages. */
   @Override
   public String toString() {
     return quote(x509.getSubjectX500Principal());

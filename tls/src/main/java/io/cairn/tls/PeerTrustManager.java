@@ -19,8 +19,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether the certificate of the remote side of a connection is accepted: its chain,
- * revocation, names and address. Thread-safe.
+ * Decides whether to accept the remote side's certificate. It checks the chain, revocation status,
+ * names and address. Thread-safe.
  *
  * <p>This class extends {@link X509ExtendedTrustManager} so that only its own checks apply. The JDK
  * adds further checks to any other kind of trust manager.
@@ -53,7 +53,7 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
     this.rules = rules;
   }
 
-  /** Whether any certificate in a chain that this instance accepted has expired in the meantime. */
+  /** Returns whether any certificate in a previously accepted chain has since expired. */
   boolean hasAcceptedChainExpired() {
     return rules.clock().instant().isAfter(firstExpiry.get());
   }

@@ -38,7 +38,7 @@ import org.bouncycastle.util.io.pem.PemObject;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a file of certificates, keys or revocation lists.
+ * The content of a file that holds certificates, keys or revocation lists.
  *
  * @param path the file that was read
  * @param content its bytes, one character per byte, so that contents can be compared
@@ -69,7 +69,7 @@ record PemFile(Path path, String content) {
         : e instanceof AccessDeniedException ? "permission denied" : String.valueOf(e.getMessage());
   }
 
-  /** The certificates in the file, in their order. There is at least one. */
+  /** Parses the certificates in file order. The result is never empty. */
   List<X509Certificate> certificates() throws IOException {
     List<X509Certificate> certificates = new ArrayList<>();
     for (Object each : objects()) {
@@ -87,7 +87,7 @@ record PemFile(Path path, String content) {
     return certificates;
   }
 
-  /** The certificates in the file, as trusted CAs. */
+  /** Parses the certificates in the file as a set of trusted CAs. */
   TrustedCas trustedCas() throws IOException {
     return TrustedCas.of(certificates(), "'" + path + "'");
   }
@@ -111,7 +111,7 @@ record PemFile(Path path, String content) {
   }
 
   /**
-   * The first private key in the file: PKCS#1, PKCS#8 or SEC1.
+   * Parses the first private key in the file. The format may be PKCS#1, PKCS#8 or SEC1.
    *
    * @param password the file with the password, for an encrypted key
    */
@@ -179,7 +179,8 @@ record PemFile(Path path, String content) {
         : content;
   }
 
-  /** Skips the Diffie-Hellman parameters that other servers keep in their certificate file. */
+  /** A PEM parser that skips the Diffie-Hellman parameters that other servers keep in their
+   * certificate file. */
   private static final class Parser extends PEMParser {
     Parser(String content) {
       super(new StringReader(content));

@@ -9,7 +9,7 @@ import io.cairn.spi.plugin.TlsPlugin;
 import io.cairn.spi.tls.TlsProvider;
 import java.util.List;
 
-/** TLS from PEM files, with etcd's options. */
+/** The plugin that provides TLS from PEM files. It accepts the same options as etcd. */
 public final class PemTlsPlugin implements TlsPlugin {
   private static final String OWN_CALLS =
       "unlike etcd's gateway, this member never connects to itself";
@@ -73,7 +73,7 @@ public final class PemTlsPlugin implements TlsPlugin {
     return new PemTlsProvider(resolve(context.settings()), context.scheduler(), context.log());
   }
 
-  /** The typed values of this plugin's options. */
+  /** Parses this plugin's settings into {@link TlsOptions}. */
   public static TlsOptions resolve(Settings settings) {
     return new TlsResolver(settings).resolve();
   }

@@ -33,10 +33,11 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   private final EventLog log;
   private final TrustedCas systemCas = new SystemCas(System.getenv());
 
-  // Guarded by this. Each role is opened once, so that its files are checked once.
+  // Caches the TLS engines for each role, so that the role's files are not monitored twice. Guarded
+  // by this.
   private final Map<Role, ReloadingEngines> opened = new EnumMap<>(Role.class);
 
-  /** A provider that has not read any file yet. */
+  /** Creates the provider. No file is read yet. */
   public PemTlsProvider(TlsOptions options, Scheduler scheduler, EventLog log) {
     this.options = options;
     this.scheduler = scheduler;
@@ -123,7 +124,8 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   }
 
   /**
-   * Whether both files exist from an earlier start and are intact. The certificate is reused until
+   * Returns whether an earlier start has left an intact certificate and key. The certificate is
+   * reused until
    * it expires, because clients may have copied it.
    */
   private static boolean isUsable(Credentials.Generated wanted) {

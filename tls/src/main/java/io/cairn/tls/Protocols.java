@@ -12,14 +12,14 @@ import javax.net.ssl.SSLEngine;
 /**
  * The versions and cipher suites that connections may use.
  *
- * @param versions the versions, by the JDK's names
- * @param suites the cipher suites of TLS 1.2, by the JDK's names; empty for the JDK's choice
+ * @param versions the TLS versions, as the JDK names them
+ * @param suites the cipher suites of TLS 1.2, as the JDK names them; empty for the JDK's defaults
  */
 public record Protocols(List<String> versions, List<String> suites) {
   private static final String TLS_1_2 = "TLS1.2";
   private static final String TLS_1_3 = "TLS1.3";
 
-  /** The suites that etcd knows, by IANA's names. */
+  /** The IANA names of the cipher suites that etcd recognizes. */
   private static final Set<String> KNOWN =
       Set.of(
           "TLS_AES_128_GCM_SHA256",
@@ -48,7 +48,7 @@ public record Protocols(List<String> versions, List<String> suites) {
           "TLS_RSA_WITH_AES_256_GCM_SHA384",
           "TLS_RSA_WITH_RC4_128_SHA");
 
-  /** TLS 1.2 and 1.3, with the JDK's choice of suites. */
+  /** TLS 1.2 and 1.3, with the JDK's default cipher suites. */
   public static final Protocols DEFAULT = of(TLS_1_2, "", List.of());
 
   /** Copies the lists. */

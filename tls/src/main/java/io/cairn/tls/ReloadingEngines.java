@@ -43,7 +43,8 @@ final class ReloadingEngines implements TlsEngines {
   // value.
   private volatile SessionScope loaded;
 
-  // Owned by the lane after the first check.
+  // The most recent contents of the files. After the first check, only the lane accesses this field
+  // and the next.
   private Map<Path, PemFile> latest;
   private @Nullable String lastWarning;
 
@@ -84,7 +85,8 @@ final class ReloadingEngines implements TlsEngines {
     scheduleCheck();
   }
 
-  /** Loads changed files, completely or not at all. Runs on the lane. */
+  /** Reloads the files if they have changed. Either all changes take effect or none do. This method
+   * runs on the lane. */
   void refresh() {
     try {
       Map<Path, PemFile> files = factory.read();

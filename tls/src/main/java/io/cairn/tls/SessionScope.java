@@ -42,12 +42,13 @@ final class SessionScope {
     this.current = create(own, rules);
   }
 
-  /** When the certificate that connections present expires; empty if they present none. */
+  /** Returns the expiry time of the local certificate. The result is empty if there is no such
+   * certificate. */
   Optional<Instant> validUntil() {
     return Optional.ofNullable(own).map(each -> each.certificate().getNotAfter().toInstant());
   }
 
-  /** A context that may resume the sessions of earlier connections. */
+  /** Returns the shared context, which may resume the sessions of earlier connections. */
   SSLContext shared() {
     Generation generation = current;
     if (generation.trust().hasAcceptedChainExpired()) {
@@ -57,7 +58,7 @@ final class SessionScope {
     return generation.context();
   }
 
-  /** A context with no cached sessions, so that the remote side is verified again. */
+  /** Creates a context with no cached sessions, so that the remote side is verified again. */
   SSLContext isolated() {
     return create(own, rules).context();
   }

@@ -30,8 +30,8 @@ final class Signatures {
   private static final int RSA_BITS_MIN = 1024;
 
   /**
-   * This limit and the next bound the CPU time of a signature check, whose input the remote side
-   * controls.
+   * The maximum RSA key size. The remote side chooses the key, so its size and exponent are limited
+   * to bound the CPU time of a signature check.
    */
   private static final int RSA_BITS_MAX = 8192;
 
@@ -82,7 +82,7 @@ final class Signatures {
     }
   }
 
-  /** Refuses a certificate whose key must not be used to check signatures. */
+  /** Refuses a certificate if its key is not acceptable for verifying signatures. */
   static void checkKey(ParsedCertificate certificate) throws CertificateException {
     PublicKey key = certificate.x509().getPublicKey();
     ASN1ObjectIdentifier type = info(key).getAlgorithm().getAlgorithm();
@@ -168,7 +168,8 @@ final class Signatures {
     return SubjectPublicKeyInfo.getInstance(key.getEncoded());
   }
 
-  /** The JDK does not implement P-224. This class is loaded only if a CA uses that curve. */
+  /** Verifies signatures on the curve P-224, which the JDK does not implement. This class is loaded
+   * only if a CA uses that curve. */
   private static final class P224Signature {
     static boolean isValid(X509Certificate child, SubjectPublicKeyInfo key)
         throws GeneralSecurityException {

@@ -64,7 +64,7 @@ record SslContextFactory(
     return files;
   }
 
-  /** The contexts for new connections, from the result of {@link #read}. */
+  /** Builds the TLS contexts for new connections from the files that {@link #read} returned. */
   SessionScope load(Map<Path, PemFile> files) throws IOException {
     if (credentials.isEmpty() && role != Role.PEER_CONNECTION) {
       throw new IOException("TLS needs a certificate and a key, and none are configured");
@@ -100,7 +100,7 @@ record SslContextFactory(
     return file;
   }
 
-  /** An engine that is ready for its handshake. */
+  /** Creates a TLS engine that is ready for its handshake. */
   SSLEngine engine(SessionScope scope, String remoteHost, int remotePort) {
     // Sessions must not be resumed if addresses are checked. A resumed session would skip the
     // check, and may come from another address.

@@ -50,7 +50,7 @@ final class SystemCas implements TrustedCas {
   // same CAs.
   private volatile @Nullable Loaded loaded;
 
-  /** The CAs, and why files were skipped. */
+  /** The loaded CAs, together with the reason for each file that was skipped. */
   private record Loaded(CertificatePool pool, List<String> failures) {}
 
   SystemCas(Map<String, String> environment) {
@@ -109,7 +109,8 @@ final class SystemCas implements TrustedCas {
         }
       }
     }
-    // Most certificates occur three times: in the bundle, by name and by hash.
+    // Remove duplicates. Most certificates appear in the bundle, in a file named after the CA, and
+    // in a file named after the hash.
     Set<String> blocks = new LinkedHashSet<>();
     for (Path each : files) {
       try {
@@ -124,7 +125,8 @@ final class SystemCas implements TrustedCas {
   }
 
   /**
-   * Synchronized across all members in this JVM. The JDK caches its trust store. While one thread
+   * Loads the CAs from the Java runtime's trust store. The method is synchronized across all
+   * members in this JVM, because the JDK caches its trust store. While one thread
    * loads a changed store, other threads would get the certificates of the previous store.
    */
   private static synchronized List<X509Certificate> ofJavaRuntime(List<String> failures) {

@@ -11,7 +11,7 @@ import io.cairn.spi.tls.TlsProvider;
 /** Adds TLS from PEM files to a distribution. */
 @Module
 public interface TlsModule {
-  /** Lists the plugin. */
+  /** Adds the plugin to the distribution's set of plugins. */
   @Provides
   @IntoSet
   static Plugin plugin() {

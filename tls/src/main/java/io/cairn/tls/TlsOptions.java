@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * @param clients the settings for client connections
  * @param peers the settings for peer connections
- * @param protocols the versions and cipher suites of both
+ * @param protocols the versions and cipher suites for both kinds of connection
  */
 public record TlsOptions(Port clients, Port peers, Protocols protocols) {
 
@@ -29,7 +29,7 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
       Optional<Path> authorities,
       Optional<Path> revoked,
       Checks checks) {
-    /** No certificates and no requirements. */
+    /** Settings with no certificates and no requirements for the remote side. */
     public static final Port NONE =
         new Port(
             Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Checks.NONE);
@@ -55,7 +55,7 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
       List<String> hostNames,
       boolean address,
       boolean trustsListeners) {
-    /** Any certificate of a trusted CA is accepted. */
+    /** Checks that accept any certificate issued by a trusted CA. */
     public static final Checks NONE = new Checks(false, List.of(), List.of(), false, false);
 
     /** Copies the lists. At least one of the two lists must be empty. */
@@ -75,20 +75,20 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
 
   /** The source of a certificate and its key. */
   public sealed interface Credentials {
-    /** The certificate, followed by its intermediate CAs. */
+    /** The file that holds the certificate, followed by its intermediate CAs. */
     Path certificate();
 
-    /** The key. */
+    /** The file that holds the private key. */
     Path key();
 
-    /** The password of the key, if it is encrypted. */
+    /** The file that holds the key's password, if the key is encrypted. */
     default Optional<Path> password() {
       return Optional.empty();
     }
 
     /** Files provided by the operator. */
     record Files(Path certificate, Path key, Optional<Path> password) implements Credentials {
-      /** A key that is not encrypted. */
+      /** Creates credentials whose key is not encrypted. */
       public Files(Path certificate, Path key) {
         this(certificate, key, Optional.empty());
       }

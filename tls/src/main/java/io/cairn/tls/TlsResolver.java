@@ -33,7 +33,7 @@ final class TlsResolver {
     this.values = values;
   }
 
-  /** Throws one exception that names every error. */
+  /** Validates all TLS options. Any errors are reported together in one exception. */
   void check() {
     List<Runnable> checks = new ArrayList<>(List.of(this::protocols, this::clients, this::peers));
     for (String option : CLIENT_URLS) {
@@ -71,7 +71,8 @@ final class TlsResolver {
   }
 
   /**
-   * Resolves the peer port. A member with a certificate may need TLS to reach its peers, even if
+   * Resolves the TLS settings for the peer port. A member with a certificate may need TLS to reach
+   * its peers, even if
    * its own URLs do not use TLS.
    */
   private Port peers() {
@@ -82,7 +83,8 @@ final class TlsResolver {
         : orIgnored("no peer URL uses TLS", this::peerPort);
   }
 
-  /** As in etcd, the member starts even if unused options are invalid. */
+  /** Resolves the TLS settings for a port that does not use them. As in etcd, invalid options do
+   * not prevent startup; they only cause a warning. */
   private Port orIgnored(String why, Supplier<Port> port) {
     try {
       return port.get();
@@ -131,7 +133,7 @@ final class TlsResolver {
             isGenerated));
   }
 
-  /** The certificate for listening: the operator's, or a generated one. */
+  /** Returns the listener's credentials, which are either supplied by the operator or generated. */
   private Optional<Credentials> own(String prefix, String side, String urls) {
     Optional<Credentials> given =
         files(prefix + "cert-file", prefix + "key-file", prefix + "key-password-file");

@@ -6,16 +6,17 @@ import java.util.List;
 
 /** The trust anchors: the CAs at which a certificate chain may end. Thread-safe. */
 interface TrustedCas {
-  /** The CAs. The first call may read files. */
+  /** Returns the trusted CAs. The first call may read files. */
   CertificatePool pool();
 
   /** The CAs that a listener names when it requests a client certificate. */
   List<X509Certificate> advertised();
 
-  /** Where an operator adds a CA, for messages. */
+  /** Describes where the trusted CAs come from, so that error messages can tell the operator where
+   * to add one. */
   String source();
 
-  /** Trusts only the given CAs, which come from {@code source}. */
+  /** Returns an instance that trusts only the given CAs, which come from {@code source}. */
   static TrustedCas of(List<X509Certificate> certificates, String source) {
     record Given(CertificatePool pool, List<X509Certificate> advertised, String source)
         implements TrustedCas {}

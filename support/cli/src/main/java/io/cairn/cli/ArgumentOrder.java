@@ -42,7 +42,8 @@ final class ArgumentOrder {
     return ordered;
   }
 
-  /** Whether the next argument is the value of {@code flag}, in any command of {@code group}. */
+  /** Returns whether {@code flag} takes the next argument as its value in any command under {@code
+   * group}. */
   private static boolean takesValue(CommandSpec group, String flag) {
     OptionSpec option = group.optionsMap().get(flag);
     return option != null

@@ -72,7 +72,7 @@ public final class Cairnutl {
         "restore", SnapshotRestoreCommand.specification(backends, founding).addOption(help()));
     root.addSubcommand("snapshot", snapshot);
     root.addSubcommand("version", VersionCommand.specification().addOption(help()));
-    // As in etcdutl, the last value of a repeated option counts, and '@' is an ordinary character.
+    // As in etcdutl, the last value of a repeated option wins, and '@' has no special meaning.
     CommandLine line =
         new CommandLine(root)
             .setAbbreviatedSubcommandsAllowed(true)
@@ -114,7 +114,7 @@ public final class Cairnutl {
         .build();
   }
 
-  /** The error text, in etcd's words, which scripts may look for. */
+  /** Returns the error message. It uses etcd's wording, because scripts may match the text. */
   private static String message(ParameterException wrong, String command) {
     return switch (wrong) {
       case UnmatchedArgumentException unmatched -> unmatched(unmatched.getUnmatched(), command);

@@ -35,10 +35,11 @@ final class CertCommand implements Command {
   private static final int CA_DAYS = 3650;
   private static final int DAYS_MAX = 36_500;
 
-  /** Names are used as file names. */
+  /** The pattern for member and client names, which must be usable as file names. */
   private static final String NAME = "[A-Za-z0-9_][A-Za-z0-9_.-]*";
 
-  /** The last label must contain a letter, which distinguishes a host name from an address. */
+  /** The pattern for host names. The last label must contain a letter, which distinguishes a host
+   * name from an address. */
   private static final String HOST_NAME = "(\\*\\.)?([\\w-]+\\.)*[\\w-]*[A-Za-z][\\w-]*";
 
   private static final String ADDRESS = "\\d+(\\.\\d+){3}|[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*";
@@ -169,8 +170,8 @@ final class CertCommand implements Command {
   }
 
   /**
-   * Rejects an invalid host. Peers would not find it in the certificate, and would refuse the
-   * connection.
+   * Rejects a host that is neither a valid host name nor an IP address. Peers could not match such
+   * a host in the certificate, and would refuse the connection.
    */
   private static void checkHost(String host) throws ToolException {
     if (!host.matches(HOST_NAME) && !isAddress(host)) {

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  * subcommands.
  */
 final class Examples {
-  /** The arguments are separated by single spaces. */
+  /** One example command line. Its arguments are separated by single spaces. */
   record Example(String purpose, String arguments) {}
 
   static final List<Example> ALL =
@@ -43,8 +43,8 @@ final class Examples {
             .flatMap(example -> Stream.of("  # " + example.purpose(), "  " + line(example)))
             .toArray(String[]::new);
     if (lines.length > 0) {
-      // Use a custom section, which picocli prints verbatim. The lines of a footer would be
-      // wrapped.
+      // Use a custom section, which picocli prints verbatim. In a footer, picocli would wrap the
+      // lines.
       command
           .getHelpSectionMap()
           .put(

@@ -12,7 +12,7 @@ import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code cairnutl plugins}: lists the plugins of this distribution and its drop-ins. */
+/** {@code cairnutl plugins}: lists the plugins in this distribution and in its drop-in jars. */
 final class PluginsCommand implements Command {
   private final BackendSource source;
 

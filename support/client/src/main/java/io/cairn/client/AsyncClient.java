@@ -54,7 +54,8 @@ public final class AsyncClient {
     return call(_ -> transaction.commit());
   }
 
-  /** Runs {@link CairnClient#lock(String)}. Cancelling the future leaves the lock's queue. */
+  /** Runs {@link CairnClient#lock(String)}. Cancelling the future removes the caller from the
+   * lock's wait queue. */
   public CompletableFuture<Lock> lock(String name) {
     return call(cairn -> cairn.lock(name));
   }
@@ -65,8 +66,8 @@ public final class AsyncClient {
   }
 
   /**
-   * Runs any blocking operation. If the future is cancelled or times out first, the result is
-   * closed if it is {@link AutoCloseable}, as a lock is.
+   * Runs an arbitrary blocking operation. If the future is cancelled or times out before the
+   * operation returns, an {@link AutoCloseable} result, such as a lock, is closed.
    */
   public <T> CompletableFuture<T> call(Function<CairnClient, T> operation) {
     CompletableFuture<T> future = new CompletableFuture<>();

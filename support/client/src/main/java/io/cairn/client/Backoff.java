@@ -5,16 +5,18 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Random, exponentially growing pauses, so that competing clients do not retry together. */
+/** Computes randomized exponential backoff delays, so that competing clients do not retry at the
+ * same time. */
 final class Backoff {
   private static final long FIRST_NANOS = 1_000_000;
 
-  /** The longest pause is about a quarter of a second. */
+  /** The maximum number of times that the delay doubles. This caps the delay at about a quarter of
+   * a second. */
   private static final int DOUBLINGS_MAX = 8;
 
   private Backoff() {}
 
-  /** The backoff delay after {@code attempt} has failed. Attempts are numbered from 0. */
+  /** Returns the backoff delay after {@code attempt} has failed. Attempts are numbered from 0. */
   static long nanos(int attempt) {
     return ThreadLocalRandom.current()
         .nextLong(FIRST_NANOS << Math.clamp(attempt, 0, DOUBLINGS_MAX));

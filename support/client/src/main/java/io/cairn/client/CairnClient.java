@@ -89,7 +89,8 @@ public final class CairnClient implements AutoCloseable {
     return put(Op.put(key, value));
   }
 
-  /** Sets a key that is deleted when {@code lease} ends. Returns the revision of the write. */
+  /** Sets a key that is deleted when {@code lease} expires or is revoked. Returns the revision of
+   * the write. */
   public long put(String key, String value, Lease lease) {
     return put(Op.put(key, value).attachedTo(lease));
   }
@@ -165,7 +166,7 @@ public final class CairnClient implements AutoCloseable {
         .toByteArray();
   }
 
-  /** Begins a transaction that depends on all of {@code conditions}. */
+  /** Begins a transaction that tests whether all {@code conditions} hold. */
   public Transaction.When when(Condition... conditions) {
     return new Transaction.When(session, List.of(conditions));
   }
@@ -184,7 +185,7 @@ public final class CairnClient implements AutoCloseable {
             store -> store.kv().compact(Caller.LOCAL, request));
   }
 
-  /** Calls {@code listener} for each later change of {@code keys}, once and in order. */
+  /** Calls {@code listener} for each future change to {@code keys}, exactly once and in order. */
   public Watch watch(Keys keys, Consumer<Change> listener) {
     return Watch.start(session, keys, 0, Watch.Subscriber.of(listener));
   }
@@ -257,7 +258,7 @@ public final class CairnClient implements AutoCloseable {
   }
 
   /**
-   * Ends all watches, leases, locks and leaderships of this client. Holders are told that their
+   * Closes all watches, leases, locks and leaderships of this client. Holders are told that their
    * lease is lost, and calls in progress fail. The store keeps running.
    */
   @Override

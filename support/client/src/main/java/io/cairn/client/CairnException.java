@@ -30,7 +30,8 @@ public final class CairnException extends RuntimeException {
     this.isRetryable = isRetryable;
   }
 
-  /** Translates the failure of a future. The new exception has the caller's stack trace. */
+  /** Converts the failure of a future into a {@code CairnException} that has the caller's stack
+   * trace. */
   static CairnException of(String action, Throwable failure, boolean isWrite) {
     return switch (unwrap(failure)) {
       case StoreException refusal -> refused(action, refusal, isWrite);
@@ -69,7 +70,7 @@ public final class CairnException extends RuntimeException {
         action, "the client is closed", new Reason.Stopped(), isOutcomeUnknown, false);
   }
 
-  /** Also restores the thread's interrupt status. */
+  /** Creates the exception for an interrupted call, and restores the thread's interrupt status. */
   static CairnException interrupted(String action, boolean isOutcomeUnknown) {
     Thread.currentThread().interrupt();
     return new CairnException(

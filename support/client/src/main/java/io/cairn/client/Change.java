@@ -28,7 +28,7 @@ public final class Change {
     return new Change(key, revision, null, previous);
   }
 
-  /** Decodes an event of {@link EventFormat}. */
+  /** Decodes an event that is encoded in {@link EventFormat}. */
   static Change decode(boolean isDeletion, Bytes kv, Bytes previousKv) {
     Entry entry = Entry.decode(kv);
     Entry previous = previousKv.isEmpty() ? null : Entry.decode(previousKv);

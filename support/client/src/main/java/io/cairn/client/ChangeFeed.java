@@ -20,7 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the changes of some keys from a watch stream. After a failure, the next read opens a new
+ * Reads the changes to a set of keys from a watch stream. After a failure, the next read opens a
+ * new
  * stream at the first revision that has not been returned.
  *
  * <p><b>Threads.</b> One at a time, except for {@link #cancel} and {@link #requestProgress}.
@@ -32,7 +33,7 @@ final class ChangeFeed {
   /** Released when the reading thread may have something to do. */
   private final Semaphore wakes = new Semaphore(0);
 
-  // Any thread sets these and then wakes the reading thread.
+  // Any thread may set the next two flags. It then wakes the reading thread.
   private final AtomicBoolean wantsProgress = new AtomicBoolean();
   private volatile boolean cancelled;
 
@@ -58,7 +59,8 @@ final class ChangeFeed {
     return nextRevision - 1;
   }
 
-  /** Waits for the next batch, which may have no changes. Returns null once cancelled. */
+  /** Waits for the next batch, which may have no changes. Returns null once the feed is cancelled.
+   */
   Watch.@Nullable Batch next() {
     try {
       WatchStream open = connect();

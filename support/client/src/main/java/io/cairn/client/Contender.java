@@ -27,8 +27,8 @@ final class Contender {
   private final Request request;
 
   /**
-   * Joins the wait queue with a lease. The result completes when this contender is first in the
-   * queue, or when {@code wait} ends.
+   * A request to join the wait queue under a lease. The result completes when this contender is
+   * first in the queue, or when the call {@code wait} ends.
    */
   private interface Request {
     CompletionStage<Locks.Held> send(Call wait, long lease);

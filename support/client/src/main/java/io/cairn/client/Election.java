@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import java.util.stream.StreamSupport;
 
 /**
- * An election among the clients of a store, compatible with {@code etcdctl elect}. Candidates lead
- * in order of arrival, and each publishes a value, such as its address.
+ * An election among the clients of a store, compatible with {@code etcdctl elect}. Candidates
+ * become leader in order of arrival, and each publishes a value, such as its address.
  */
 @ThreadSafe
 public final class Election {
@@ -27,14 +27,15 @@ public final class Election {
   }
 
   /**
-   * Waits until this candidate leads, with the {@linkplain CairnClient#DEFAULT_TTL default TTL}.
+   * Waits until this candidate becomes the leader. The leadership has the {@linkplain
+   * CairnClient#DEFAULT_TTL default TTL}.
    */
   public Leadership campaign(String value) {
     return campaign(value, CairnClient.DEFAULT_TTL);
   }
 
   /**
-   * Waits until this candidate leads. The wait continues through outages of the store.
+   * Waits until this candidate becomes the leader. The wait continues through outages of the store.
    *
    * @param ttl how long the other candidates wait after this process has died
    */

@@ -5,7 +5,8 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** One term as the leader of an {@link Election}. It has the guarantees of a {@link Lock}. */
+/** A candidate's term as the leader of an {@link Election}. A leadership gives the same guarantees
+ * as a {@link Lock}. */
 @ThreadSafe
 public final class Leadership implements AutoCloseable {
   private final Session session;
@@ -24,7 +25,7 @@ public final class Leadership implements AutoCloseable {
         .succeeded();
   }
 
-  /** A number that is greater for each later term; see {@link Lock#fencingToken}. */
+  /** Returns a number that increases with each new leadership; see {@link Lock#fencingToken}. */
   public long fencingToken() {
     return lock.fencingToken();
   }
@@ -42,12 +43,13 @@ public final class Leadership implements AutoCloseable {
     return lock.isStillHeld();
   }
 
-  /** Completes when the leadership is lost. The future fails if the leader resigns first. */
+  /** Returns a future that completes when the leadership is lost. The future fails if the leader
+   * resigns first. */
   public CompletableFuture<Void> lost() {
     return lock.lost();
   }
 
-  /** Resigns, so that the next candidate leads. */
+  /** Resigns, so that the next candidate becomes the leader. */
   @Override
   public void close() {
     lock.close();

@@ -99,7 +99,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Completes when the lease is lost or its client is closed. The future fails if the lease is
+   * Returns a future that completes when the lease is lost or its client is closed. The future
+   * fails if the lease is
    * closed first. Dependent actions run on a virtual thread and may block. Each call creates a new
    * future, so use {@link #isAlive} for polling.
    */
@@ -164,7 +165,7 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /** Returns whether the store responded before the deadline. */
+  /** Sends one renewal request, and returns whether the store responded before the deadline. */
   private boolean renew() throws InterruptedException {
     long sentNanos = System.nanoTime();
     try {
@@ -195,7 +196,8 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /** Returns false if another attempt may succeed. */
+  /** Makes one attempt to revoke the lease. Returns false if the attempt failed but a retry may
+   * succeed. */
   private boolean tryRevoke() {
     return session
         .send(store -> store.lease().revoke(Caller.LOCAL, id))

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * The entries of some keys at one revision, in key order.
+ * The entries for a set of keys at one revision, in key order.
  *
  * <p>An iteration fetches pages lazily, so a listing may be larger than the heap. A listing need
  * not be closed. An iteration throws {@link CairnException} if the revision is compacted in the
@@ -24,7 +24,8 @@ import java.util.stream.StreamSupport;
  */
 @ThreadSafe
 public final class Listing implements Iterable<Entry> {
-  /** The first page is short, because the size of the values is not yet known. */
+  /** The number of keys in the first page. It is small, because the size of the values is not yet
+   * known. */
   private static final int FIRST_PAGE_KEYS = 32;
 
   private static final int PAGE_KEYS_MAX = 4096;
@@ -44,8 +45,8 @@ public final class Listing implements Iterable<Entry> {
   }
 
   /**
-   * The revision of the listing. A watch from the next revision continues the listing without a
-   * gap.
+   * Returns the revision at which the keys are listed. A watch that starts at the next revision
+   * misses no change.
    */
   public long revision() {
     return revision;
@@ -100,7 +101,8 @@ public final class Listing implements Iterable<Entry> {
     }
 
     /**
-     * The range that remains to be read. It begins at the successor of the last key read, which is
+     * Returns the range that remains to be read. It begins at the successor of the last key read,
+     * which is
      * that key plus a zero byte.
      */
     private KeyRange rest() {
@@ -111,7 +113,8 @@ public final class Listing implements Iterable<Entry> {
     }
 
     /**
-     * The key limit of the next page. It assumes that the next records are as large as the previous
+     * Computes the maximum number of keys for the next page, assuming that the next records are as
+     * large as the previous
      * ones. The limit at most doubles from page to page.
      */
     private int nextLimit() {

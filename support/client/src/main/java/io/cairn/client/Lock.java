@@ -28,8 +28,8 @@ public final class Lock implements AutoCloseable {
   }
 
   /**
-   * Takes ownership of {@code lease}, and gives the lease up if the key created at {@code revision}
-   * is deleted.
+   * Creates a lock that owns {@code lease} and watches the key created at {@code revision}. If that
+   * key is deleted, the lease is treated as lost.
    */
   static Lock monitored(Session session, Lease lease, Key key, long revision) {
     Mirror monitor =
@@ -66,7 +66,8 @@ public final class Lock implements AutoCloseable {
   }
 
   /**
-   * Completes when the lock is lost: its {@link Lease} is lost, or its key is deleted. The future
+   * Returns a future that completes when the lock is lost. That happens if its {@link Lease} is
+   * lost or its key is deleted. The future
    * fails if the lock is closed first.
    */
   public CompletableFuture<Void> lost() {
@@ -79,7 +80,7 @@ public final class Lock implements AutoCloseable {
     lease.close();
   }
 
-  /** The operation that replaces the value of the lock's key. */
+  /** Returns an operation that replaces the value of the lock's key. */
   Op put(Bytes value) {
     return new Op.Put(key, value, lease.id());
   }

@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * An in-memory copy of some keys. The mirror keeps the copy up to date until the mirror is closed.
+ * An in-memory copy of a set of keys, which is kept up to date until the mirror is closed.
  *
  * <p>The copy always equals the store at some revision, so a transaction is never partly visible.
  * The copy lags behind the store. The lag is unbounded while the member is cut off from its
@@ -40,8 +40,8 @@ public final class Mirror implements AutoCloseable {
   private final Watch watch;
 
   /**
-   * Calls {@code listener} with the changes of the first listing and of each later batch. Each call
-   * also gets all entries.
+   * Creates a mirror that calls {@code listener} for the initial listing and for each later batch.
+   * Each call receives the changes and all current entries.
    */
   Mirror(Session session, Keys keys, BiConsumer<List<Change>, Iterable<Entry>> listener) {
     this.session = session;
@@ -89,14 +89,15 @@ public final class Mirror implements AutoCloseable {
   }
 
   /**
-   * Completes when the copy stops following the store. The future completes exceptionally if the
+   * Returns a future that completes when the mirror stops receiving updates. The future completes
+   * exceptionally if the
    * mirror has failed.
    */
   public CompletableFuture<Void> ended() {
     return watch.ended();
   }
 
-  /** Stops following the store. The last state remains readable. */
+  /** Stops updating the mirror. Its last contents remain readable. */
   @Override
   public void close() {
     watch.close();

@@ -66,7 +66,7 @@ public sealed class Op {
       super(key, new PutRequest(key.range().key(), value, lease, false, false, false));
     }
 
-    /** Returns a put whose key is deleted when {@code lease} ends. */
+    /** Returns a put whose key is deleted when {@code lease} expires or is revoked. */
     public Put attachedTo(Lease lease) {
       return attachedTo(lease.id());
     }

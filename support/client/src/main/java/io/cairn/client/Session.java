@@ -28,7 +28,8 @@ final class Session {
   static final Executor THREADS = task -> Thread.ofVirtual().name("cairn-client").start(task);
 
   /**
-   * Reads are retried, because a leader change fails the reads in flight. The next attempt waits
+   * The maximum number of attempts per read. Reads are retried, because those in flight fail when
+   * the leader changes. The next attempt waits
    * for the new leader.
    */
   private static final int READ_ATTEMPTS = 3;
@@ -42,7 +43,7 @@ final class Session {
   // sets the flag before it reads the resources. This ordering ensures that no resource is missed.
   private volatile boolean closed;
 
-  /** A resource that is ended when the client is closed. */
+  /** A resource that is closed together with the client. */
   interface Resource {
     /** Starts closing the resource. The future completes when the resource is closed. */
     CompletableFuture<?> abort();
@@ -74,7 +75,8 @@ final class Session {
     return read(keys, request(keys.range(), 0, 0, true));
   }
 
-  /** Reads up to {@code limit} keys of {@code rest}, which is a part of {@code keys}. */
+  /** Reads up to {@code limit} keys from the range {@code rest}, which is a subrange of {@code
+   * keys}. */
   RangeResult page(Keys keys, KeyRange rest, int limit, long revision) {
     return read(keys, request(rest, limit, revision, false));
   }
@@ -116,7 +118,7 @@ final class Session {
     }
   }
 
-  /** Sends a write once, and waits for its result. */
+  /** Sends a write and waits for its result. The write is never retried. */
   <R> R write(Supplier<String> action, Function<StoreService, CompletionStage<R>> request) {
     return await(action, true, request);
   }
@@ -167,7 +169,7 @@ final class Session {
   }
 
   /**
-   * Registers {@code resource} to be ended when the client is closed. Throws if the client is
+   * Registers {@code resource} to be closed together with the client. Throws if the client is
    * already closed.
    */
   void register(Resource resource, Supplier<String> action) {
@@ -186,7 +188,7 @@ final class Session {
     return closed;
   }
 
-  /** Ends all resources concurrently. Each resource reports its own failure. */
+  /** Closes all resources concurrently. Each resource reports its own failure. */
   void close() {
     closed = true;
     var endings = resources.stream().map(Resource::abort).toArray(CompletableFuture<?>[]::new);

@@ -113,7 +113,7 @@ public sealed class Transaction {
     }
 
     /**
-     * The entry that the last read of {@code key} found.
+     * Returns the entry found by the transaction's last read of {@code key}.
      *
      * @throws IllegalArgumentException if the executed branch did not read the key
      */

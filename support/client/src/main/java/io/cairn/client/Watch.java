@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the changes of some keys to a listener, once and in order.
+ * Delivers the changes in a set of keys to a listener, exactly once and in order.
  *
  * <p>The listener runs on the watch's virtual thread and may block. Undelivered changes remain in
  * the store. The watch resumes automatically after an interruption. It fails if the listener
@@ -22,7 +22,8 @@ public final class Watch implements AutoCloseable {
   /** The watch whose listener runs on the current thread. */
   private static final ScopedValue<Watch> CURRENT = ScopedValue.newInstance();
 
-  /** The store drops a progress request while the watch catches up, so requests are repeated. */
+  /** The interval at which progress requests are repeated. The store drops such requests while the
+   * watch is catching up. */
   private static final long PROGRESS_RETRY_MILLIS = 20;
 
   private final Session session;
@@ -36,8 +37,8 @@ public final class Watch implements AutoCloseable {
   private long delivered;
 
   /**
-   * The changes of whole revisions. With this batch, all changes up to {@code revision} have been
-   * reported.
+   * A batch of changes that never splits a revision. Once it is delivered, all changes up to {@code
+   * revision} have been reported.
    */
   record Batch(List<Change> changes, long revision) {}
 
@@ -82,7 +83,8 @@ public final class Watch implements AutoCloseable {
     return watch;
   }
 
-  /** Passes {@code changes} to {@code listener} until the current thread's watch is closed. */
+  /** Passes each change to {@code listener}. Stops early if the watch that runs on this thread is
+   * closed. */
   static void forEach(List<Change> changes, Consumer<Change> listener) {
     for (Change change : changes) {
       if (CURRENT.isBound() && CURRENT.get().feed.isCancelled()) {
@@ -118,7 +120,8 @@ public final class Watch implements AutoCloseable {
   }
 
   /**
-   * Completes after the last call of the listener. The future completes exceptionally if the watch
+   * Returns a future that completes after the last call to the listener. The future completes
+   * exceptionally if the watch
    * has failed.
    */
   public CompletableFuture<Void> ended() {
@@ -173,7 +176,8 @@ public final class Watch implements AutoCloseable {
     }
   }
 
-  /** Waits for the next batch, and resumes after temporary failures. Returns null once closed. */
+  /** Waits for the next batch, and resumes after temporary failures. Returns null once the watch is
+   * closed. */
   private @Nullable Batch next() {
     for (int attempt = 0; !feed.isCancelled(); attempt++) {
       try {

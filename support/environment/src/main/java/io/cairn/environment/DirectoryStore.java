@@ -30,7 +30,7 @@ import java.util.function.Predicate;
  */
 @ThreadSafe
 public final class DirectoryStore implements ObjectStore {
-  /** A listing holds at most this many names of a directory in memory. */
+  /** The maximum number of file names per directory that a listing holds in memory. */
   private static final int PAGE_NAMES = 20_000;
 
   /**
@@ -141,8 +141,8 @@ public final class DirectoryStore implements ObjectStore {
   }
 
   /**
-   * The next page of entries of {@code directory}: those that sort after {@code done} and can
-   * contain object names greater than {@code after}.
+   * Returns the next page of entries in {@code directory}, starting after the entry {@code done}.
+   * An entry is included only if it can contain object names greater than {@code after}.
    */
   private NavigableSet<String> page(String directory, String after, String done)
       throws IOException {

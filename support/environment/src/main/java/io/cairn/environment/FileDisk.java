@@ -41,14 +41,14 @@ public final class FileDisk implements Disk {
   }
 
   /**
-   * Creates a disk that does not sync, and so does not satisfy X5: a power failure loses writes. It
-   * is for tests that do not need durability.
+   * Creates a disk that never syncs, for tests that do not need durability. A power failure loses
+   * writes, so this disk violates rule X5 of the SPI.
    */
   public static FileDisk withoutSync(Path root) {
     return new FileDisk(root, false);
   }
 
-  /** The location of {@code path} on the machine. */
+  /** Resolves {@code path} against the disk's root directory. */
   public Path resolve(String path) {
     return root.resolve(path);
   }
@@ -160,7 +160,8 @@ public final class FileDisk implements Disk {
 
     @Override
     public void sync() throws IOException {
-      // Skips metadata that readers do not need (fdatasync). A changed size is still synced.
+      // Use fdatasync, which skips metadata that is not needed to read the data. A change in file
+      // size is still synced.
       if (syncs) {
         channel.force(false);
       }

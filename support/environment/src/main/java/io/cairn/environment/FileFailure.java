@@ -14,7 +14,7 @@ import java.nio.file.Path;
 public final class FileFailure {
   private FileFailure() {}
 
-  /** The failure with its causes, the outermost first. */
+  /** Joins the messages of {@code failure} and its causes, outermost first. */
   public static String describe(IOException failure) {
     StringBuilder text = new StringBuilder(message(failure));
     for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
@@ -37,8 +37,8 @@ public final class FileFailure {
   }
 
   /**
-   * Describes a missing file. Creating a file causes the same exception if its directory is
-   * missing.
+   * Describes a "no such file" error. This error also occurs when a file is created in a directory
+   * that does not exist.
    */
   private static String missing(Path file) {
     Path directory = file.toAbsolutePath().getParent();

@@ -6,7 +6,7 @@ import java.math.RoundingMode;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as Go writes them: numbers with units, one after another, such as {@code 1h30m}. */
+/** Durations in Go's syntax: a sequence of numbers with units, such as {@code 1h30m}. */
 public final class GoDuration {
   private static final Pattern SHAPE =
       Pattern.compile("[+-]?([0-9]*\\.?[0-9]*(ns|us|µs|ms|s|m|h))+");
@@ -15,7 +15,7 @@ public final class GoDuration {
   private GoDuration() {}
 
   /**
-   * The duration in nanoseconds.
+   * Parses a duration, and returns it in nanoseconds.
    *
    * @throws IllegalArgumentException if {@code text} is not a duration
    */

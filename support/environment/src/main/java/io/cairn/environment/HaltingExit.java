@@ -7,8 +7,7 @@ import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.ThreadSafe;
 
 /**
- * Terminates the process at once, without running any code that would rely on the inconsistent
- * state.
+ * Terminates the process immediately. No further code runs, because the state may be inconsistent.
  */
 @ThreadSafe
 public final class HaltingExit implements ProcessExit {
@@ -17,7 +16,7 @@ public final class HaltingExit implements ProcessExit {
 
   private final EventLog log;
 
-  /** Logs the reason to {@code log}. */
+  /** Creates an exit handler that writes the reason for the exit to {@code log}. */
   public HaltingExit(EventLog log) {
     this.log = log;
   }

@@ -27,7 +27,7 @@ import java.util.Map;
  */
 @ThreadSafe
 public final class JsonEventLog implements AdjustableLog {
-  /** The form of a line. */
+  /** The format of a log line. */
   public enum Form {
     /** One JSON object. */
     JSON,
@@ -50,12 +50,14 @@ public final class JsonEventLog implements AdjustableLog {
   // apply it to one event.
   private volatile Level least;
 
-  // Guarded by this; cleared every second, so its size is bounded by the events of one second.
+  // Counts the occurrences of each message. The map is cleared every second, which bounds its size.
+  // Guarded by this.
   private final Map<String, Integer> counts = new HashMap<>();
   private long countedSecond;
 
   /**
-   * A log that writes events of level {@code least} and above to all of {@code outputs}. The caller
+   * Creates a log that writes events of level {@code least} and above to all of {@code outputs}.
+   * The caller
    * closes the outputs.
    */
   public JsonEventLog(List<OutputStream> outputs, Level least, Form form) {

@@ -2,13 +2,13 @@
 package io.cairn.environment;
 
 /**
- * The work of a lane so far.
+ * The cumulative statistics of a lane.
  *
- * @param name the lane
- * @param tasks tasks run
- * @param wakeUps how often the lane was idle when a task arrived; tasks per wake-up is its batch
- *     size
+ * @param name the lane's name
+ * @param tasks the number of tasks run
+ * @param wakeUps how often the lane was idle when a task arrived. {@code tasks / wakeUps} is the
+ * average batch size
  * @param busyNanos time spent between waking up and becoming idle
- * @param waiting tasks submitted and not started
+ * @param waiting the number of tasks submitted but not yet started
  */
 public record LaneStats(String name, long tasks, long wakeUps, long busyNanos, int waiting) {}

@@ -29,7 +29,7 @@ public final class ProcessLimits {
     }
   }
 
-  /** Reads the soft limit, which precedes the hard limit in its line. */
+  /** Parses the soft limit on open files, which precedes the hard limit on the same line. */
   static long openFiles(List<String> limits) {
     for (String line : limits) {
       if (line.startsWith(OPEN_FILES)) {

@@ -71,7 +71,7 @@ public final class RotatingFile extends OutputStream {
   // Held during the cleanup of old backups. The cleanup runs concurrently with writing.
   private final Object backups = new Object();
 
-  /** Appends to {@code file}. */
+  /** Opens {@code file} for appending. */
   public static RotatingFile open(Path file, Policy policy) throws IOException {
     return new RotatingFile(
         file,
@@ -81,7 +81,8 @@ public final class RotatingFile extends OutputStream {
   }
 
   /**
-   * Appends to {@code file}. For a symbolic link, the target is rotated in its own directory. A
+   * Opens {@code file} for appending. For a symbolic link, the target is rotated in its own
+   * directory. A
    * special file, such as {@code /dev/stdout}, is never rotated.
    *
    * @param background runs slow work, such as compression
@@ -100,7 +101,8 @@ public final class RotatingFile extends OutputStream {
     this.bytes = Files.size(this.file);
   }
 
-  /** As in etcd, only the owner can read a new file, because it contains user names and keys. */
+  /** Opens {@code file} for appending. As in etcd, a new file is readable only by its owner,
+   * because logs contain user names and keys. */
   private static OutputStream append(Path file) throws IOException {
     if (Files.notExists(file) && !Files.isSymbolicLink(file)) {
       var _ = Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER));
@@ -144,7 +146,8 @@ public final class RotatingFile extends OutputStream {
   }
 
   /**
-   * Starts a new file. If the old one is missing, it was removed or the last rotation stopped
+   * Renames the log file to {@code backup} and starts a new file. The old file may be missing,
+   * because it was removed or the last rotation stopped
    * halfway. A new file is needed in that case too, because writes to a removed file are lost but
    * still take up disk space.
    */
@@ -199,7 +202,8 @@ public final class RotatingFile extends OutputStream {
             kept.add(backup.path());
           }
         }
-        // Compress last, because on a full disk there is space only after the removals.
+        // Compress last, because a full disk has free space only after old backups have been
+        // removed.
         for (Path backup : kept) {
           if (policy.compresses() && !backup.toString().endsWith(COMPRESSED)) {
             compress(backup);
@@ -229,7 +233,7 @@ public final class RotatingFile extends OutputStream {
             ZoneId zone = policy.localTime() ? ZoneId.systemDefault() : ZoneOffset.UTC;
             found.add(new Backup(path, LocalDateTime.parse(time, TIME).atZone(zone).toInstant()));
           } catch (DateTimeParseException e) {
-            // An unrelated file with the same prefix.
+            // Skip this file. It has the same prefix as the backups, but is unrelated.
           }
         }
       }
@@ -238,7 +242,8 @@ public final class RotatingFile extends OutputStream {
     return found;
   }
 
-  /** Compresses under a temporary name, because the process may exit halfway. */
+  /** Compresses a backup. The output is written under a temporary name, because the process may
+   * exit halfway. */
   private static void compress(Path backup) throws IOException {
     Path unfinished = backup.resolveSibling(backup.getFileName() + UNFINISHED);
     Files.deleteIfExists(unfinished);

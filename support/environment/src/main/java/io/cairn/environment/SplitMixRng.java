@@ -7,8 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 
 /**
- * SplitMix64: fast, good enough for jitter and ids, and splittable by label (Steele, Lea and Flood,
- * "Fast splittable pseudorandom number generators"). Not for secrets.
+ * The SplitMix64 generator (Steele, Lea and Flood, "Fast splittable pseudorandom number
+ * generators"). It is fast, is good enough for jitter and ids, and can be split into labelled
+ * streams. It must not be used for secrets.
  */
 @OnLane("owner")
 public final class SplitMixRng implements Rng {
@@ -17,13 +18,13 @@ public final class SplitMixRng implements Rng {
   private final long seed;
   private long state;
 
-  /** A stream that is the same for the same seed. */
+  /** Creates a generator whose output is determined by {@code seed}. */
   public SplitMixRng(long seed) {
     this.seed = seed;
     this.state = seed;
   }
 
-  /** An unpredictable stream. */
+  /** Creates a generator with an unpredictable seed. */
   public static SplitMixRng unpredictable() {
     return new SplitMixRng(new SecureRandom().nextLong());
   }
@@ -39,7 +40,8 @@ public final class SplitMixRng implements Rng {
     if (bound <= 0) {
       throw new IllegalArgumentException("the bound must be positive, not " + bound);
     }
-    // The high half of a 64-bit product is unbiased enough for every use here (error below 2^-32).
+    // Take the high 64 bits of the product. The bias is below 2^-32, which is negligible for every
+    // use here.
     return (int) Math.unsignedMultiplyHigh(next(), bound);
   }
 

@@ -108,7 +108,7 @@ public record SystemMemory(long totalBytes, long availableBytes) {
     for (String line : lines) {
       if (line.startsWith(label)) {
         String word = line.substring(label.length()).strip().split(" ", 2)[0];
-        // Cgroup v1 writes a 19-digit number for no limit.
+        // Ignore 19-digit numbers, which cgroup v1 uses to mean "no limit".
         if (word.matches("[0-9]{1,18}")) {
           return OptionalLong.of(Long.parseLong(word));
         }

@@ -28,7 +28,7 @@ final class ThreadLane implements Lane {
   // Written once by stop(), read by the lane's thread when its queue is empty.
   private volatile boolean stopping;
 
-  // Counters: written by the lane's thread alone; readers may see them a moment late.
+  // Only the lane's thread writes these counters. Other threads may read slightly stale values.
   private volatile long tasks;
   private volatile long wakeUps;
   private volatile long busyNanos;

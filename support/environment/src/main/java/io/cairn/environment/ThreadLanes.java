@@ -26,9 +26,9 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
   private final List<ThreadLane> lanes = new CopyOnWriteArrayList<>();
 
   /**
-   * Creates lanes whose failed tasks terminate the process.
+   * Creates a scheduler that terminates the process if a task fails.
    *
-   * @param exit called with every exception of a task
+   * @param exit called with every exception that a task throws
    */
   public ThreadLanes(ProcessExit exit) {
     this.exit = exit;
@@ -59,12 +59,12 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
     return delayed;
   }
 
-  /** The number of delayed tasks whose time has not come. */
+  /** Returns the number of delayed tasks that are not yet due. */
   int delayed() {
     return timer.getQueue().size();
   }
 
-  /** The work of each lane so far, in the order in which the lanes were created. */
+  /** Returns the statistics of each lane, in the order in which the lanes were created. */
   public List<LaneStats> stats() {
     return lanes.stream().map(ThreadLane::stats).toList();
   }
@@ -80,8 +80,8 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
   /** A task that can be cancelled until it begins. */
   private static final class DelayedTask implements Runnable, Cancellable {
     private final Runnable task;
-    // Written by the cancelling thread, read by the lane. A task misses a cancellation only if it
-    // has already begun, which X4 allows.
+    // Written by the cancelling thread, read by the lane. A cancelled task runs only if it has
+    // already begun, as rule X4 of the SPI allows.
     private volatile boolean cancelled;
     // The timer's task, kept for cancellation. The field is set before this object is returned to
     // the caller.

@@ -24,7 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * Applies a timeout to the calls of an object store. Each call runs on a separate thread, and is
+ * Applies a timeout to each call to an object store. Each call runs on a separate thread, and is
  * abandoned at the timeout or when the store is closed. So a hanging connection or network file
  * system cannot keep a member from stopping. Unchecked exceptions of the store become {@link
  * IOException}s, so a defective plugin cannot terminate the member.
@@ -32,8 +32,8 @@ import java.util.function.Predicate;
 @ThreadSafe
 public final class TimedStore implements ObjectStore {
   /**
-   * The maximum number of calls in flight. An abandoned call keeps its thread and its object until
-   * it returns.
+   * The maximum number of calls in flight. An abandoned call holds on to its thread and the
+   * object's data until the call returns.
    */
   private static final int CALLS_MAX = 4;
 
@@ -101,7 +101,8 @@ public final class TimedStore implements ObjectStore {
     store.close();
   }
 
-  /** Runs {@code work}. The timeout begins again while {@code advances} reports progress. */
+  /** Runs {@code work} with a timeout. The timeout restarts as long as {@code advances} reports
+   * progress. */
   private <T> T call(Callable<T> work, BooleanSupplier advances) throws IOException {
     if (!calls.tryAcquire()) {
       throw new IOException("the object store has not responded to earlier requests");
@@ -146,7 +147,7 @@ public final class TimedStore implements ObjectStore {
     }
   }
 
-  /** Keeps an abandoned listing from calling its visitor. */
+  /** Wraps a visitor, so that it receives no more names once the listing has been abandoned. */
   private static final class Listing implements Predicate<String> {
     private final Predicate<String> visitor;
 

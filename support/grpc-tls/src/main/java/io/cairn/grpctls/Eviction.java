@@ -18,7 +18,7 @@ import java.util.SequencedCollection;
 public final class Eviction {
   private Eviction() {}
 
-  /** The connection to close among {@code oldestFirst}, which must not be empty. */
+  /** Chooses the connection to close. {@code oldestFirst} must not be empty. */
   public static Channel choose(SequencedCollection<Channel> oldestFirst) {
     Map<Object, Integer> counts = new HashMap<>();
     int most = 0;
@@ -38,7 +38,7 @@ public final class Eviction {
     var _ = first == null ? connection.close() : first.close();
   }
 
-  /** All clients of Unix sockets count as one host. */
+  /** Returns the remote host of a connection. All Unix socket clients count as one host. */
   private static Object hostOf(Channel connection) {
     return connection.remoteAddress() instanceof InetSocketAddress inet ? inet.getAddress() : "";
   }

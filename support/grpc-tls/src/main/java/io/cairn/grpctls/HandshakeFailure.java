@@ -7,10 +7,11 @@ import java.security.cert.CertificateException;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Describes the failure of a handshake, in the words of etcd's log. */
+/** Describes a failed handshake with the same wording as etcd's log. */
 final class HandshakeFailure {
   /**
-   * The other side has disconnected without sending anything, as port scanners and health checks
+   * The reason given when the remote side disconnects without sending anything, as port scanners
+   * and health checks
    * do.
    */
   static final String DISCONNECTED = "EOF";

@@ -19,8 +19,8 @@ final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
   private static final long serialVersionUID = 1;
 
   /**
-   * The queueing time after which the newest step runs first. It is half of the shortest connect
-   * timeout of common clients, such as etcdctl.
+   * The queueing time after which the newest step runs first. It is half the shortest connect
+   * timeout among common clients, such as etcdctl.
    */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -64,8 +64,8 @@ final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
   }
 
   /**
-   * Chooses the step to run: either {@code oldest}, which has been dequeued, or the newest step
-   * instead.
+   * Chooses the handshake step to run next. This is normally {@code oldest}, which has just been
+   * dequeued. If that step has waited too long, it is put back and the newest step is chosen.
    */
   private Runnable preferred(Runnable oldest) {
     if (oldest instanceof Step step && clock.nanoTime() - step.arrival() > PATIENCE_NANOS) {

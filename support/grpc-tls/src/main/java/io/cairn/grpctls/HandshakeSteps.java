@@ -39,7 +39,8 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
   private boolean hasInputEnded;
 
   /**
-   * Charges the input to {@code memory}, and releases the charge when the handshake has succeeded.
+   * Creates a handler that charges received bytes to {@code memory}. The charge is released when
+   * the handshake succeeds.
    */
   HandshakeSteps(HandshakeThreads threads, MemoryCharge memory) {
     this.memory = memory;
@@ -90,7 +91,7 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
           try {
             connection.executor().execute(afterwards);
           } catch (RejectedExecutionException stopped) {
-            // The event loop has ended, and has closed its connections.
+            // The event loop has shut down and closed its connections, so there is nothing to do.
           }
         });
   }
@@ -104,8 +105,8 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
   }
 
   /**
-   * Called when the handshake has succeeded; the handlers that are added next decide about
-   * half-closure.
+   * Called when the handshake has succeeded. From then on, later handlers decide whether a
+   * half-closed connection stays open.
    */
   void succeeded() {
     hasSucceeded = true;

@@ -18,7 +18,8 @@ final class PausableTimeout {
   private long resumedNanos;
   private @Nullable Future<?> timer;
 
-  /** Runs {@code action} when the clock has run for {@code nanos} in total. */
+  /** Creates a timeout that runs {@code action} after {@code nanos}, not counting the time spent
+   * paused. */
   PausableTimeout(EventExecutor loop, long nanos, Runnable action) {
     this.loop = loop;
     this.remainingNanos = nanos;

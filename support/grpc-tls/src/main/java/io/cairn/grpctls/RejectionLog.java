@@ -30,7 +30,7 @@ public final class RejectionLog {
   private long begunNanos = System.nanoTime();
   private int suppressed;
 
-  /** A log for the endpoint named {@code client} or {@code peer}. */
+  /** Creates a log for {@code endpoint}, which is {@code client} or {@code peer}. */
   public RejectionLog(String endpoint, EventLog log) {
     this.message = "rejected connection on " + endpoint + " endpoint";
     this.log = log;

@@ -46,7 +46,7 @@ public final class ServerSockets {
    * is bound.
    *
    * @param handler creates the first handler of each connection
-   * @return the address with its port
+   * @return the bound address, including the assigned port
    * @throws IOException naming the address, if it cannot be bound
    */
   public InetSocketAddress bind(
@@ -63,10 +63,10 @@ public final class ServerSockets {
   }
 
   /**
-   * Makes {@code binder} listen on {@code address}. Its connections must be passed to {@link
+   * Uses {@code binder} to listen on {@code address}. Accepted connections must be passed to {@link
    * #accept}.
    *
-   * @return the address with its port
+   * @return the bound address, including the assigned port
    * @throws IOException naming the address, if it cannot be bound
    */
   public InetSocketAddress bind(ListenAddress address, Binder binder) throws IOException {
@@ -78,7 +78,7 @@ public final class ServerSockets {
           ? new InetSocketAddress(address.address().getAddress(), inet.getPort())
           : address.address();
     } catch (IOException e) {
-      // The wording is Go's, because scripts search for it.
+      // Use the same wording as Go, because scripts search for this message.
       throw new IOException(
           file == null
               ? "listen tcp " + NetUtil.toSocketAddressString(address.address())
@@ -102,7 +102,7 @@ public final class ServerSockets {
     return bound.channel();
   }
 
-  /** Releases the addresses. Each connection closes when its responses have been sent. */
+  /** Closes the listening sockets. Each connection closes when its responses have been sent. */
   public ChannelGroupFuture drain() {
     var _ = sockets.close().awaitUninterruptibly();
     return connections.close();

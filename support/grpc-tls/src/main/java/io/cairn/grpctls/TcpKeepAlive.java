@@ -10,7 +10,7 @@ import jdk.net.ExtendedSocketOptions;
 
 /**
  * TCP keep-alive with etcd's timing. The probes detect a host that has vanished, and keep firewalls
- * and load balancers from dropping a quiet connection. The system's default is two hours.
+ * and load balancers from dropping a quiet connection. The system's default idle time is two hours.
  */
 public final class TcpKeepAlive {
   private static final int IDLE_SECONDS = 30;

@@ -41,7 +41,7 @@ public final class TlsDialer implements TlsHandshake.Outcome {
 
   @Override
   public void succeeded(Channel connection) {
-    // The next handler starts without being notified.
+    // There is nothing to do, because the next handler needs no notification.
   }
 
   @Override

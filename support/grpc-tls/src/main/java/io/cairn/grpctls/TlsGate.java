@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * closes the connection and logs the reason.
  */
 public final class TlsGate {
-  /** Set by the handshake, before the next handler is added. */
+  /** The client's TLS identity. The handshake sets this attribute before the next handler is added.
+   */
   static final AttributeKey<TlsIdentity> IDENTITY = AttributeKey.valueOf(TlsGate.class, "identity");
 
   /** The first byte of a TLS connection. */
@@ -55,7 +56,7 @@ public final class TlsGate {
   private final SequencedSet<Channel> unfinished = new LinkedHashSet<>();
 
   /**
-   * A gate for all addresses of an endpoint.
+   * Creates a gate for all addresses of an endpoint.
    *
    * @param endpoint the endpoint's name in the log: {@code client} or {@code peer}
    * @param engines the engines for TLS connections; null if no address uses TLS
@@ -74,7 +75,8 @@ public final class TlsGate {
     return before(next, security, MemoryAccount.UNLIMITED);
   }
 
-  /** A handler for one accepted connection, whose handshake is charged to {@code account}. */
+  /** Returns a handler for one accepted connection. The memory for the handshake is charged to
+   * {@code account}. */
   public ChannelHandler before(ChannelHandler next, Security security, MemoryAccount account) {
     if (security.offersTls() && engines == null) {
       throw new IllegalArgumentException("a TLS listener requires TLS engines");
@@ -108,7 +110,7 @@ public final class TlsGate {
   private void reject(ChannelHandlerContext connection, String reason) {
     end(connection.channel());
     log.rejected(connection.channel().remoteAddress(), reason);
-    // Closes from this handler towards the network, because later handlers would send a final
+    // Close through this handler's context to bypass the later handlers, which would send a final
     // message first.
     var _ = connection.close();
   }

@@ -39,7 +39,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * A handshake of {@code engine}, which was created by {@code engines}.
+   * Creates the handshake handler for {@code engine}, which must come from {@code engines}.
    *
    * @param steps runs the slow steps of the handshake
    * @param next replaces this handler when the handshake has succeeded
@@ -78,7 +78,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   }
 
   private void finish(ChannelHandlerContext context) {
-    // Do this first, because it fails if the certificate cannot be read.
+    // Identify the remote side first, because this step fails if the certificate cannot be read.
     engines
         .identify(tls.engine().getSession())
         .ifPresent(context.channel().attr(TlsGate.IDENTITY)::set);

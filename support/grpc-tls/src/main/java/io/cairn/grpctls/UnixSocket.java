@@ -53,7 +53,7 @@ public final class UnixSocket {
     }
   }
 
-  /** A new, unbound Unix server socket. */
+  /** Creates an unbound Unix server socket. */
   public static ServerChannel newListener() {
     return Epoll.isAvailable()
         ? new EpollServerDomainSocketChannel()

@@ -10,7 +10,8 @@
  * <p>{@code ServerSockets} binds addresses; {@code UnixSocket} prepares Unix sockets. {@code
  * Eviction} decides which connection is closed when too many are unidentified.
  *
- * <p>This package knows no certificates: engines come from {@link io.cairn.spi.tls.TlsEngines}.
+ * <p>This package does not handle certificates. TLS engines come from {@link
+ * io.cairn.spi.tls.TlsEngines}.
  *
  * <p>Start reading at {@code TlsGate}.
  */

@@ -25,7 +25,8 @@ public final class ConnectionMemory {
   private ConnectionMemory() {}
 
   /**
-   * Prepares {@code channel} for an account that may be opened later. This must be called before
+   * Prepares {@code channel} for a memory account that may be opened later. This must be called
+   * before
    * the first read. After that read, Netty ignores changes to how the channel is read.
    */
   public static void prepare(Channel channel) {
@@ -35,10 +36,11 @@ public final class ConnectionMemory {
   }
 
   /**
-   * Opens the account of {@code channel}. This must be called before the first read, unless the
+   * Opens the memory account of {@code channel}. This must be called before the first read, unless
+   * the
    * channel has been {@linkplain #prepare prepared}.
    *
-   * @param fixedBytes the memory of the channel while it is idle
+   * @param fixedBytes the memory that the channel uses while it is idle
    */
   public static void open(Channel channel, ClientMemory memory, long fixedBytes) {
     String client =
@@ -55,7 +57,8 @@ public final class ConnectionMemory {
     var _ = channel.closeFuture().addListener(_ -> onLoop(channel, closeLater));
   }
 
-  /** The account of {@code channel}; {@link MemoryAccount#UNLIMITED} if none was opened. */
+  /** Returns the memory account of {@code channel}, or {@link MemoryAccount#UNLIMITED} if none was
+   * opened. */
   public static MemoryAccount of(Channel channel) {
     return Objects.requireNonNullElse(channel.attr(ACCOUNT).get(), MemoryAccount.UNLIMITED);
   }
@@ -82,7 +85,7 @@ public final class ConnectionMemory {
   /**
    * Reads one byte at a time while memory is being reclaimed. An event loop serves all readable
    * sockets before it runs the tasks that close evicted connections. With full reads, thousands of
-   * connections could allocate many times the limit in that one turn.
+   * connections could allocate many times the limit in that one loop iteration.
    *
    * <p>Once a client has closed its side, the epoll transport reads to the end of the input without
    * asking whether to continue. At one byte per read, that would block the loop for minutes. Such a
@@ -90,7 +93,8 @@ public final class ConnectionMemory {
    * ended.
    */
   private static final class PacedReads extends AdaptiveRecvByteBufAllocator {
-    /** Null while the channel has no account. */
+    /** The client memory from which the channel's account is drawn. It is null until the account is
+     * opened. */
     private @Nullable ClientMemory memory;
 
     private boolean isReclaiming() {
@@ -106,7 +110,8 @@ public final class ConnectionMemory {
     private final class PacedHandle extends DelegatingHandle implements ExtendedHandle {
       private final ExtendedHandle adaptive;
 
-      /** The reads of the current turn that were made while memory was being reclaimed. */
+      /** The number of reads made during memory reclamation in the current iteration of the event
+       * loop. */
       private int pacedReads;
 
       PacedHandle(ExtendedHandle adaptive) {

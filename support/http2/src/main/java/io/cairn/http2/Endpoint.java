@@ -16,9 +16,10 @@ public sealed interface Endpoint {
   /** Called when the connection has closed. Its streams are closed after this call. */
   void closed(String reason);
 
-  /** Serves requests. */
+  /** The server side of a connection, which serves requests. */
   non-sealed interface Server extends Endpoint {
-    /** Called when a request begins. The server listens to {@code stream}, or ends it at once. */
+    /** Called when a request begins. The server must either set a listener on {@code stream} or end
+     * the stream immediately. */
     void open(Http2Stream stream, List<HeaderField> headers);
 
     /**
@@ -30,15 +31,17 @@ public sealed interface Endpoint {
     }
   }
 
-  /** Makes one request. */
+  /** The client side of a connection, which makes a single request. */
   non-sealed interface Client extends Endpoint {
     /**
-     * Called when the stream is open. The client then listens to {@code stream} and writes the
+     * Called when the stream is open. The client then sets a listener on {@code stream} and writes
+     * the
      * headers of its request.
      */
     void connected(Http2Stream stream);
 
-    /** Called when the headers or, if {@code isLast}, the trailers of the response have arrived. */
+    /** Called when the response headers or trailers have arrived. {@code isLast} is true for
+     * trailers. */
     void responded(List<HeaderField> fields, boolean isLast);
   }
 }

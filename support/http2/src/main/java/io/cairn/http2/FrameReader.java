@@ -23,15 +23,16 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 final class FrameReader {
-  /** Receives well-formed frames. Arrays are valid until the method returns. */
+  /** Receives well-formed frames. An array passed to a callback is valid only until that callback
+   * returns. */
   interface Listener {
     /** Called when a header block is complete; {@code fields} is null if the block is too large. */
     void headers(int stream, @Nullable List<HeaderField> fields, boolean isLast)
         throws ProtocolViolation;
 
     /**
-     * Called when data has arrived; flow control counts {@code frameBytes}, which include the
-     * padding.
+     * Called when data has arrived. {@code frameBytes} is the size that counts for flow control,
+     * including padding.
      */
     void data(int stream, Bytes data, int frameBytes, boolean isLast) throws ProtocolViolation;
 
@@ -170,7 +171,7 @@ final class FrameReader {
     }
   }
 
-  /** A payload without its padding, and without {@code skipped} bytes at its beginning. */
+  /** Returns a frame's payload without the padding and without the first {@code skipped} bytes. */
   private static Bytes content(byte[] bytes, int from, int to, int flags, int skipped)
       throws ProtocolViolation {
     boolean isPadded = has(flags, Frames.PADDED);
@@ -229,11 +230,12 @@ final class FrameReader {
         requireSize(length == PRIORITY_BYTES);
       }
       case Frames.GOAWAY -> {
-        // GOAWAY forbids further streams, and neither side here opens any.
+        // GOAWAY needs no action. It only forbids new streams, and neither this client nor this
+        // server would open another.
         require(stream == 0, "GOAWAY on a stream");
         requireSize(length >= 2 * Integer.BYTES);
       }
-      // Unknown types are ignored (5.5).
+      // Unknown frame types are ignored (RFC 9113, 5.5).
       default ->
           require(
               type != Frames.PUSH_PROMISE, "received PUSH_PROMISE, but server push is disabled");

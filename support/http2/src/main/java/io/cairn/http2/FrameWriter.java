@@ -15,11 +15,13 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the frames of a connection in sequence. All responses of one turn of the event loop share
+ * Writes the frames of a connection in sequence. All responses written in one iteration of the
+ * event loop share
  * one buffer and one system call.
  *
  * <p><b>Bound.</b> Data is written only while {@link #hasRoom}. All other frames are responses to
- * frames of the peer. To bound them, reading pauses while more than {@link #UNSENT_BYTES_MAX} bytes
+ * frames from the peer. To bound them, reading pauses while more than {@link #UNSENT_BYTES_MAX}
+ * bytes
  * are unsent. All buffers are charged to the connection.
  */
 @OnLane("event loop of the connection")
@@ -29,7 +31,8 @@ final class FrameWriter {
   private static final int BUFFER_BYTES_MIN = 2 << 10;
   private static final int BUFFER_BYTES_MAX = 64 << 10;
 
-  /** Sets the size of the peer's dynamic table to zero (RFC 7541, 6.3). */
+  /** The HPACK instruction that sets the size of the peer's dynamic table to zero (RFC 7541, 6.3).
+   */
   private static final int EMPTY_TABLE = 0x20;
 
   private final ChannelHandlerContext context;
@@ -39,14 +42,15 @@ final class FrameWriter {
   /** The buffer that is being filled. An idle connection has none. */
   private @Nullable Chunk current;
 
-  /** The bytes of frames that the operating system has not accepted yet. */
+  /** The number of written bytes that the operating system has not accepted yet. */
   private int unsentBytes;
 
   private boolean isReadingPaused;
   private boolean owesTableSize;
   private long contentFrames;
 
-  /** Calls {@code flushSoon} when there are frames to flush, or when data can be written again. */
+  /** Creates a writer that calls {@code flushSoon} when there are frames to flush, or when data can
+   * be written again. */
   FrameWriter(ChannelHandlerContext context, MemoryCharge charge, Runnable flushSoon) {
     this.charge = charge;
     this.context = context;
@@ -83,7 +87,8 @@ final class FrameWriter {
     contentFrames++;
   }
 
-  /** Begins a DATA frame. The caller appends exactly {@code length} bytes to the result. */
+  /** Begins a DATA frame. The caller appends exactly {@code length} bytes to the returned buffer.
+   */
   ByteBuf data(int stream, int length) {
     contentFrames++;
     return frame(Frames.DATA, 0, stream, length);
@@ -182,7 +187,7 @@ final class FrameWriter {
     try {
       return context.alloc().directBuffer(capacity);
     } catch (OutOfMemoryError e) {
-      // Fail the connection, or the peer would wait forever for the lost frame.
+      // Fail the connection. Otherwise the peer would wait forever for the lost frame.
       context.executor().execute(() -> context.pipeline().fireExceptionCaught(e));
       throw e;
     }

@@ -3,10 +3,10 @@ package io.cairn.http2;
 
 /** The constants of the frame layer (RFC 9113, 4 and 6). */
 final class Frames {
-  /** The bytes that a client sends before its first frame (3.4). */
+  /** The bytes that a client sends before its first frame (RFC 9113, 3.4). */
   static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
-  /** Length (3), type (1), flags (1), stream (4). */
+  /** The size of a frame header: length (3 bytes), type (1), flags (1) and stream id (4). */
   static final int HEADER_BYTES = 9;
 
   /**
@@ -15,7 +15,7 @@ final class Frames {
    */
   static final int PAYLOAD_BYTES_MAX = 16_384;
 
-  /** The window of a connection and of its streams, until a frame changes it. */
+  /** The initial flow-control window for a connection and for each of its streams. */
   static final int DEFAULT_WINDOW_BYTES = 65_535;
 
   // The frame types.

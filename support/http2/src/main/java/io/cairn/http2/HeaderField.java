@@ -9,7 +9,7 @@ public record HeaderField(String name, String value) {
   /** The minimum {@link #size} (RFC 7541, 4.1). */
   static final int OVERHEAD = 32;
 
-  /** The value of the first of {@code fields} with that name. */
+  /** Returns the value of the first field named {@code name}, or null if there is none. */
   public static @Nullable String find(List<HeaderField> fields, String name) {
     for (HeaderField field : fields) {
       if (field.name.equals(name)) {

@@ -38,11 +38,11 @@ final class HpackDecoder {
   private int tableBytes;
   private int tableBytesMax = TABLE_BYTES_MAX;
 
-  // The unread part of the current block.
+  // The bounds of the unread bytes in the current header block.
   private int at;
   private int end;
 
-  /** The fields of a block; null if they exceed {@link #LIST_BYTES_MAX}. */
+  /** Decodes a header block. Returns null if its fields exceed {@link #LIST_BYTES_MAX}. */
   @Nullable List<HeaderField> decode(byte[] block, int from, int to) throws ProtocolViolation {
     at = from;
     end = to;
@@ -51,8 +51,8 @@ final class HpackDecoder {
     }
     List<HeaderField> fields = new ArrayList<>(16);
     long listBytes = 0;
-    // Decoding continues past the limit, because later blocks depend on the table entries of this
-    // one.
+    // Decoding continues past the limit, because later blocks depend on the table entries that this
+    // block adds.
     while (at < end) {
       HeaderField field = field(block);
       listBytes += field.size();

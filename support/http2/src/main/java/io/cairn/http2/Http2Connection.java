@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection: opens its streams, routes frames to them, and ends them when the connection closes.
+ * An HTTP/2 connection. It opens streams, routes frames to them, and ends them when the connection
+ * closes.
  *
  * <table>
  * <caption>States</caption>
@@ -70,7 +71,7 @@ final class Http2Connection {
   private final Map<Integer, Http2Stream> streams = new HashMap<>();
   private State state = State.NEW;
 
-  /** The timer for the timeouts of the states NEW, WARNED and CLOSED. */
+  /** The timer that limits the time spent in the states NEW, WARNED and CLOSED. */
   private @Nullable Future<?> timer;
 
   private int lastOpened;
@@ -206,7 +207,8 @@ final class Http2Connection {
     abort(ErrorCode.INTERNAL_ERROR, "an internal error");
   }
 
-  /** Ends all streams at once. The peer has {@link #LINGER_SECONDS} to read the reason. */
+  /** Sends GOAWAY and closes all streams immediately. The peer has {@link #LINGER_SECONDS} to read
+   * the reason. */
   private void abort(ErrorCode code, String reason) {
     if (state == State.CLOSED) {
       return;
@@ -265,8 +267,8 @@ final class Http2Connection {
   }
 
   /**
-   * Looks up a stream. Returns null if the stream is closed, because its frames may still have been
-   * in flight (RFC 9113, 5.1).
+   * Looks up a stream, and returns null if it is closed. A frame for a closed stream is not an
+   * error, because the frame may already have been in flight (RFC 9113, 5.1).
    */
   private @Nullable Http2Stream find(int id) throws ProtocolViolation {
     require(
@@ -274,7 +276,7 @@ final class Http2Connection {
     return streams.get(id);
   }
 
-  /** Applies the peer's frames. */
+  /** Handles the frames received from the peer. */
   private final class Incoming implements FrameReader.Listener {
     @Override
     public void headers(int id, @Nullable List<HeaderField> fields, boolean isLast)
@@ -340,7 +342,8 @@ final class Http2Connection {
                 value >= Frames.PAYLOAD_BYTES_MAX && value < FRAME_SIZE_LIMIT,
                 "an invalid SETTINGS_MAX_FRAME_SIZE");
         default -> {
-          // The setting is unknown or advisory, or limits streams that this side never opens.
+          // Ignore other settings. They are unknown or advisory, or they limit streams that this
+          // side never opens.
         }
       }
     }

@@ -43,14 +43,15 @@ public final class Http2Handler extends ChannelDuplexHandler {
   private final Endpoint endpoint;
   private @Nullable Http2Connection connection;
 
-  /** A handler for one channel. */
+  /** Creates a handler for one channel. */
   public Http2Handler(Http2Options options, Endpoint endpoint) {
     this.options = options;
     this.endpoint = endpoint;
   }
 
   /**
-   * Whether {@code cause} is a broken socket or TLS record, which is how peers usually disconnect.
+   * Returns whether {@code cause} is a socket error or a broken TLS record. Such errors usually
+   * mean that the peer has disconnected.
    */
   public static boolean isOfNetwork(Throwable cause) {
     return cause instanceof IOException

@@ -11,7 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and its response: headers, data as flow control permits, trailers.
+ * An HTTP/2 stream, which carries one request and its response. It sends headers, then data as flow
+ * control permits, and then trailers.
  *
  * <p>The stream ends when a server has written its trailers, when either side resets the stream, or
  * when the connection closes. Later writes are ignored.
@@ -40,8 +41,8 @@ public final class Http2Stream {
   @FunctionalInterface
   public interface WriteListener {
     /**
-     * Called when the operating system has accepted all the data ({@code isTaken}), or when the
-     * stream has closed first.
+     * Called when the write has finished. {@code isTaken} is true if the operating system accepted
+     * all the data, and false if the stream closed first.
      */
     void written(boolean isTaken);
   }
@@ -50,7 +51,8 @@ public final class Http2Stream {
 
   private static final int WRITABLE_BYTES_MAX = 32 << 10;
 
-  /** The memory for the objects of a stream and its call, without headers and messages. */
+  /** The memory charged for the Java objects that represent a stream and its call, excluding
+   * headers and messages. */
   private static final int STREAM_BYTES = 512;
 
   /**
@@ -97,17 +99,17 @@ public final class Http2Stream {
     this.receiveWindow = receiveWindow;
   }
 
-  /** Sets the listener, before anything is written. */
+  /** Sets the listener. This must be called before anything is written. */
   public void listen(Listener events) {
     listener = events;
   }
 
-  /** Allocates buffers for {@link #write}. */
+  /** Returns the allocator for buffers that are passed to {@link #write}. */
   public ByteBufAllocator allocator() {
     return connection.allocator();
   }
 
-  /** The bytes that the peer may still send. */
+  /** Returns the number of bytes that the peer may still send. */
   public int receiveWindow() {
     return receiveWindow;
   }
@@ -121,14 +123,14 @@ public final class Http2Stream {
   }
 
   /**
-   * The bytes that flow control allows this side to send; negative if the peer has shrunk its
-   * windows.
+   * Returns the number of bytes that flow control allows this side to send. The result can be
+   * negative if the peer has shrunk its windows.
    */
   public int sendWindow() {
     return (int) Math.min(ownWindow(), scheduler.window());
   }
 
-  /** The bytes of data that have passed flow control. */
+  /** Returns the number of data bytes that flow control has let through so far. */
   public long sentBytes() {
     return sentBytes;
   }
@@ -143,7 +145,7 @@ public final class Http2Stream {
     return !isEnding() && queuedBytes < WRITABLE_BYTES_MAX;
   }
 
-  /** Writes the headers, before anything else. */
+  /** Writes the headers. This must be the first write on the stream. */
   public void writeHeaders(HeaderBlock headers) {
     if (!isEnding()) {
       writer.headers(id, headers, false);
@@ -198,7 +200,7 @@ public final class Http2Stream {
     }
   }
 
-  /** Ends a client's request after all data. The response may continue. */
+  /** Ends a client's request once all queued data has been sent. The response may continue. */
   public void writeEnd() {
     if (!isEnding()) {
       isOutputEnded = true;
@@ -216,7 +218,8 @@ public final class Http2Stream {
     }
   }
 
-  /** Begins the request; {@code headers} is null if they are too large. */
+  /** Starts serving the request. {@code headers} is null if the request headers exceeded the size
+   * limit. */
   void open(boolean isLast, @Nullable List<HeaderField> headers, Endpoint.Server server) {
     isInputEnded = isLast;
     if (headers == null) {

@@ -61,8 +61,8 @@ final class KeepAlive {
   }
 
   /**
-   * Acknowledges a ping. A ping after a response is not rate-limited, because clients measure
-   * bandwidth with such pings.
+   * Acknowledges a ping. A ping that follows a response is not rate-limited, because clients use
+   * such pings to measure bandwidth.
    */
   void acknowledge(long payload, boolean hasStreams) throws ProtocolViolation {
     long nanosMin =

@@ -17,7 +17,7 @@ final class ProtocolViolation extends Exception {
     this.text = text;
   }
 
-  /** Throws a {@code PROTOCOL_ERROR} with {@code text} unless {@code isKept}. */
+  /** Throws a {@code PROTOCOL_ERROR} with the message {@code text} if {@code isKept} is false. */
   static void require(boolean isKept, String text) throws ProtocolViolation {
     if (!isKept) {
       throw new ProtocolViolation(ErrorCode.PROTOCOL_ERROR, text);

@@ -16,7 +16,8 @@ final class SendScheduler {
   private final Runnable flushSoon;
 
   /**
-   * The streams with queued data. A stream whose own window is exhausted is removed at its turn.
+   * The streams with queued data. A stream whose own window is exhausted is removed when its turn
+   * comes.
    */
   private final LinkedHashSet<Http2Stream> waiting = new LinkedHashSet<>();
 
@@ -28,7 +29,7 @@ final class SendScheduler {
     this.flushSoon = flushSoon;
   }
 
-  /** The bytes that the peer allows on all streams together. */
+  /** Returns the connection's send window in bytes, which all streams share. */
   int window() {
     return window;
   }
@@ -48,7 +49,8 @@ final class SendScheduler {
     flushSoon.run();
   }
 
-  /** Whether a frame of {@code length} can be written at once without overtaking another stream. */
+  /** Whether a frame of {@code length} bytes can be written at once without overtaking another
+   * stream. */
   boolean isFreeFor(int length) {
     return length <= window && waiting.isEmpty() && writer.hasRoom();
   }
@@ -71,7 +73,7 @@ final class SendScheduler {
     waiting.remove(stream);
   }
 
-  /** Writes queued data while the window and the socket have room. */
+  /** Writes queued data while the send window is open and the socket can accept more. */
   void run() {
     while (!waiting.isEmpty() && window > 0 && writer.hasRoom()) {
       waiting.removeFirst().writeQueuedFrame();

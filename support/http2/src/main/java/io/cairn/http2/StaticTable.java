@@ -3,7 +3,8 @@ package io.cairn.http2;
 
 import java.util.Arrays;
 
-/** The header fields that have an index on every connection (RFC 7541, appendix A). */
+/** The HPACK static table: predefined header fields that have the same index on every connection
+ * (RFC 7541, appendix A). */
 final class StaticTable {
   private static final String NAMES_AND_VALUES =
       """
@@ -33,7 +34,7 @@ final class StaticTable {
     return FIELDS[index - 1];
   }
 
-  /** The index of {@code field}, or 0. */
+  /** Returns the index of {@code field}, or 0 if the field is not in the table. */
   static int indexOf(HeaderField field) {
     return Arrays.asList(FIELDS).indexOf(field) + 1;
   }

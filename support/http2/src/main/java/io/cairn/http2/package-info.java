@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The connections and streams of HTTP/2 (RFC 9113) and its header compression (RFC 7541), as far as
- * gRPC uses them: no push, no priorities, no trailers of requests. A server takes any number of
+ * gRPC uses them: no push, no priorities, no request trailers. A server accepts any number of
  * streams; a client opens one. {@code docs/decisions/013-http2-is-our-own.md} explains why Cairn
  * has its own implementation.
  *

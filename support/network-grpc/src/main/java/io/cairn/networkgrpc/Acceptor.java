@@ -66,8 +66,8 @@ final class Acceptor {
     Inbound inbound = new Inbound(environment, peer, channel, stream, this::limitUnknownCallers);
     peer.accepted(channel, inbound, MemberIncarnation.of(handshake));
     if (known == null) {
-      // Do this after registering the stream, so that the peer is not removed if connecting back
-      // fails.
+      // Connect back to the peer only after registering its stream. Otherwise a failed connection
+      // attempt would remove the peer.
       peer.reach(handshake.urls());
     }
     inbound.open();
@@ -82,7 +82,8 @@ final class Acceptor {
   /**
    * Limits the input buffered for unknown callers, because any client can pose as a member that is
    * not in the member list. Together, such callers may buffer only as much as one stream can. If
-   * the limit is exceeded, {@code grown} stays open and other streams are closed. This way, a
+   * the limit is exceeded, the stream {@code grown} stays open and other streams are closed. This
+   * way, a
    * caller that stalls in the middle of a batch cannot block a real member.
    */
   private void limitUnknownCallers(Inbound grown) {

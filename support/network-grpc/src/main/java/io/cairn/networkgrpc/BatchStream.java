@@ -34,10 +34,10 @@ final class BatchStream implements Http2Stream.Listener {
     /** Called when the other side has sent its last batch. */
     void finished();
 
-    /** Called when more can be sent. */
+    /** Called when the stream becomes writable. */
     void writable();
 
-    /** Called when the stream has ended. No further call follows. */
+    /** Called when the stream has ended. This is the last callback. */
     void closed(String reason);
   }
 
@@ -107,7 +107,7 @@ final class BatchStream implements Http2Stream.Listener {
     incoming.clear();
   }
 
-  /** Passes on the batches that are complete and wanted. */
+  /** Delivers complete batches for as long as the receiver is ready for them. */
   void deliver() {
     if (isDelivering) {
       return;

@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registered receivers, responder, watcher and gate. Threads that start the member register
- * them before the network starts; after that only the network's loop reads them. By default, events
+ * The callbacks registered with the network: receivers, responder, watcher and gate. The member's
+ * startup threads register them before the network starts. After that, only the network's loop
+ * reads them. By default, events
  * are ignored.
  */
 @ThreadSafe

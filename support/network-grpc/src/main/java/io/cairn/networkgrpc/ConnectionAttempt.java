@@ -14,15 +14,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a {@link Link}. The attempt passes its events to the link, which ignores earlier
+ * One attempt by a {@link Link} to open its gRPC call. The attempt passes its events to the link,
+ * which ignores events from earlier
  * attempts. An attempt that is not yet {@link #established} fails if the deadline passes or the
  * host's address changes.
  */
 @OnLane("peer-network")
 final class ConnectionAttempt implements OutgoingCall.Listener {
   /**
-   * The interval between look-ups of a host that does not respond. It is also the look-up timeout
-   * if an earlier look-up has found an address.
+   * The interval between DNS look-ups while a host does not respond. It is also how long a link
+   * waits for a look-up before it uses the last known addresses.
    */
   static final long LOOK_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -82,7 +83,8 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
     deadline.cancel();
   }
 
-  /** Ends the attempt or its stream, without notifying the link. */
+  /** Aborts the attempt, or closes the stream if it is already established. The link is not
+   * notified. */
   void close() {
     isPending = false;
     deadline.cancel();
@@ -91,8 +93,8 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
 
   /**
    * The timeout of this attempt. It is longer with TLS, because the duration of a TLS handshake
-   * depends on CPU speed and DNS, not on the election timeout. An aborted attempt also has to
-   * repeat all of the work.
+   * depends on CPU speed and DNS, not on the election timeout. Also, the whole handshake has to be
+   * repeated after a timeout.
    */
   private long timeoutMillis() {
     return environment.options().silenceMillis()

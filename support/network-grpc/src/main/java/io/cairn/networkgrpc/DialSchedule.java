@@ -19,12 +19,12 @@ final class DialSchedule {
   /**
    * The destination of one attempt.
    *
-   * @param round the number of rounds in which all URLs have failed
+   * @param round how many times the whole list of URLs has been tried without success
    */
   record Target(PeerUrl url, int round) {
     /**
-     * Chooses the address for this round. All URLs are tried with their first address, then all
-     * URLs with their second address.
+     * Chooses one of the host's addresses. The first pass over the URLs uses each host's first
+     * address, the second pass uses the second address, and so on.
      */
     InetSocketAddress choose(List<InetSocketAddress> addresses) {
       return addresses.get(round % addresses.size());
@@ -66,7 +66,7 @@ final class DialSchedule {
     next = 0;
   }
 
-  /** The destination of the next attempt; null if no URL is known. */
+  /** Returns the destination of the next connection attempt, or null if no URL is known. */
   @Nullable Target next() {
     List<PeerUrl> all = Stream.concat(listed.stream(), advertised.stream()).distinct().toList();
     if (all.isEmpty()) {

@@ -30,9 +30,9 @@ final class Dialer {
   }
 
   /**
-   * Begins a call of the method at {@code path}, on a new connection.
+   * Starts a call to the gRPC method at {@code path}, on a new connection.
    *
-   * @param address an address of the host of {@code url}
+   * @param address an address to which the host in {@code url} resolves
    * @throws IOException if the URL requires TLS and this member has no certificate
    */
   OutgoingCall call(
@@ -69,7 +69,7 @@ final class Dialer {
     return call;
   }
 
-  /** Replaces itself with a handler that needs a connected channel. */
+  /** A placeholder that replaces itself with the next handler once the channel is connected. */
   private static final class WhenConnected extends ChannelInboundHandlerAdapter {
     private final ChannelHandler next;
 

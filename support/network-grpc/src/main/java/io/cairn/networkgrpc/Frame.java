@@ -34,12 +34,12 @@ record Frame(Kind kind, long id, Bytes payload) {
       this.number = (byte) number;
     }
 
-    /** The code of the kind on the wire. */
+    /** Returns the byte that represents this frame kind on the wire. */
     byte number() {
       return number;
     }
 
-    /** The kind with that number; null if there is none. */
+    /** Returns the frame kind that is encoded as {@code number}, or null if there is none. */
     static @Nullable Kind of(byte number) {
       for (Kind kind : ALL) {
         if (kind.number == number) {

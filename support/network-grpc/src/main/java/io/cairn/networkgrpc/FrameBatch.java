@@ -16,7 +16,8 @@ import java.util.List;
  */
 final class FrameBatch {
 
-  /** The size up to which frames are batched: large enough to be efficient, yet quick to send. */
+  /** The size limit for batching frames. A batch of this size is efficient, but still quick to
+   * send. */
   static final int BYTES_MAX = 256 * 1024;
 
   private FrameBatch() {}

@@ -20,7 +20,7 @@ public final class GrpcNetworkPlugin implements NetworkPlugin {
   private static final int ENVELOPE_BYTES = 4 << 20;
 
   /**
-   * The minimum size limit for messages, large enough for the largest log entry (14 MiB). This
+   * The lower bound on the message size limit. It accommodates the largest log entry (14 MiB). This
    * member's request limit is not enough: peers may have another limit, and the log may hold data
    * written under an earlier limit.
    */

@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The peer network of a server: gRPC over HTTP/2 on the peer URLs.
  *
- * <p><b>Lifecycle.</b> Construction starts nothing. {@link #bind} opens the addresses, while other
- * parts of the server start; callers are told that the member is starting. {@link #ask} works from
+ * <p><b>Lifecycle.</b> Construction starts nothing. {@link #bind} opens the listening sockets while
+ * the rest of the server starts. At that stage, remote callers are told that the member is
+ * starting. {@link #ask} works from
  * the beginning, because a joining member calls that method to learn its own id. Call {@link
  * #start} once the id is known, the state is recovered, and the receivers, responder, watcher, gate
  * and description are registered. The network then accepts members and connects to those named by
@@ -97,8 +98,8 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
   /**
    * Listens on {@code addresses} in plain text. This may be called only once.
    *
-   * @return the addresses bound, with their ports where 0 was requested
-   * @throws IOException naming the address that cannot be bound; none is bound then
+   * @return the addresses bound, with the assigned ports where port 0 was requested
+   * @throws IOException naming the address that cannot be bound. In that case no address is bound
    */
   public List<InetSocketAddress> bind(List<InetSocketAddress> addresses) throws IOException {
     return bindSecured(
@@ -203,7 +204,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
       for (Peer peer : table.all()) {
         peer.close(null, "the member is stopping");
       }
-      // This task is queued after the pending writes of the links.
+      // Queue the completion, so that it runs after the links' pending writes.
       running.execute(() -> closed.complete(null));
     });
     closed.join();

@@ -11,7 +11,7 @@ import io.cairn.spi.plugin.PluginContext;
 /** Adds the gRPC peer network to a distribution. */
 @Module
 public interface GrpcPeerNetworkModule {
-  /** Lists the plugin. */
+  /** Adds the plugin to the distribution's set of plugins. */
   @Provides
   @IntoSet
   static Plugin plugin() {

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The handshake of a member at the beginning of a stream: the opener sends one in the request
- * headers, and the acceptor in the response headers.
+ * The handshake that members exchange at the start of a stream. The connecting member sends its
+ * handshake in the request headers. The accepting member replies in the response headers.
  *
  * <p>A handshake begins with the newest and the oldest version that the member supports, in a
  * format that never changes. Both sides then use the lower of the two newest versions. Later
@@ -43,12 +43,12 @@ record Handshake(
   private static final int URLS_MAX = 16;
   private static final int FIXED_BYTES = 2 * Short.BYTES + 5 * Long.BYTES + 1;
 
-  /** Copies the URLs; only the first few are sent. */
+  /** Copies the first {@link #URLS_MAX} URLs and drops the rest. */
   Handshake {
     urls = List.copyOf(urls.subList(0, Math.min(URLS_MAX, urls.size())));
   }
 
-  /** The handshake of {@code self} for {@code to}. */
+  /** Creates the handshake that {@code self} sends to the member {@code to}. */
   static Handshake of(PeerIdentity self, long to, List<String> urls, Bytes evidence) {
     return new Handshake(
         self.clusterId(), self.memberId(), to, self.incarnation(), self.boot(), urls, evidence);

@@ -4,7 +4,7 @@ package io.cairn.networkgrpc;
 import io.cairn.spi.network.PeerNetwork.Refusal;
 import org.jspecify.annotations.Nullable;
 
-/** Accepts or rejects the other end of a stream by its handshake. */
+/** Validates the remote member's handshake, and decides whether to accept the stream. */
 final class HandshakeValidator {
   private final PeerIdentity self;
   private final PeerTable table;
@@ -16,7 +16,8 @@ final class HandshakeValidator {
     this.callbacks = callbacks;
   }
 
-  /** The reason to reject the sender of {@code handshake}; null if it is accepted. */
+  /** Returns the reason to reject the sender of {@code handshake}, or null if the sender is
+   * accepted. */
   @Nullable Rejection judge(Handshake handshake) {
     if (handshake.clusterId() != self.clusterId()) {
       return new Rejection(
@@ -42,7 +43,7 @@ final class HandshakeValidator {
     return reason == null ? null : new Rejection(Refusal.UNWELCOME, reason);
   }
 
-  /** The rejection of a removed member. */
+  /** Creates the rejection that is sent to a removed member. */
   static Rejection removed(long member) {
     return new Rejection(
         Refusal.REMOVED, "the member %x has been permanently removed".formatted(member));

@@ -55,7 +55,7 @@ final class Inbound implements BatchStream.Receiver {
     stream.listen(batches);
   }
 
-  /** Sends this member's handshake, after which the other member sends messages. */
+  /** Sends this member's handshake. The other member can then start sending messages. */
   void open() {
     stream.writeHeaders(
         GrpcHeaders.response(PeerMethods.hello(environment.handshakeFor(peer.id()))));
@@ -70,7 +70,7 @@ final class Inbound implements BatchStream.Receiver {
     return isClosed;
   }
 
-  /** The memory that buffered input holds. */
+  /** Returns the memory used by buffered input, in bytes. */
   long bufferedBytes() {
     return batches.bufferedBytes();
   }
@@ -198,7 +198,8 @@ final class Inbound implements BatchStream.Receiver {
     end(Status.UNAVAILABLE.withDescription(reason));
   }
 
-  /** Ends the stream, with a rejection if there is one. */
+  /** Ends the stream with the rejection {@code why}. If {@code why} is null, the stream is closed
+   * with {@code reason} instead. */
   void refuse(@Nullable Rejection why, String reason) {
     if (why == null) {
       close(reason);

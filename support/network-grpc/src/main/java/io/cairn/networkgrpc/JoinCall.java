@@ -15,12 +15,12 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Serves a request to join, and matches the caller's certificate with peer URLs. */
+/** Serves a request to join the cluster, and checks the caller's certificate against peer URLs. */
 @OnLane("peer-network")
 final class JoinCall {
   private JoinCall() {}
 
-  /** The header that carries {@code request}. */
+  /** Encodes {@code request} as a header. */
   static HeaderField header(Bytes request) {
     return new HeaderField(
         PeerMethods.JOIN_REQUEST,
@@ -63,7 +63,8 @@ final class JoinCall {
     stream.writeTrailers(GrpcHeaders.trailersOnly(status));
   }
 
-  /** Whether a subject alternative name matches the host. A wildcard stands for the first label. */
+  /** Returns whether a subject alternative name in the caller's certificate matches the host in
+   * {@code peerUrl}. A wildcard matches only the first label. */
   static boolean isValidFor(TlsIdentity caller, String peerUrl) {
     PeerUrl url;
     try {

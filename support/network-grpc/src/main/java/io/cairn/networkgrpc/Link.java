@@ -57,10 +57,11 @@ final class Link {
   /** Counts look-ups, so that the results of earlier ones can be ignored. */
   private int lookUps;
 
-  /** Ends the pause; null in other states. */
+  /** The timer that ends the pause between connection attempts. It is null unless the link is
+   * pausing. */
   private Scheduler.@Nullable Cancellable pauseTimer;
 
-  /** Present while the consensus link is up. */
+  /** Pings the other member. It is null unless this is the consensus link and the link is up. */
   private @Nullable Pinger pinger;
 
   Link(PeerEnvironment environment, Peer peer, Channel channel) {
@@ -214,7 +215,7 @@ final class Link {
     }
   }
 
-  /** Sends queued frames, as far as the stream accepts them. */
+  /** Sends queued frames while the stream is writable. */
   private void drain() {
     ConnectionAttempt connectionAttempt = current;
     if (state == State.IDLE) {
@@ -331,7 +332,7 @@ final class Link {
     outbox.close();
     pauseTimer =
         environment.scheduler().after(schedule.failed(), environment.loop(), this::pauseOver);
-    // This comes last, because the watcher may close this link.
+    // Notify the peer object last, because the watcher that it calls may close this link.
     peer.linkDown(channel, reason, rejection);
   }
 

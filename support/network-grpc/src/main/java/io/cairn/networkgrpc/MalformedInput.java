@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
-/** A peer or another caller sent bytes that cannot be decoded. */
+/** Thrown when a peer or another caller sends bytes that cannot be decoded. */
 final class MalformedInput extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -19,13 +19,14 @@ import java.util.function.Consumer;
  * Resolves the host names of other members.
  *
  * <p>If a name server does not respond, a look-up blocks its thread for up to a minute. Concurrent
- * callers therefore share one look-up per host, and each host has a separate thread, so no member
- * waits for the name of another. If a look-up is too slow, callers get the last known addresses. A
+ * callers therefore share one look-up per host, and each host has a separate thread, so a slow
+ * look-up does not delay other hosts. If a look-up is too slow, callers get the last known
+ * addresses. A
  * member whose address has not changed can thus be reached without a name server.
  */
 @OnLane("peer-network")
 final class NameLookup {
-  /** The maximum number of concurrent look-ups, far more than a cluster has hosts. */
+  /** The maximum number of concurrent look-ups. It far exceeds the number of hosts in a cluster. */
   static final int HOSTS_MAX = 64;
 
   /** Resolves a host name. Tests replace the system's resolver. */
@@ -42,7 +43,7 @@ final class NameLookup {
   private final Scheduler scheduler;
   private final Lane loop;
 
-  /** The callers that wait for a look-up, by host. */
+  /** Maps each host that is being resolved to the callers waiting for the result. */
   private final Map<String, List<Waiter>> running = new TreeMap<>();
 
   /** The last known addresses of the most recently resolved hosts. */
@@ -56,7 +57,7 @@ final class NameLookup {
         }
       };
 
-  /** Uses the system's resolver, for callers on {@code loop}. */
+  /** Creates an instance that uses the system's resolver. Its callers must run on {@code loop}. */
   NameLookup(Scheduler scheduler, Lane loop) {
     this(
         InetAddress::getAllByName,
@@ -66,7 +67,7 @@ final class NameLookup {
   }
 
   /**
-   * Uses the given resolver.
+   * Creates an instance that uses the given resolver.
    *
    * @param threads runs each task on a separate thread
    */

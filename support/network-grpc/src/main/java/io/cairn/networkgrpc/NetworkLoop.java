@@ -38,7 +38,7 @@ final class NetworkLoop implements Lane {
   private final EventExecutor loop;
   private final ChannelGroup connections;
 
-  /** A loop whose thread starts with its first task. */
+  /** Creates the event loop. Its thread starts when the first task is submitted. */
   NetworkLoop(ProcessExit exit) {
     this.exit = exit;
     this.epoll = Epoll.isAvailable();
@@ -54,12 +54,12 @@ final class NetworkLoop implements Lane {
     return group;
   }
 
-  /** A new unbound server socket for the loop. */
+  /** Creates an unbound server socket that can run on this event loop. */
   ServerChannel newListener() {
     return epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
   }
 
-  /** The type of socket for the loop. */
+  /** Returns the socket class for outgoing connections on this event loop. */
   Class<? extends Channel> clientType() {
     return epoll ? EpollSocketChannel.class : NioSocketChannel.class;
   }
@@ -90,13 +90,13 @@ final class NetworkLoop implements Lane {
       if (!loop.isShuttingDown()) {
         throw e;
       }
-      // The network has stopped: a lane ignores tasks from then on.
+      // Drop the task. The network has stopped, and a stopped lane ignores new tasks.
     }
   }
 
   /**
-   * Runs a task of the lane on the calling thread, as the outermost call. No exception may escape
-   * (X3).
+   * Runs a lane task at the top level of the calling thread. If the task throws, the process exits
+   * (rule X3 of the SPI).
    */
   void run(Runnable task) {
     try {

@@ -26,7 +26,7 @@ final class Outbox {
     QUEUED_FIRST,
     /** The frame was dropped. */
     DROPPED,
-    /** The frame was dropped, and the loop has to report that. */
+    /** The frame was dropped, and the loop has to report the loss. */
     DROPPED_FIRST
   }
 
@@ -91,7 +91,8 @@ final class Outbox {
     return frames.isEmpty();
   }
 
-  /** Drops all queued frames, and all later ones. */
+  /** Closes the queue and drops its frames. Frames that are added while it is closed are dropped
+   * too. */
   synchronized void close() {
     open = false;
     dropped += frames.size();
@@ -99,7 +100,7 @@ final class Outbox {
     bytes = 0;
   }
 
-  /** Accepts frames again. */
+  /** Reopens the queue, so that it accepts frames. */
   synchronized void open() {
     open = true;
     awake = false;

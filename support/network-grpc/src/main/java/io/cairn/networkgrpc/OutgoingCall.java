@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** A call to another member, on a dedicated connection that closes when the call ends. */
 @OnLane("peer-network")
 final class OutgoingCall {
-  /** Receives the events of a call, never before {@link Dialer#call} has returned. */
+  /** Receives the events of a call. No event is delivered before {@link Dialer#call} has returned.
+   */
   interface Listener {
     /** Called when the headers of the response have arrived. */
     void onHandshake(List<HeaderField> headers);
@@ -52,7 +53,7 @@ final class OutgoingCall {
     this.listener = listener;
   }
 
-  /** The handler that makes the call on a connected channel. */
+  /** Creates the handler that performs this call on a connected channel. */
   ChannelHandler handler() {
     return new Http2Handler(PeerMethods.HTTP2, new Events());
   }
@@ -75,12 +76,12 @@ final class OutgoingCall {
         });
   }
 
-  /** Whether more can be sent without queuing. */
+  /** Returns whether the stream is open and its send queue is short enough for another batch. */
   boolean isWritable() {
     return stream != null && stream.isWritable();
   }
 
-  /** Sends a batch. The call must have been writable before. */
+  /** Sends a batch. This must not be called before the call first becomes writable. */
   void send(List<Frame> frames) {
     BatchStream.send(Objects.requireNonNull(stream), frames);
   }
@@ -92,13 +93,13 @@ final class OutgoingCall {
     }
   }
 
-  /** Ends the call after the data that can be sent at once. */
+  /** Sends the data that can be sent immediately, and then closes the call. */
   void close() {
     Channel open = connection;
     connection = null;
     isClosed = true;
     if (open != null) {
-      // Deferred, so that the connection is not closed within one of its own callbacks.
+      // Defer the close, so that the connection is not closed within one of its own callbacks.
       loop.execute(() -> {
         var _ = open.close();
       });

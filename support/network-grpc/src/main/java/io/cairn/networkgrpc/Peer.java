@@ -17,9 +17,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another member: the links to it and the streams from it.
+ * Represents another member, and holds the outgoing links and incoming streams for that member.
  *
- * <p>Confined to the loop except for {@link #send}, {@link #request} and {@link #connectedNanos},
+ * <p>This class is confined to the network's event loop, except for {@link #send}, {@link #request}
+ * and {@link #connectedNanos},
  * which any thread may call.
  */
 @OnLane("peer-network")
@@ -39,13 +40,14 @@ final class Peer {
   /** Whether a stream is being accepted and has not been added to {@link #inbounds} yet. */
   private boolean isAccepting;
 
-  /** Whether the member has sent anything since {@link #takeHeard}. */
+  /** Whether the member has sent anything since the last call to {@link #takeHeard}. */
   private boolean isHeard;
 
   private boolean hasLoggedInactive;
   private @Nullable Rejection rejection;
 
-  // Written by the loop, read by any thread; the values are independent.
+  // The time at which the member became connected, or null while it is disconnected. The loop
+  // writes this field, and any thread may read it independently of other fields.
   private volatile @Nullable Long connectedSince;
 
   /**
@@ -68,7 +70,7 @@ final class Peer {
     return id;
   }
 
-  /** The counters. Any thread may call this. */
+  /** Returns the traffic counters for this peer. Any thread may call this. */
   PeerMetrics metrics() {
     return metrics;
   }
@@ -91,7 +93,8 @@ final class Peer {
     return pendingRequests;
   }
 
-  /** Sends a message, or drops it. Any thread may call this. */
+  /** Queues a message for sending, or drops it if the link cannot accept it. Any thread may call
+   * this. */
   void send(Channel channel, Bytes message) {
     var _ = link(channel).offer(Frame.message(message));
   }
@@ -139,7 +142,7 @@ final class Peer {
     return usable;
   }
 
-  /** The reason to reject the member's handshake; null if it is accepted. */
+  /** Returns the reason to reject the member's handshake, or null if the handshake is accepted. */
   @Nullable String rejectionFor(Handshake handshake) {
     PeerIdentity self = environment.self();
     if (handshake.clusterId() != self.clusterId()) {
@@ -220,8 +223,9 @@ final class Peer {
 
   /**
    * Removes a disconnected caller that is not a known member. The caller is kept while this member
-   * is still connecting back to it. That connection is how this member learns that its own data
-   * directory was lost. Only the other members can detect the loss. They close their connections,
+   * is still connecting back to it. If this member has lost its own data directory, it finds out
+   * through that connection. Only the other members can detect the loss. They close their
+   * connections,
    * and report the reason when this member connects back.
    */
   private void forgetIfUnheard() {

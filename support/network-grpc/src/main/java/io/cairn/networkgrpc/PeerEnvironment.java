@@ -26,12 +26,13 @@ record PeerEnvironment(
     Rng rng,
     EventLog log) {
 
-  /** The handshake for another member. */
+  /** Creates the handshake that this member sends to the member {@code remote}. */
   Handshake handshakeFor(long remote) {
     return Handshake.of(self, remote, options.advertisedUrls(), callbacks.evidence.get());
   }
 
-  /** The fields with which etcd's logs identify the two members. */
+  /** Returns the log fields that identify the local and remote members, followed by {@code more}.
+   * The field names are the same as in etcd. */
   Field[] between(long remote, Field... more) {
     Field[] fields = new Field[2 + more.length];
     fields[0] = field("local-member-id", Long.toHexString(self.memberId()));

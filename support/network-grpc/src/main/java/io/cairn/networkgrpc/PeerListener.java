@@ -29,13 +29,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses on which other members connect. Until there is an acceptor, callers are told that
- * the member is starting.
+ * Listens for connections from other members. Until an {@link Acceptor} is set, callers are told
+ * that this member is starting.
  */
 final class PeerListener {
   private static final int BACKLOG = 128;
 
-  /** The interval of the check that closes connections without an accepted stream. */
+  /** How often each connection is checked. A connection that has no accepted stream is closed. */
   private static final long IDLE_SECONDS = 30;
 
   private final NetworkLoop loop;
@@ -73,8 +73,8 @@ final class PeerListener {
    * Binds {@code addresses}.
    *
    * @return the bound addresses, with the assigned ports where 0 was requested
-   * @throws IOException naming the address that cannot be bound, or the file that TLS cannot use;
-   *     none is bound then
+   * @throws IOException naming the address that cannot be bound, or the file that TLS cannot use.
+   * In that case no address is bound
    */
   synchronized List<InetSocketAddress> bind(List<ListenAddress> addresses) throws IOException {
     if (isStopped) {
@@ -114,7 +114,7 @@ final class PeerListener {
         });
   }
 
-  /** Accepts streams of members from now on. */
+  /** Starts accepting streams from other members, using the given acceptor. */
   void accept(Acceptor present) {
     acceptor = present;
   }
@@ -145,13 +145,13 @@ final class PeerListener {
               : String.valueOf(connection.remoteAddress());
     }
 
-    /** Whether the connection carries the stream of a member in the member list. */
+    /** Whether the connection carries a stream from a member in the member list. */
     boolean isOfMember() {
       Acceptor present = acceptor;
       return present != null && streams.stream().anyMatch(present::isOfMember);
     }
 
-    /** The handler for the connection, once it is known to speak HTTP/2. */
+    /** Creates the HTTP/2 handler, once the connection is known to speak HTTP/2. */
     Http2Handler begin() {
       Runnable check =
           () -> {

@@ -9,12 +9,14 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The gRPC methods between members, and their connections. */
+/** Defines the gRPC methods that members call on each other, and the settings for those
+ * connections. */
 final class PeerMethods {
-  /** Requests the description of the cluster; open to every client. */
+  /** The gRPC method that returns the cluster description. Any client may call it. */
   static final String DESCRIBE = "/cairn.Peer/Describe";
 
-  /** Asks to become a member. The request is in the header {@link #JOIN_REQUEST}. */
+  /** The gRPC method for joining the cluster. The request is in the header {@link #JOIN_REQUEST}.
+   */
   static final String JOIN = "/cairn.Peer/Join";
 
   /**
@@ -24,18 +26,19 @@ final class PeerMethods {
   static final String JOIN_REQUEST = "cairn-join-bin";
 
   /**
-   * A member needs one stream per connection. The HTTP/2 pings are a fallback for idle connections;
+   * The HTTP/2 settings for peer connections. A member needs only one stream per connection. The
+   * HTTP/2 pings are a fallback for idle connections;
    * links send their own pings sooner.
    */
   static final Http2Options HTTP2 =
       new Http2Options(8, BatchStream.WINDOW_BYTES, 5_000, 10_000, 5_000);
 
-  /** The handshake, in the headers of both sides. */
+  /** The header that carries the handshake, in both the request and the response. */
   private static final String HELLO = "cairn-hello-bin";
 
   private PeerMethods() {}
 
-  /** The path of a channel's streams. */
+  /** Returns the gRPC method path for {@code channel}. */
   static String of(PeerNetwork.Channel channel) {
     return switch (channel) {
       case CONSENSUS -> "/cairn.Peer/Consensus";
@@ -44,7 +47,7 @@ final class PeerMethods {
     };
   }
 
-  /** The channel whose streams have {@code path}. */
+  /** Returns the channel for a gRPC method path, or null if there is none. */
   static PeerNetwork.@Nullable Channel channelAt(@Nullable String path) {
     return Arrays.stream(PeerNetwork.Channel.values())
         .filter(channel -> of(channel).equals(path))
@@ -52,7 +55,7 @@ final class PeerMethods {
         .orElse(null);
   }
 
-  /** The header that carries {@code handshake}. */
+  /** Encodes {@code handshake} as a header. */
   static HeaderField hello(Handshake handshake) {
     return new HeaderField(
         HELLO, Base64.getEncoder().withoutPadding().encodeToString(handshake.encode()));

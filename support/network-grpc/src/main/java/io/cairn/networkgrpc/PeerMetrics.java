@@ -16,7 +16,7 @@ final class PeerMetrics {
   final LongAdder disconnections = new LongAdder();
   final Histogram roundTrips = Histogram.ofSeconds(0.0001, 16);
 
-  /** Counts frames that are sent together. */
+  /** Adds the size of {@code frames} to the count of bytes sent. */
   void sent(List<Frame> frames) {
     long bytes = 0;
     for (Frame frame : frames) {
@@ -25,7 +25,8 @@ final class PeerMetrics {
     sentBytes.add(bytes);
   }
 
-  /** Reports the values of all {@code peers}, as seen by {@code self}, under etcd's names. */
+  /** Reports the metrics that member {@code self} has collected for {@code peers}, using etcd's
+   * metric names. */
   static void collect(MetricSink sink, long self, Peer[] peers) {
     MetricSink.Values sent =
         sink.counter("etcd_network_peer_sent_bytes_total", "Bytes sent to each peer.");

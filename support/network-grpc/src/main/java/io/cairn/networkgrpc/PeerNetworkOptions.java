@@ -33,7 +33,8 @@ public record PeerNetworkOptions(
   private static final int ELECTIONS_OF_SILENCE = 2;
 
   /**
-   * The default connection limit: three per member of the largest practical cluster, doubled for
+   * The default connection limit. It allows three connections per member in the largest practical
+   * cluster, doubled for
    * reconnects.
    */
   private static final int CONNECTIONS_MAX = 256;
@@ -61,7 +62,7 @@ public record PeerNetworkOptions(
     }
   }
 
-  /** Options with the default connection limit. */
+  /** Creates options with the default connection limit. */
   public PeerNetworkOptions(
       List<String> advertisedUrls,
       @Nullable InetAddress localAddress,
@@ -95,7 +96,7 @@ public record PeerNetworkOptions(
   }
 
   /**
-   * These options with the message limit raised to at least {@code bytes}. The queue limits stay
+   * Returns a copy with the message limit raised to at least {@code bytes}. The queue limits stay
    * unchanged, because an empty queue accepts one larger message.
    */
   public PeerNetworkOptions withMessagesUpTo(int bytes) {
@@ -109,7 +110,7 @@ public record PeerNetworkOptions(
         connectionsMax);
   }
 
-  /** These options with another address for outgoing connections. */
+  /** Returns a copy that binds outgoing connections to {@code address}. */
   public PeerNetworkOptions withLocalAddress(InetAddress address) {
     return new PeerNetworkOptions(
         advertisedUrls,
@@ -121,7 +122,7 @@ public record PeerNetworkOptions(
         connectionsMax);
   }
 
-  /** These options with another limit on incoming connections. */
+  /** Returns a copy that allows at most {@code max} incoming connections. */
   public PeerNetworkOptions withConnectionsMax(int max) {
     return new PeerNetworkOptions(
         advertisedUrls,

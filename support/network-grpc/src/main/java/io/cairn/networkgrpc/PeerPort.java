@@ -29,7 +29,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the connections to the peer port, and passes those that speak HTTP/2 to gRPC. HTTP/1.1
+ * Limits the number of connections to the peer port, and passes those that speak HTTP/2 to gRPC.
+ * HTTP/1.1
  * clients get {@link PeerHttpEndpoints}; other connections are closed and logged.
  *
  * <p><b>Bound.</b> The port does not require authentication. A connection counts as a stranger
@@ -58,7 +59,8 @@ final class PeerPort {
   private final @Nullable PeerHttpEndpoints pages;
   private final RejectionLog log;
 
-  /** The open connections, oldest first, and whether each carries the stream of a member. */
+  /** Maps each open connection, oldest first, to a check of whether it carries a stream from a
+   * member. */
   private final Map<Channel, BooleanSupplier> connections = new LinkedHashMap<>();
 
   /**

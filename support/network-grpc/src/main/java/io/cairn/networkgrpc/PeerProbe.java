@@ -34,7 +34,7 @@ final class PeerProbe implements OutgoingCall.Listener {
     this.timeout = request.scheduler.after(timeoutNanos, request.loop, this::expired);
   }
 
-  /** The parts of the network that a probe needs, and its request. */
+  /** A probe's request, together with the network components needed to send it. */
   record Request(
       Dialer dialer,
       Scheduler scheduler,
@@ -85,7 +85,7 @@ final class PeerProbe implements OutgoingCall.Listener {
 
   @Override
   public void onHandshake(List<HeaderField> headers) {
-    // The response comes without a handshake.
+    // There is nothing to do, because the response to a probe has no handshake.
   }
 
   @Override

@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
-/** The other members: known ones, accepted callers that are not known yet, and removed ones. */
+/** Tracks the other members. These include listed members, removed members, and accepted callers
+ * that are not yet in the member list. */
 @ThreadSafe
 final class PeerTable {
   static final int UNKNOWN_MAX = 16;
@@ -44,7 +45,7 @@ final class PeerTable {
     return forgotten.contains(id);
   }
 
-  /** Returns the member, and marks it as known. */
+  /** Returns the peer with this id, and records that it is in the member list. */
   synchronized Peer know(long id, PeerEnvironment environment) {
     forgotten.remove(id);
     unknown.remove(id);
@@ -53,7 +54,8 @@ final class PeerTable {
   }
 
   /**
-   * Returns the member that has connected, and adds it if it is unknown. If there are then too many
+   * Returns the peer for a member that has just connected, and adds the peer if it is new. If there
+   * are then too many
    * unknown members, the oldest is disconnected. Must be called on the loop.
    */
   Peer meet(long id, PeerEnvironment environment) {

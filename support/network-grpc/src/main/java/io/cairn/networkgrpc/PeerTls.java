@@ -12,7 +12,8 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** TLS between members, loaded when the first connection or address needs it. */
+/** The TLS configuration for peer connections. It is loaded when a connection or listen address
+ * first needs it. */
 @ThreadSafe
 final class PeerTls {
   private final TlsProvider provider;
@@ -20,15 +21,16 @@ final class PeerTls {
   // Written once, or twice with equivalent values if two threads race. The loop reads it.
   private volatile @Nullable TlsEngines outgoing;
 
-  // Written before the first connection, read by the loop; null if certificates must match the host
-  // of each URL.
+  // The name that peer certificates must match, or null to use the host in each URL. It is written
+  // before the first connection and read by the loop.
   private volatile @Nullable String expectedName;
 
   PeerTls(TlsProvider provider) {
     this.provider = provider;
   }
 
-  /** The handler that precedes gRPC on {@code addresses}. May read files. */
+  /** Creates the TLS gate that handles connections to {@code addresses} before gRPC does. This may
+   * read files. */
   TlsGate gate(List<ListenAddress> addresses, EventLog log) throws IOException {
     if (addresses.stream().noneMatch(each -> each.security().offersTls())) {
       return new TlsGate("peer", null, log);
@@ -45,13 +47,14 @@ final class PeerTls {
     expectedName = name;
   }
 
-  /** The name for which the certificate of the member at {@code url} must be valid. */
+  /** Returns the host name that the certificate must match when this member connects to {@code
+   * url}. */
   String nameOf(PeerUrl url) {
     String expected = expectedName;
     return expected == null ? url.host() : expected;
   }
 
-  /** Engines for outgoing connections. May read files at the first call. */
+  /** Returns the TLS engines for outgoing connections. The first call may read files. */
   TlsEngines outgoing() throws IOException {
     TlsEngines known = outgoing;
     if (known == null) {

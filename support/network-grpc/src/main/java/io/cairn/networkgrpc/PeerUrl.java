@@ -59,7 +59,7 @@ record PeerUrl(boolean isSecure, String host, int port) {
     return new PeerUrl(isSecure, bracketed ? host.substring(1, host.length() - 1) : host, port);
   }
 
-  /** The URL, for messages. */
+  /** Formats the URL for log and error messages. */
   String text() {
     String name = host.contains(":") ? "[" + host + "]" : host;
     return (isSecure ? "https://" : "http://") + name + ":" + port;

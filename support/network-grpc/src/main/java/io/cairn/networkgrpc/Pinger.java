@@ -33,7 +33,7 @@ final class Pinger {
   /** The time at which the last ping was sent. */
   private long pingNanos;
 
-  /** The ticks since the member was last heard on any stream. */
+  /** The number of ticks since data last arrived from the member on any stream. */
   private int unheardTicks;
 
   /** Starts to ping {@code peer} on {@code call}. */

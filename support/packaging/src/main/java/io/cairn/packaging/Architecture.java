@@ -3,7 +3,7 @@ package io.cairn.packaging;
 
 import java.util.List;
 
-/** The processors for which a distribution can be built. */
+/** The CPU architectures for which a distribution can be built. */
 enum Architecture {
   AMD64(
       "amd64",

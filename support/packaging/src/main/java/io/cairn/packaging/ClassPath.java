@@ -29,7 +29,8 @@ import java.util.zip.ZipOutputStream;
  */
 final class ClassPath {
   /**
-   * The jar that the launchers name. It holds only a manifest that lists the other jars in order.
+   * The jar that the launch scripts pass to the JVM. It holds only a manifest that lists the other
+   * jars in order.
    */
   static final String INDEX = "cairn.jar";
 
@@ -66,7 +67,8 @@ final class ClassPath {
       if (TRIMMED.contains(library.key()) && hasNativeCode(library.jar())) {
         trim(library.jar(), lib.resolve(name), architecture, natives);
       } else {
-        // Files.copy of a path would keep the permissions of the local repository.
+        // Copy from a stream. Copying from a path would preserve the file's permissions in the
+        // local Maven repository.
         try (InputStream in = Files.newInputStream(library.jar())) {
           Files.copy(in, lib.resolve(name));
         }

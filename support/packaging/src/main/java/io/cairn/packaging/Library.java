@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * A jar of a distribution.
+ * A jar included in a distribution.
  *
  * @param classifier the Maven classifier; empty if there is none
  * @param jar the file as it was published

@@ -56,7 +56,7 @@ public final class PackageMojo extends AbstractMojo {
   /** The JDK modules that plugins need in addition to those of the server. */
   @Parameter private List<String> modules = List.of();
 
-  /** Server options that the members of the training run need in order to start. */
+  /** Extra server options that members need in order to start during the training run. */
   @Parameter private List<String> trainingArguments = List.of();
 
   @Parameter(defaultValue = "${project}", readonly = true)
@@ -131,7 +131,8 @@ public final class PackageMojo extends AbstractMojo {
     List<Library> libraries = new ArrayList<>(List.of(library(project.getArtifact(), project, "")));
     for (Artifact artifact : project.getArtifacts()) {
       if (artifact.getArtifactHandler().isAddedToClasspath()) {
-        // The trail holds "group:artifact:type:version" from the project down to the artifact.
+        // The trail is the dependency path from the project to the artifact. Each element has the
+        // form "group:artifact:type:version".
         List<String> trail = artifact.getDependencyTrail();
         String[] parent = trail.get(trail.size() - 2).split(":", -1);
         libraries.add(library(artifact, pomOf(artifact), parent[0] + ":" + parent[1]));

@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs the external programs of an {@link Assembly}. */
 interface Programs {
-  /** The time limit of one program. Only a program that hangs reaches it. */
+  /** The time limit for one external program. Only a hung program reaches this limit. */
   int MINUTES_MAX = 15;
 
   /**

@@ -30,7 +30,7 @@ record Recipe(
     XZ,
     /** The directory is complete and can be installed, but no archive is made. */
     DIRECTORY,
-    /** No archive is made, and no start-up cache either. */
+    /** Neither an archive nor a start-up cache is built. */
     NONE
   }
 

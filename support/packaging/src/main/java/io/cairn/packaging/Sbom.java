@@ -23,14 +23,15 @@ import java.util.regex.Pattern;
 final class Sbom {
   private static final String RUNTIME = "java-runtime";
 
-  /** POMs spell the name of this licence in many ways. */
+  /** Matches the name of the Apache 2.0 licence, which POMs spell in many ways. */
   private static final Pattern APACHE = Pattern.compile("(?i)(the )?apache\\b\\D*2(\\.0)?");
 
   private static final Set<String> SPDX_IDS = Set.of("BSD-2-Clause", "BSD-3-Clause", "MIT");
 
   private Sbom() {}
 
-  /** Describes the jars as they are in {@code lib}, and the Java runtime. */
+  /** Writes the bill of materials for the Java runtime and for the jars as packaged in {@code lib}.
+   */
   static void write(Recipe recipe, RuntimeImage runtime, Path lib, Path file) throws IOException {
     List<Object> components = new ArrayList<>();
     List<Object> dependencies = new ArrayList<>();

@@ -43,7 +43,7 @@ final class ClientProcess implements AutoCloseable {
     return new ClientProcess(process);
   }
 
-  /** Returns when the client has run {@code step} against {@code members}. */
+  /** Makes the client run {@code step} against {@code members}, and waits for it to finish. */
   void run(Step step, List<EmbeddedServer> members) throws IOException {
     StringBuilder line = new StringBuilder(step.name());
     for (EmbeddedServer member : members) {

@@ -47,7 +47,7 @@ final class Connections implements AutoCloseable {
     }
   }
 
-  /** Returns a connection with the headers of etcd's client. */
+  /** Returns a connection that sends the same headers as etcd's Go client. */
   ManagedChannel one() {
     return channels.getLast();
   }

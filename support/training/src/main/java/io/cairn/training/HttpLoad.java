@@ -9,7 +9,8 @@ import java.net.Socket;
 import java.util.List;
 
 /**
- * The requests of probes, dashboards and curl. A member receives traffic only after its first probe
+ * Imitates the HTTP requests of health probes, dashboards and curl. A member receives traffic only
+ * after its first probe
  * has succeeded. Probes speak HTTP/1.1, unlike all other clients.
  */
 final class HttpLoad {
@@ -29,7 +30,7 @@ final class HttpLoad {
   private HttpLoad() {}
 
   /**
-   * Sends each request several times, each time on a new connection, as such clients do.
+   * Sends each request several times, each time on a new connection, as health probes and curl do.
    *
    * @throws IOException if a request does not succeed
    */

@@ -48,7 +48,7 @@ final class MemberLoad {
 
   private MemberLoad() {}
 
-  /** Writes to a member without data. */
+  /** Runs the write workload against an initially empty member. */
   static void write(Connections member) throws Exception {
     member.send(SEQUENTIAL_PUTS, 1, (kv, i) -> kv.put(put(key(i, KEYS))));
     member.send(PUTS, IN_FLIGHT, (kv, i) -> kv.put(put(key(i, KEYS))));
@@ -63,7 +63,7 @@ final class MemberLoad {
     compact(member.one());
   }
 
-  /** Reads the keys that {@link #write} has stored, in part from the storage engine. */
+  /** Reads the keys that {@link #write} has stored. Some of the reads reach the storage engine. */
   static void read(Connections member) throws Exception {
     member.send(
         GETS, IN_FLIGHT, (kv, i) -> kv.range(get(i % 2 == 0 ? key(i, KEYS) : storedKey(5 * i))));
@@ -124,7 +124,7 @@ final class MemberLoad {
     List<WatchCreateRequest.Builder> watchers =
         List.of(
             WatchCreateRequest.newBuilder().setKey(everything).setRangeEnd(everything),
-            // The API server of Kubernetes watches the objects of one kind like this.
+            // This request imitates how the Kubernetes API server watches all objects of one kind.
             WatchCreateRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("0"))
                 .setRangeEnd(ByteString.copyFromUtf8("1"))
@@ -148,7 +148,7 @@ final class MemberLoad {
         .get(SECONDS_MAX, TimeUnit.SECONDS);
   }
 
-  /** Reads lists as the API server of Kubernetes does. */
+  /** Lists key ranges in the same way as the Kubernetes API server. */
   private static void streams(ManagedChannel channel) {
     KVGrpc.KVBlockingStub kv =
         KVGrpc.newBlockingStub(channel).withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS);

@@ -8,14 +8,15 @@ import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.RequestOp;
 import io.cairn.apiprotos.etcdserverpb.TxnRequest;
 
-/** The messages of the training run. */
+/** Builds the requests for the training run. */
 final class Requests {
   private static final ByteString VALUE = ByteString.copyFrom(new byte[256]);
 
   private Requests() {}
 
   /**
-   * Returns one of {@code keys} eight-digit keys. Consecutive values of {@code number} give keys
+   * Maps {@code number} to an eight-digit key. There are {@code keys} distinct results. Consecutive
+   * values of {@code number} give keys
    * that are far apart.
    */
   static ByteString key(int number, int keys) {

@@ -26,7 +26,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Runs members under the most common requests while the JVM records classes and method profiles
+ * Starts members and sends them the most common requests while the JVM records classes and method
+ * profiles
  * (JEP 514, JEP 515). It runs a cluster of three, then a single member, and then restarts that
  * member. Steps for which the distribution has no plugin are left out.
  */
@@ -52,7 +53,7 @@ public final class Training {
   }
 
   /**
-   * Trains in the working directory and exits.
+   * Performs the training run in the working directory, and then exits.
    *
    * @param arguments further options for every member
    */
@@ -93,8 +94,8 @@ public final class Training {
   }
 
   /**
-   * Whether a member can start. Another consensus engine may need a service that the build does not
-   * have.
+   * Tests whether a member can start. A consensus engine other than Raft may need an external
+   * service that is unavailable during the build.
    */
   private boolean canStart() {
     try {
@@ -120,7 +121,8 @@ public final class Training {
     }
   }
 
-  /** Covers replication, read rounds and forwarding, over mutual TLS, which most clusters use. */
+  /** Runs a cluster to exercise replication, read index requests and forwarding. It uses mutual
+   * TLS, as most real clusters do. */
   private void runCluster(ClientProcess client) throws Exception {
     boolean tls = has(Kind.TLS, "tls");
     if (tls) {

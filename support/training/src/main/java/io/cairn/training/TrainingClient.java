@@ -21,13 +21,13 @@ final class TrainingClient {
 
   /** The steps that the client can run. */
   enum Step {
-    /** Writes the files of {@link TrainingTls}. */
+    /** Writes the certificate and key files for {@link TrainingTls}. */
     CERTIFICATES,
     /** Sends requests to the members of a cluster. */
     CLUSTER,
     /** Sends requests to a single, initially empty member, and leaves many keys there. */
     WRITES,
-    /** Reads the keys of {@link #WRITES} from a member that was restarted. */
+    /** Reads the keys stored by {@link #WRITES}, after the member has restarted. */
     READS,
     /** Sends requests over HTTP/1.1. */
     HTTP

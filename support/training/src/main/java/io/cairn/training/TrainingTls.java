@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLException;
 
-/** One certificate, in the working directory, for all members and clients of the cluster. */
+/** The TLS setup for the training run. All members and clients share one certificate, which is
+ * stored in the working directory. */
 final class TrainingTls {
   private static final Path CA = Path.of("ca.crt");
   private static final Path CERTIFICATE = Path.of("all.crt");

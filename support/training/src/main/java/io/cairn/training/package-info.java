@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The load under which the Maven plugin records a distribution's start-up cache.
+ * The workload that runs while the Maven plugin records a distribution's start-up cache.
  *
  * <p>Start with {@link io.cairn.training.Training}. It uses only the public interface of the
  * server, and the server never refers to this package.

@@ -38,7 +38,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <table>
  *   <caption>Supported types of fields and parameters</caption>
  *   <tr><th>type</th><th>is</th></tr>
- *   <tr><td>{@link TestStore}</td><td>the store, with its time and its faults</td></tr>
+ *   <tr><td>{@link TestStore}</td><td>the store, with methods to advance time and inject
+ * faults</td></tr>
  *   <tr><td>{@link io.cairn.client.CairnClient}</td><td>a client for the Java API</td></tr>
  *   <tr><td>{@link java.net.URI}</td><td>its endpoint, for any client</td></tr>
  *   <tr><td>{@link io.cairn.spi.store.StoreService}</td><td>the interface that transports use</td></tr>

@@ -129,7 +129,8 @@ final class CairnStoreExtension
     }
   }
 
-  /** The value for a field or parameter. A client is closed when the context ends. */
+  /** Returns the value to inject into a field or parameter. If the value is a client, it is closed
+   * when the JUnit context ends. */
   private static Object provide(ExtensionContext context, Request request, Class<?> type) {
     TestStore store = require(context, request);
     Object given = StoreInjection.of(store, type);
@@ -183,8 +184,8 @@ final class CairnStoreExtension
   }
 
   /**
-   * Finds the annotation for the store of a class: on the class, on its only annotated field, or in
-   * an enclosing class.
+   * Finds the annotation that defines a test class's store. It may be on the class, on the class's
+   * only annotated field, or in an enclosing class.
    */
   private static Optional<Request> findRequest(Class<?> testClass) {
     for (Class<?> type = testClass; type != null; type = type.getEnclosingClass()) {
@@ -218,7 +219,8 @@ final class CairnStoreExtension
     return storesOf(holder).require(request.element(), request.wanted());
   }
 
-  /** The context of the class {@code owner}: {@code context} itself or one of its ancestors. */
+  /** Returns the JUnit context for the class {@code owner}. This is either {@code context} or one
+   * of its ancestors. */
   private static ExtensionContext contextOf(ExtensionContext context, Class<?> owner) {
     ExtensionContext found = context;
     for (ExtensionContext each = context;

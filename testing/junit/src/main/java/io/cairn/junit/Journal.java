@@ -25,7 +25,7 @@ final class Journal {
 
   private final long beganNanos = System.nanoTime();
 
-  // Guarded by this, as are the fields of the lines.
+  // The queue and the fields of each line are guarded by this.
   private final ArrayDeque<Line> lines = new ArrayDeque<>();
   private long omitted;
 
@@ -94,7 +94,8 @@ final class Journal {
         : line.substring(0, LINE_LENGTH_MAX) + " ... (" + line.length() + " characters)";
   }
 
-  /** The lines, oldest first, each with the seconds since the store started. */
+  /** Returns the journal's lines, oldest first. Each shows the time in seconds since the store
+   * started. */
   synchronized List<String> lines() {
     List<String> text = new ArrayList<>();
     if (omitted > 0) {

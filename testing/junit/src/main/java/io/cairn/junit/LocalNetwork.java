@@ -105,7 +105,7 @@ final class LocalNetwork {
     return new Endpoint(member, incarnation, boot, scheduler);
   }
 
-  /** The network endpoint of one run of a member. */
+  /** A member's network endpoint, which lasts until the member stops. */
   final class Endpoint implements PeerNetwork {
     private final long self;
     private final long incarnation;
@@ -223,7 +223,7 @@ final class LocalNetwork {
 
     @Override
     public void reach(long member, List<String> urls) {
-      // All running members are always connected.
+      // There is nothing to do, because running members are connected automatically.
     }
 
     @Override

@@ -26,7 +26,7 @@ interface MemberComponent {
 
   Authenticator authenticator();
 
-  /** The transport. It opens a port only when it is requested and started. */
+  /** Provides the gRPC transport lazily. No port is opened until the transport is started. */
   Provider<GrpcTransport> transport();
 
   /** Creates the component for one run of a member. */

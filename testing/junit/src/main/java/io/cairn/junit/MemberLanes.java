@@ -32,12 +32,12 @@ final class MemberLanes implements AutoCloseable {
   // Set by close() or a failed task; read by all threads that submit or run tasks.
   private volatile boolean closed;
 
-  /** Creates lanes on which a failed task stops the member through {@code exit}. */
+  /** Creates the lanes for a member. If a task fails, {@code exit} is called to stop the member. */
   MemberLanes(ProcessExit exit) {
     this.exit = exit;
   }
 
-  /** A scheduler that creates these lanes, and whose timers use {@code clock}. */
+  /** Returns a scheduler that adds its lanes to this set and uses {@code clock} for its timers. */
   Scheduler by(TestClock clock) {
     return new Scheduler() {
       @Override
@@ -54,7 +54,7 @@ final class MemberLanes implements AutoCloseable {
     };
   }
 
-  /** Waits until the lanes of that name have run the tasks submitted so far. */
+  /** Waits until the lanes named {@code name} have run the tasks submitted so far. */
   void await(String name) {
     List<QueueLane> found = lanes.stream().filter(lane -> lane.name.equals(name)).toList();
     CountDownLatch done = new CountDownLatch(found.size());

@@ -15,7 +15,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files on the heap. Pages that are unwritten or all zeros take no memory, because the WAL
+ * A disk that keeps its files on the heap. Pages that are unwritten or all zeros take no memory.
+ * This matters because the WAL
  * preallocates its segments. The test controls how long a sync takes.
  */
 @ThreadSafe
@@ -235,7 +236,7 @@ final class MemoryDisk implements Disk {
 
     @Override
     public void close() {
-      // Nothing was opened outside the heap.
+      // There is nothing to release, because the file exists only on the heap.
     }
   }
 }

@@ -53,7 +53,7 @@ final class RecordingStore implements StoreService {
   private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
 
   /**
-   * Records requests in {@code journal}.
+   * Creates a wrapper that records requests in {@code journal}.
    *
    * @param leasesRestarted set when a lease is granted or renewed
    */

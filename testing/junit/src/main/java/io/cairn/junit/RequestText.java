@@ -135,7 +135,7 @@ final class RequestText {
     };
   }
 
-  /** Describes a watch message; empty for messages that are of no interest to the reader. */
+  /** Describes a watch message. Returns an empty string if the message is not worth reporting. */
   static String ofMessage(WatchMessage message) {
     return switch (message) {
       case WatchMessage.Created _, WatchMessage.Progress _ -> "";

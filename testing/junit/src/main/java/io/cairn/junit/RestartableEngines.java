@@ -25,7 +25,7 @@ import java.util.TreeMap;
 final class RestartableEngines {
   private final Disk disk;
 
-  // Guarded by this. The key is the directory that an engine represents.
+  // Maps each directory path to its in-memory engine. Guarded by this.
   private final Map<String, StorageEngine> engines = new TreeMap<>();
 
   RestartableEngines(Disk disk) {
@@ -79,7 +79,7 @@ final class RestartableEngines {
 
     @Override
     public void close() {
-      // The content is kept for the next start.
+      // Leave the engine open, so that its content is available after a restart.
     }
   }
 

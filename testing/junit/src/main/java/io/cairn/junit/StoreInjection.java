@@ -5,7 +5,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.spi.store.StoreService;
 import java.net.URI;
 
-/** Provides the values of fields and parameters from a store, by their type. */
+/** Chooses the value to inject into a field or parameter, based on its type. */
 final class StoreInjection {
   private static final String JETCD_CLIENT = "io.etcd.jetcd.Client";
 

@@ -44,7 +44,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member of a test's store: the server's own kernel, consensus and transport. The member keeps
+ * One member of a test's store. It runs the real server's kernel, consensus and transport. The
+ * member keeps
  * its files and its port while it is stopped.
  *
  * <p><b>Threads.</b> Starting and stopping hold the member's lock. All other methods may be called
@@ -81,7 +82,8 @@ final class StoreMember {
       new KernelOptions.Flush(10_000, 2 << 20, FLUSH_MILLIS, 32 << 20, 8 << 20);
   private static final GrpcSettings GRPC = new GrpcSettings(1, 16 << 20, 16 << 20, 10_000);
 
-  /** Uses the lowest bcrypt cost, because test passwords need no protection. */
+  /** The login options. They use the lowest bcrypt cost, because test passwords need no protection.
+   */
   private static final LoginOptions LOGINS =
       new LoginOptions(
           new LoginOptions.TokenKind.Simple(),
@@ -98,7 +100,7 @@ final class StoreMember {
       Journal journal,
       int members) {}
 
-  /** The components that exist between a start and the next stop. */
+  /** The components that exist only while the member is running. */
   private record Running(
       MemberLanes lanes,
       LocalNetwork.Endpoint endpoint,
@@ -173,7 +175,7 @@ final class StoreMember {
     return service;
   }
 
-  /** The kernel; throws {@link StoreException} while the member is stopped. */
+  /** Returns the kernel, or throws {@link StoreException} if the member is stopped. */
   Kernel kernel() {
     Running now = running;
     if (now == null) {
@@ -194,7 +196,8 @@ final class StoreMember {
   }
 
   /**
-   * Completes when the member has published its attributes to the store. The member serves requests
+   * Returns a stage that completes when the member has published its attributes to the store. The
+   * member serves requests
    * from then on.
    */
   CompletionStage<Void> announced() {
@@ -289,7 +292,7 @@ final class StoreMember {
     throw new MemberFailed();
   }
 
-  /** Unwinds the task that was running when its member failed. */
+  /** Thrown to abort the current task when its member fails. */
   private static final class MemberFailed extends Error {
     private static final long serialVersionUID = 1L;
 

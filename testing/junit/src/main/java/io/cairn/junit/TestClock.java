@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class TestClock implements TimeSource, AutoCloseable {
-  /** Fires the timers of all clocks in this JVM; it only submits tasks to lanes. */
+  /** The executor that fires the timers for all clocks in this JVM. It only submits tasks to lanes,
+   * and never runs them. */
   private static final ScheduledThreadPoolExecutor ALARMS = newAlarms();
 
   // All mutable fields are guarded by this; advancedNanos is also read without the lock.
@@ -78,7 +79,8 @@ final class TestClock implements TimeSource, AutoCloseable {
     };
   }
 
-  /** Submits {@code task} to {@code lane} when the delay has passed, in real or advanced time. */
+  /** Submits {@code task} to {@code lane} when the delay has passed. Both real time and calls to
+   * {@link #advance} count towards the delay. */
   Cancellable after(long delayNanos, Lane lane, Runnable task) {
     synchronized (this) {
       Timer timer = new Timer(nanos() + Math.max(0, delayNanos), numbers++, lane, task);
@@ -114,7 +116,7 @@ final class TestClock implements TimeSource, AutoCloseable {
     due.forEach(timer -> timer.lane.execute(timer));
   }
 
-  /** Schedules the alarm for the first timer. The caller holds the lock. */
+  /** Schedules the alarm for the earliest timer. The caller holds the lock. */
   private void setAlarm() {
     if (timers.isEmpty()) {
       return;

@@ -167,7 +167,8 @@ public final class TestStore implements AutoCloseable {
     return newClient(service);
   }
 
-  /** Creates a client of one member, as an application that embeds the member would. */
+  /** Creates a client that sends all requests to one member, like an application that embeds that
+   * member. */
   public CairnClient newClient(int member) {
     return newClient(service(member));
   }
@@ -179,14 +180,15 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * The interface that transports use. The leader serves the calls, if there is one. {@link
+   * Returns the store service, which is the interface that transports use. If there is a leader, it
+   * serves the calls. {@link
    * Caller#LOCAL} has all permissions.
    */
   public StoreService service() {
     return service;
   }
 
-  /** The interface that the transports of one member use. */
+  /** Returns one member's store service, which is the interface that transports use. */
   public StoreService service(int member) {
     return member(member).service();
   }
@@ -216,7 +218,7 @@ public final class TestStore implements AutoCloseable {
     return found;
   }
 
-  /** Deletes a key; does nothing if there is none. */
+  /** Deletes a key if it exists. */
   public void delete(String key) {
     var _ =
         await(
@@ -272,7 +274,7 @@ public final class TestStore implements AutoCloseable {
     return new TreeSet<>(await(leader.kernel().lease().list(Caller.LOCAL)).ids());
   }
 
-  /** The number of the leader; 0 if there is none. */
+  /** Returns the leader's member number, or 0 if there is no leader. */
   public int leader() {
     StoreMember leader = findLeader();
     return leader == null ? 0 : leader.number();
@@ -299,7 +301,8 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Stops the leader as if its process had been killed, and returns when another member leads.
+   * Stops the leader as if its process had been killed, and returns when another member has become
+   * the leader.
    * {@link #heal} restarts the stopped member.
    *
    * @return the number of the former leader
@@ -391,7 +394,7 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Stops everything.
+   * Closes all clients and stops all members.
    *
    * @throws IllegalStateException if a member has failed, with the reason
    */
@@ -428,7 +431,8 @@ public final class TestStore implements AutoCloseable {
     return members.get(number - 1);
   }
 
-  /** The member that serves calls of the Java API. */
+  /** Returns the kernel that serves Java API calls. It belongs to the leader, or to any running
+   * member if there is no leader. */
   private StoreService serving() {
     StoreMember leader = findLeader();
     return leader != null

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All future events, ordered by virtual time and, within one instant, by the order in which they
- * were scheduled. Time passes only from event to event.
+ * were scheduled. The clock jumps from one event to the next.
  *
  * <p>An event may {@link #elapse take time}, which delays any events that it schedules afterwards.
  * That is how a slow disk delays the steps after a sync, although the call returns at once.
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("simulation")
 public final class EventQueue {
-  /** How many of the last events are kept for the report of a failure. */
+  /** The number of recent events that are kept for failure reports. */
   private static final int TRACED = 200;
 
   /**
@@ -102,7 +102,7 @@ public final class EventQueue {
     return at(now() + Math.max(0, delayNanos), what, task);
   }
 
-  /** Schedules an event at {@code atNanos}, or now if that is past. */
+  /** Schedules an event at {@code atNanos}. A time in the past is treated as the current time. */
   public Event at(long atNanos, String what, Runnable task) {
     Event event = new Event(this, Math.max(atNanos, now()), orders++, what, task);
     if (cancelled > size / 2 && size > SWEPT_FROM) {
@@ -166,7 +166,7 @@ public final class EventQueue {
     nowNanos = Math.max(nowNanos, untilNanos);
   }
 
-  /** Runs the next event; false if there is none. */
+  /** Runs the next event. Returns false if the queue is empty. */
   public boolean runNext() {
     if (size == 0) {
       return false;
@@ -188,12 +188,12 @@ public final class EventQueue {
     return true;
   }
 
-  /** The time of the next event, or {@link Long#MAX_VALUE}. */
+  /** Returns the time of the next event, or {@link Long#MAX_VALUE} if the queue is empty. */
   public long nextAt() {
     return size == 0 ? Long.MAX_VALUE : moments[0];
   }
 
-  /** Adds a fact to the hash and the trace. */
+  /** Records {@code what} in the trace, and mixes it into the simulation's hash. */
   public void note(String what) {
     fold(now());
     fold(what.hashCode());
@@ -202,7 +202,7 @@ public final class EventQueue {
     tracedAtNanos[at] = now();
   }
 
-  /** Adds a number to the hash. */
+  /** Mixes a number into the simulation's hash. */
   public void fold(long value) {
     long z = Long.rotateLeft(hash, 23) ^ (value + 0x9e3779b97f4a7c15L);
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
@@ -237,7 +237,8 @@ public final class EventQueue {
     return first;
   }
 
-  /** Sifts an event down from an index whose slot may be overwritten. */
+  /** Sifts {@code event} down the heap, starting at index {@code from}. The slot at that index is
+   * overwritten. */
   private void sink(int from, Event event) {
     int at = from;
     while (true) {

@@ -80,7 +80,7 @@ public final class VirtualDisk implements Disk {
     opensToFail = count;
   }
 
-  /** The number of syncs of files. */
+  /** Returns the number of file syncs so far. */
   public synchronized long syncs() {
     return syncs;
   }
@@ -102,7 +102,7 @@ public final class VirtualDisk implements Disk {
     return left;
   }
 
-  /** Cuts the power; what was not synced is kept or lost at random. */
+  /** Simulates a power failure. Unsynced changes are kept or lost at random. */
   public synchronized void powerCut(Random random) {
     if (!unsyncedNames.isEmpty()) {
       int kept = random.nextInt(unsyncedNames.size() + 1);
@@ -139,7 +139,7 @@ public final class VirtualDisk implements Disk {
     return content.now.clone();
   }
 
-  /** Replaces a file, as an operator may. */
+  /** Durably replaces a file's content, to simulate a change made by an operator. */
   public synchronized void replace(String path, byte[] bytes) {
     Content content = Content.durable(bytes);
     names.put(path, content);
@@ -151,7 +151,7 @@ public final class VirtualDisk implements Disk {
     return List.copyOf(names.keySet());
   }
 
-  /** A disk with the same content, all of it durable. */
+  /** Returns a copy of this disk in which all current content is durable. */
   public synchronized VirtualDisk copy() {
     VirtualDisk copy = new VirtualDisk();
     names.forEach((path, content) -> copy.replace(path, content.now));
@@ -255,7 +255,8 @@ public final class VirtualDisk implements Disk {
     return name.startsWith(prefix) && name.indexOf('/', prefix.length()) < 0;
   }
 
-  /** The root directory has the empty path. */
+  /** Returns the path prefix for the files in {@code directory}. The prefix is empty for the root
+   * directory. */
   private static String prefixOf(String directory) {
     return directory.isEmpty() || directory.endsWith("/") ? directory : directory + "/";
   }

@@ -33,7 +33,7 @@ public final class VirtualNetwork {
     this.time = null;
   }
 
-  /** A network whose messages take time. */
+  /** Creates a network that delivers messages after a delay in virtual time. */
   public VirtualNetwork(VirtualTime time) {
     this.time = time;
   }
@@ -84,7 +84,7 @@ public final class VirtualNetwork {
     connectAll();
   }
 
-  /** The endpoint of a member's first run. */
+  /** Creates the endpoint for a member that starts for the first time. */
   public Endpoint endpoint(long member) {
     return endpoint(member, 0, 0);
   }
@@ -109,7 +109,7 @@ public final class VirtualNetwork {
     }
   }
 
-  /** The endpoint of one run of a member. */
+  /** A member's network endpoint, which lasts until the member's process exits. */
   public final class Endpoint implements PeerNetwork {
     private final long self;
     private final long incarnation;

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 
-/** An object store in memory whose failures a test controls. */
+/** An in-memory object store into which a test can inject failures. */
 @ThreadSafe
 public final class VirtualObjectStore implements ObjectStore {
   /**
@@ -30,17 +30,17 @@ public final class VirtualObjectStore implements ObjectStore {
   // Written by the test, read by all callers.
   private volatile Faults faults = (_, _) -> {};
 
-  /** The objects by name. Changes to the map change the store. */
+  /** Returns the live map from object name to content. Changing the map changes the store. */
   public NavigableMap<String, Bytes> objects() {
     return objects;
   }
 
-  /** Replaces the faults. */
+  /** Installs a fault hook, replacing the previous one. */
   public void inject(Faults next) {
     faults = next;
   }
 
-  /** Removes the faults. */
+  /** Removes the fault hook. */
   public void heal() {
     inject((_, _) -> {});
   }

@@ -45,7 +45,8 @@ public final class VirtualTime implements Scheduler, TimeSource {
     this.inOrder = true;
   }
 
-  /** The order of tasks, and everything random, follows from {@code seed}. */
+  /** Creates a clock in which {@code seed} determines the task order and all other random choices.
+   */
   public VirtualTime(long seed) {
     this.random = new Random(seed);
     this.inOrder = false;
@@ -56,7 +57,7 @@ public final class VirtualTime implements Scheduler, TimeSource {
     return random;
   }
 
-  /** A stream of random numbers for a member. */
+  /** Creates a random number generator for a member. */
   public Rng newRng() {
     return new RandomRng(new Random(random.nextLong()));
   }
@@ -71,7 +72,7 @@ public final class VirtualTime implements Scheduler, TimeSource {
     return WALL_ORIGIN_MILLIS + nanos() / MILLI;
   }
 
-  /** A lane that is never stopped. */
+  /** Creates a lane that is never stopped. */
   @Override
   public Lane lane(String name) {
     return always.lane(name);
@@ -87,7 +88,7 @@ public final class VirtualTime implements Scheduler, TimeSource {
     queue.after(delayNanos, "event", () -> runTask(null, task));
   }
 
-  /** Runs everything that can run now. */
+  /** Runs all tasks that are due, without advancing time. */
   public void run() {
     passMicros(0);
   }
@@ -134,13 +135,13 @@ public final class VirtualTime implements Scheduler, TimeSource {
     try {
       task.run();
     } catch (MemberEnded _) {
-      // The process has exited and runs nothing more.
+      // The simulated process has exited, so none of its remaining tasks will run.
     } finally {
       running = null;
     }
   }
 
-  /** Whether the caller is a task of a lane. */
+  /** Returns whether the caller is running on a lane. */
   public synchronized boolean isOnLane() {
     return running != null;
   }
@@ -165,12 +166,12 @@ public final class VirtualTime implements Scheduler, TimeSource {
     private static final long serialVersionUID = 1L;
   }
 
-  /** The lanes and timers of one process. */
+  /** Creates a simulated process with its own lanes and timers. */
   public Life newLife() {
     return new Life();
   }
 
-  /** One process. None of its tasks run after it has ended. */
+  /** A simulated process. None of its tasks run after it has ended. */
   public final class Life implements Scheduler {
     private volatile boolean over;
 

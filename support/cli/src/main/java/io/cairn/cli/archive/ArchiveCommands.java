@@ -9,12 +9,12 @@ import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The commands below {@code cairnutl archive}. */
+/** The subcommands of {@code cairnutl archive}. */
 public final class ArchiveCommands {
   private ArchiveCommands() {}
 
   /**
-   * The parent command.
+   * Builds the specification of the {@code archive} command.
    *
    * @param arguments the command line. This method declares any archive plugin options found there,
    *     and the plugins validate them later. This way, other commands need not load any plugin

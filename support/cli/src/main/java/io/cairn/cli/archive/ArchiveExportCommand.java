@@ -27,7 +27,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code cairnutl archive export}: writes an archived snapshot as a backup file of etcd. */
+/** {@code cairnutl archive export}: writes an archived snapshot as an etcd backup file. */
 final class ArchiveExportCommand implements Command {
   private final BackendSource backends;
 

@@ -87,8 +87,8 @@ final class ArchiveVerifyCommand implements Command {
   }
 
   /**
-   * Records the verification. If recording fails, this logs only a warning, because the command may
-   * run with read-only credentials.
+   * Records in the archive that the verification succeeded. A failure to write this record is only
+   * a warning, because the command may run with read-only credentials.
    */
   private static void record(Timeline timeline, Point point, EventLog log) {
     log.info(

@@ -55,13 +55,13 @@ final class OpenArchive implements AutoCloseable {
     }
   }
 
-  /** The work of a command. */
+  /** The action that a command performs on the open archive. */
   @FunctionalInterface
   interface Work {
     void run(OpenArchive archive) throws IOException, ToolException;
   }
 
-  /** Work that reads the archive. */
+  /** One read pass over the archive. */
   @FunctionalInterface
   interface Pass<T> {
     T run() throws IOException;
@@ -74,8 +74,8 @@ final class OpenArchive implements AutoCloseable {
   private final ExecutorService downloads =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("cairn-download").daemon().factory());
 
-  // The step under which the reader's progress is shown. The step begins when the reader reports
-  // its total.
+  // The step name under which the archive reader's progress is displayed. The step begins when the
+  // reader reports the total amount to read.
   private String stepName = "";
   private ProgressLine.@Nullable Step step;
 
@@ -105,7 +105,8 @@ final class OpenArchive implements AutoCloseable {
         .addOption(SharedOptions.pluginsDir());
   }
 
-  /** Opens the archive, runs {@code work}, and turns its failures into messages. */
+  /** Opens the archive and runs {@code work}. Failures are converted into error messages for the
+   * user. */
   static void with(ParseResult arguments, BackendSource source, Terminal terminal, Work work)
       throws ToolException {
     List<String> flags =
@@ -134,7 +135,7 @@ final class OpenArchive implements AutoCloseable {
     return progress;
   }
 
-  /** The timelines that the options allow. There is at least one. */
+  /** Returns the timelines that match the command-line options. The list is never empty. */
   List<Timeline> timelines() throws IOException, ToolException {
     List<String> names = Timeline.listNames(archive.store());
     if (names.isEmpty()) {
@@ -154,7 +155,8 @@ final class OpenArchive implements AutoCloseable {
   }
 
   /**
-   * Returns the only timeline, and fails if there are several. The newest would not be a safe
+   * Returns the only timeline, and fails if there are several. The newest timeline would not be a
+   * safe
    * default, because it may come from a recovery drill.
    */
   Timeline timeline() throws IOException, ToolException {
@@ -167,7 +169,8 @@ final class OpenArchive implements AutoCloseable {
     return all.getFirst();
   }
 
-  /** Lists {@code timeline}. */
+  /** Creates a reader for {@code timeline}, and warns about objects that do not belong to the
+   * archive. */
   ArchiveReader reader(Timeline timeline) throws IOException {
     ArchiveReader reader = new ArchiveReader(timeline, downloads, this::advance);
     for (String name : reader.catalog().foreign()) {
@@ -183,7 +186,7 @@ final class OpenArchive implements AutoCloseable {
    */
   record Selection(Point point, String option) {}
 
-  /** The snapshot that the options select. */
+  /** Returns the snapshot selected by the command-line options. */
   Selection select(ArchiveReader reader, Selectors names) throws IOException, ToolException {
     if (arguments.hasMatchedOption(names.time()) && arguments.hasMatchedOption(names.revision())) {
       throw new ToolException(
@@ -209,7 +212,7 @@ final class OpenArchive implements AutoCloseable {
     return new Selection(point, names.revision() + " " + point.revision());
   }
 
-  /** Runs a pass over the archive as a step of the command. */
+  /** Runs a pass over the archive, and displays its progress as the step {@code name}. */
   <T> T step(String name, Pass<T> pass) throws IOException {
     stepName = name;
     T result = pass.run();

@@ -43,7 +43,7 @@ final class ScratchEngine implements AutoCloseable {
   private final StorageBackend backend;
   private final EventLog log;
 
-  /** Removes the unencrypted data if the process is interrupted. */
+  /** A shutdown hook that removes the unencrypted data if the process is interrupted. */
   private final Thread cleanup = new Thread(this::remove);
 
   private @Nullable StorageEngine engine;

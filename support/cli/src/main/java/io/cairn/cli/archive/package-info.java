@@ -2,7 +2,7 @@
 /**
  * The subcommands of {@code archive}, which read a continuous backup.
  *
- * <p>This package knows no particular object store. Start reading at {@link
+ * <p>This package does not depend on any particular object store. Start reading at {@link
  * io.cairn.cli.archive.ArchiveCommands}.
  */
 @NullMarked

@@ -30,7 +30,7 @@ public interface BackendSource {
   record Listed(PluginRegistry.Entry entry, List<Option> options, boolean isDefault) {}
 
   /**
-   * All plugins, by kind and name.
+   * Returns all plugins, sorted by kind and name.
    *
    * @throws ToolException if a drop-in is invalid
    */

@@ -15,7 +15,7 @@ public interface ClusterFounding {
    * The founding members of a cluster.
    *
    * @param self the id of this member
-   * @param members all founding members, in the order of the log
+   * @param members all founding members, in the order in which they appear in the log
    */
   record Founders(long self, List<Member> members) {
     /** Copies the list. */
@@ -35,7 +35,7 @@ public interface ClusterFounding {
   record Origin(String name, String cluster, String token, String advertisedPeerUrls) {}
 
   /**
-   * The founding members that a server derives from these options.
+   * Returns the founding members that a server derives from these options.
    *
    * @throws ToolException if the options contradict each other. The message is the same as the
    *     server's
@@ -51,7 +51,8 @@ public interface ClusterFounding {
   void placeLog(Path dataDir, Disk disk, Path directory) throws ToolException;
 
   /**
-   * Creates the log of a member whose engine is at {@code point}. The log is durable when this
+   * Creates the log of a member whose engine has applied all entries up to {@code point}. The log
+   * is durable when this
    * returns.
    *
    * @param disk the data directory

@@ -21,7 +21,7 @@ public final class GlobalOptions {
     return given == null ? "simple" : given;
   }
 
-  /** How long to wait for a member that is stopping. */
+  /** Returns how long to wait for a stopping member to release its data directory. */
   public static LockTimeout timeout(ParseResult arguments, Terminal terminal) throws ToolException {
     String given = arguments.commandSpec().findOption(TIMEOUT).getValue();
     long nanos;

@@ -6,8 +6,8 @@ import java.io.PrintStream;
 import java.util.Locale;
 
 /**
- * Prints the progress of a command's steps. A step prints its first report, then at most one line a
- * second, and a last line when it ends.
+ * Prints the progress of a command's steps. Each step prints a line at its first progress report,
+ * then at most one line per second, and a final line when it ends.
  */
 public final class ProgressLine {
   private static final long SECOND_NANOS = 1_000_000_000;
@@ -23,13 +23,14 @@ public final class ProgressLine {
     this.time = time;
   }
 
-  /** Announces that the command has {@code steps} steps. */
+  /** Sets the total number of steps in the command. */
   public void plan(int steps) {
     this.steps = steps;
     this.dueNanos = time.nanos() + SECOND_NANOS;
   }
 
-  /** Reports the row count so far, if counting the rows before the first step takes a long time. */
+  /** Prints the number of rows counted so far. Rows are counted before the first step, and nothing
+   * is printed unless the counting is slow. */
   public void counted(long rows) {
     if (isDue()) {
       out.println("counting: " + rows + " rows so far");
@@ -75,7 +76,7 @@ public final class ProgressLine {
       dueNanos = beganNanos;
     }
 
-    /** Reports the amount that is done. */
+    /** Reports the total amount of work completed so far. */
     public void at(long amount) {
       done = amount;
       if (done > 0 && done < total && isDue()) {
@@ -83,7 +84,7 @@ public final class ProgressLine {
       }
     }
 
-    /** Reports that {@code amount} more is done. */
+    /** Adds {@code amount} to the completed work, and reports the progress. */
     public void add(long amount) {
       at(done + amount);
     }

@@ -24,7 +24,7 @@ public final class ResultFormat {
 
   private ResultFormat() {}
 
-  /** The format with that name. */
+  /** Returns the formatter for the output format {@code name}. */
   public static Function<Result, String> of(String name) throws ToolException {
     return switch (name) {
       case "simple" -> result -> String.join(", ", result.columns().values()) + "\n";
@@ -38,7 +38,8 @@ public final class ResultFormat {
   }
 
   /**
-   * Whether {@code name} is {@code json}, for a command whose only other format is {@code simple}.
+   * Returns true for the format {@code json} and false for {@code simple}. Any other format is an
+   * error.
    */
   public static boolean isJson(String name) throws ToolException {
     if (!name.equals("json") && !name.equals("simple")) {

@@ -15,7 +15,7 @@ public final class SharedOptions {
 
   private SharedOptions() {}
 
-  /** A switch, which may be followed by true or false. */
+  /** Creates a boolean option, which may be followed by {@code true} or {@code false}. */
   public static OptionSpec flag(String name, String description) {
     return OptionSpec.builder(name)
         .type(Boolean.class)
@@ -26,7 +26,8 @@ public final class SharedOptions {
         .build();
   }
 
-  /** The non-negative integer that an option gives, or {@code absent}. */
+  /** Parses an option as a non-negative integer. Returns {@code absent} if the option was not
+   * given. */
   public static long number(ParseResult arguments, String name, long absent) throws ToolException {
     if (!arguments.hasMatchedOption(name)) {
       return absent;
@@ -54,7 +55,8 @@ public final class SharedOptions {
     return text(PLUGINS_DIR, "DIR", "The directory of plugin jars.");
   }
 
-  /** An option whose value is called {@code value} in the help. */
+  /** Creates a string option. The help text shows {@code value} as the placeholder for its
+   * argument. */
   public static OptionSpec text(String name, String value, String description) {
     return OptionSpec.builder(name)
         .type(String.class)
@@ -63,7 +65,7 @@ public final class SharedOptions {
         .build();
   }
 
-  /** Fails if any of these options is missing. The message is that of etcd's tools. */
+  /** Fails if any of these options is missing. The message is the same as in etcd's tools. */
   public static void require(ParseResult arguments, String... names) throws ToolException {
     String missing =
         List.of(names).stream()
@@ -75,7 +77,8 @@ public final class SharedOptions {
     }
   }
 
-  /** The path that an option names; none if it is missing or empty. */
+  /** Returns an option's value as a path. The result is empty if the option is missing or is the
+   * empty string. */
   public static Optional<Path> path(ParseResult arguments, String name) {
     String given = arguments.matchedOptionValue(name, "");
     return given.isEmpty() ? Optional.empty() : Optional.of(Path.of(given));

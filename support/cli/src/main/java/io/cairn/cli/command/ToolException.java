@@ -3,7 +3,7 @@ package io.cairn.cli.command;
 
 import org.jspecify.annotations.Nullable;
 
-/** A tool has failed. The message is one line with the cause and what to do. */
+/** Thrown when a tool fails. The message is a single line that gives the cause and the remedy. */
 public final class ToolException extends Exception {
   /** The exit code for an unknown output format. */
   static final int FORMAT = 4;

@@ -3,7 +3,7 @@
  * The types that all commands use: options, output, errors, and the parts that a distribution
  * provides.
  *
- * <p>This package knows no particular command. Start reading at {@link
+ * <p>This package does not depend on any particular command. Start reading at {@link
  * io.cairn.cli.command.Command}.
  */
 @NullMarked

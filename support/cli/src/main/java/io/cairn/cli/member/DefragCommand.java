@@ -60,7 +60,7 @@ public final class DefragCommand implements Command {
     }
   }
 
-  /** Returns the bytes that the engine takes afterwards. */
+  /** Reclaims the engine's unused space, and returns its new size in bytes. */
   private static long reclaim(
       StoppedMember member, StorageBackend backend, String dataDir, EventLog log)
       throws IOException {

@@ -77,7 +77,8 @@ public final class MigrateCommand implements Command {
   }
 
   /**
-   * Handles etcdutl's form of the command, which asks for a directory of a given storage version.
+   * Handles etcdutl's form of the command, which requests a target storage version. Only the
+   * current version is accepted.
    */
   private static void keepVersion(ParseResult arguments, Terminal terminal) throws ToolException {
     String dataDir = arguments.matchedOptionValue(SharedOptions.DATA_DIR, "");

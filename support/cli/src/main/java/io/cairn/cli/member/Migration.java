@@ -40,7 +40,7 @@ final class Migration {
     this.progress = progress;
   }
 
-  /** Returns a line with the result. */
+  /** Runs the migration, and returns a one-line summary. */
   String run(String from, String to) throws ToolException {
     if (from.equals(to)) {
       throw new ToolException("--from and --to both name the backend '" + from + "'");

@@ -66,7 +66,7 @@ public final class RestoredMember {
   private final Optional<Path> walDir;
   private final FileDisk disk;
 
-  /** Reads and checks the options. It creates nothing yet. */
+  /** Reads and validates the options. The directory is not created yet. */
   public RestoredMember(
       ParseResult arguments,
       BackendSource backends,
@@ -143,7 +143,7 @@ public final class RestoredMember {
     return backendName;
   }
 
-  /** The entries with which the log of the new cluster begins. */
+  /** Returns the first entries of the new cluster's log, one for each founding member. */
   public List<ConfigurationChange> founders() {
     return founders.members().stream()
         .map(member ->
@@ -151,7 +151,8 @@ public final class RestoredMember {
         .toList();
   }
 
-  /** Creates the directory, and returns what {@code filling} has written. */
+  /** Creates the data directory, and returns the content that {@code filling} has written to the
+   * engine. */
   public Restoration.Content create(Filling filling) throws IOException, ToolException {
     boolean existed = disk.exists("");
     boolean makesWalDir = walDir.isPresent() && !Files.exists(walDir.get());

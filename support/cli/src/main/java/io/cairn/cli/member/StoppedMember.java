@@ -21,7 +21,7 @@ import java.util.Optional;
 
 /** The data directory of a member that is not running. */
 public final class StoppedMember {
-  /** Where engines put their native libraries. */
+  /** The directory in which engines store their native libraries. */
   static final String NATIVES = "natives";
 
   private static final long ENGINE_BYTES = 64 << 20;
@@ -31,7 +31,7 @@ public final class StoppedMember {
   private final MemberDirectory directory;
   private final LockTimeout timeout;
 
-  /** A command's work on the directory. */
+  /** An action that a command performs on the data directory. */
   @FunctionalInterface
   interface Work<R> {
     R run() throws IOException, ToolException;
@@ -44,7 +44,7 @@ public final class StoppedMember {
     this.timeout = timeout;
   }
 
-  /** Does {@code work} while no member can open the directory. */
+  /** Runs {@code work} with the data directory locked, so that no member can open it. */
   <R> R locked(Work<R> work) throws ToolException {
     try {
       // Check the identity first. Locking creates a file, which must happen only in a Cairn data
@@ -67,24 +67,24 @@ public final class StoppedMember {
     }
   }
 
-  /** The member and its present backend. */
+  /** Reads the member's identity, which includes its current backend. */
   MemberIdentity identity() throws IOException, ToolException {
     Optional<MemberIdentity> found = directory.read();
     return found.orElseThrow(
         () -> new ToolException("there is no member in the data directory '" + dataDir + "'"));
   }
 
-  /** The engines of the directory. */
+  /** Returns the helper that swaps the engines in this data directory. */
   EngineSwap engines() {
     return new EngineSwap(disk, directory);
   }
 
-  /** Opens an engine of the directory. */
+  /** Opens the engine in the subdirectory {@code folder} of the data directory. */
   StorageEngine open(StorageBackend backend, String folder) throws IOException {
     return open(disk, backend, folder);
   }
 
-  /** Opens an engine of the data directory on {@code disk}. */
+  /** Opens the engine in the subdirectory {@code folder} of the data directory {@code disk}. */
   public static StorageEngine open(FileDisk disk, StorageBackend backend, String folder)
       throws IOException {
     disk.createDirectories(NATIVES);

@@ -2,7 +2,7 @@
 /**
  * The data directory of a stopped member: migration, defragmentation, and creation by a restore.
  *
- * <p>This package does not know the source of a restore. Start reading at {@link
+ * <p>This package does not know where restored data comes from. Start reading at {@link
  * io.cairn.cli.member.StoppedMember}.
  */
 @NullMarked

@@ -11,12 +11,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The files of a new distribution. Its plugins are the dependencies of its POM. */
+/** Generates the project files for a new distribution. The POM lists the chosen plugins as
+ * dependencies. */
 final class DistributionProject {
   private static final String BACKEND = "cairn-backend-";
   private static final String CONSENSUS = "cairn-consensus-";
 
-  /** The artifacts of Cairn's own plugins. */
+  /** Maps the name of each built-in plugin to its Maven artifact ID. */
   static final SortedMap<String, String> PLUGINS =
       Collections.unmodifiableSortedMap(
           new TreeMap<>(
@@ -61,7 +62,7 @@ final class DistributionProject {
 
   private DistributionProject() {}
 
-  /** Returns the content of each file by its path. */
+  /** Returns the project's files as a map from path to content. */
   static Map<String, String> files(String name, List<String> plugins)
       throws IOException, ToolException {
     Set<String> own =

@@ -25,7 +25,8 @@ public final class NewCommand implements Command {
   private static final String WITH = "--with";
   private static final String DIR = "--dir";
 
-  /** The name becomes part of an artifact, a package, class names and options. */
+  /** The pattern for project names. The name is used in the artifact ID, the package name, class
+   * names and option names. */
   private static final String NAME = "(?=.{1,40}$)[a-z][a-z0-9]*(-[a-z0-9]+)*";
 
   private NewCommand() {}

@@ -11,11 +11,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The files of a new plugin, which are a renamed copy of an example. The build copies the examples
+ * Generates the project files for a new plugin by copying and renaming an example. The build copies
+ * the examples
  * into the templates, so users start from tested code.
  */
 final class PluginProject {
-  /** The first word of an example's class names, and the name of its plugin. */
+  /** An example project, described by its class name prefix and its plugin name. */
   private record Example(String classPrefix, String name) {}
 
   private static final Map<String, Example> EXAMPLES =
@@ -32,7 +33,7 @@ final class PluginProject {
 
   private PluginProject() {}
 
-  /** Returns the content of each file by its path. */
+  /** Returns the project's files as a map from path to content. */
   static Map<String, String> files(String kind, String name) throws IOException, ToolException {
     Map<String, String> files = new TreeMap<>();
     StringBuilder original = new StringBuilder();

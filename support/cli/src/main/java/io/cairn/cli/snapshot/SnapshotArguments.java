@@ -5,11 +5,11 @@ import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
-/** The common arguments of the commands for backups. */
+/** The arguments shared by the commands that read backups. */
 public final class SnapshotArguments {
   private SnapshotArguments() {}
 
-  /** The parent command of these commands, without subcommands. */
+  /** Creates the parent command {@code snapshot}. The caller adds the subcommands. */
   public static CommandSpec group() {
     CommandSpec group = CommandSpec.create();
     group.usageMessage().description("Verifies and restores backups.");
@@ -17,7 +17,8 @@ public final class SnapshotArguments {
   }
 
   /**
-   * The file argument. The number of arguments is checked later, so that errors have etcd's
+   * Declares the file argument. The number of arguments is checked later, so that errors have
+   * etcd's
    * wording.
    */
   static PositionalParamSpec file() {

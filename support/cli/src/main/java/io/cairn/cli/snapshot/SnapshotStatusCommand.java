@@ -80,7 +80,8 @@ public final class SnapshotStatusCommand implements Command {
     return new Result(columns, json, fields);
   }
 
-  /** Formats a size with decimal units and at least two digits. */
+  /** Formats a size in decimal units (kB, MB and so on). Values below 10 get one decimal place,
+   * unless the unit is bytes. */
   static String size(long bytes) {
     double value = bytes;
     int unit = 0;

@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The headers and trailers of gRPC. Those of a successful call are encoded once. */
+/** Encodes gRPC headers and trailers. The blocks for a successful call are encoded once and reused.
+ */
 public final class GrpcHeaders {
   /** The content type of requests and responses. */
   public static final String CONTENT_TYPE = "application/grpc";
@@ -34,7 +35,7 @@ public final class GrpcHeaders {
 
   private GrpcHeaders() {}
 
-  /** The headers of a request. */
+  /** Encodes the headers of a request. */
   public static HeaderBlock request(
       String scheme, String authority, String path, List<HeaderField> metadata) {
     return block(
@@ -48,29 +49,30 @@ public final class GrpcHeaders {
         metadata);
   }
 
-  /** The headers of a response. */
+  /** Encodes the headers of a response. */
   public static HeaderBlock response(HeaderField... metadata) {
     return block(head(HTTP_OK), List.of(metadata));
   }
 
-  /** The trailers of a response. */
+  /** Encodes the trailers of a response. */
   public static HeaderBlock trailers(Status status, HeaderField... metadata) {
     return HeaderBlock.of(tail(status, metadata));
   }
 
-  /** A whole response without messages. */
+  /** Encodes a trailers-only response, which has no messages. */
   public static HeaderBlock trailersOnly(Status status, HeaderField... metadata) {
     return block(head(HTTP_OK), tail(status, metadata));
   }
 
-  /** A whole error response for a client that may understand only HTTP. */
+  /** Encodes a complete error response with an HTTP status, for a client that may not understand
+   * gRPC. */
   public static HeaderBlock httpError(int httpStatus, Status status) {
     return block(head(httpStatus), tail(status));
   }
 
   /**
-   * Describes why a response ended with {@code fields}: its status message, or else its status
-   * code.
+   * Returns the status message from a response's final header {@code fields}. If there is no
+   * message, this describes the status code.
    */
   public static String describe(List<HeaderField> fields) {
     String text = HeaderField.find(fields, "grpc-message");

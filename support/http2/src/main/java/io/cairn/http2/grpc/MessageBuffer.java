@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The received data of a stream, starting at the prefix of a message. It stays outside the heap
- * until a message is taken. The owner limits the buffer's size through the flow-control window.
+ * Buffers the data received on a stream. The buffer always starts at a message's length prefix.
+ * Data stays off-heap until a message is read. The owner limits the buffer's size through the
+ * flow-control window.
  */
 @OnLane("event loop of the connection")
 public final class MessageBuffer {
@@ -23,10 +24,10 @@ public final class MessageBuffer {
 
   private final ByteBufAllocator allocator;
 
-  /** The data; null if there is none. */
+  /** The buffered data, or null if the buffer is empty. */
   private @Nullable ByteBuf held;
 
-  /** An empty buffer, which holds no memory. */
+  /** Creates an empty buffer, which holds no memory. */
   public MessageBuffer(ByteBufAllocator allocator) {
     this.allocator = allocator;
   }
@@ -85,12 +86,12 @@ public final class MessageBuffer {
     return held == null;
   }
 
-  /** The bytes held. */
+  /** Returns the number of buffered bytes. */
   public int size() {
     return held == null ? 0 : held.readableBytes();
   }
 
-  /** The bytes allocated. */
+  /** Returns the number of bytes allocated for the buffer. */
   public int capacity() {
     return held == null ? 0 : held.capacity();
   }
@@ -105,7 +106,8 @@ public final class MessageBuffer {
     return size() < PREFIX_BYTES ? 0 : held().getUnsignedInt(held().readerIndex() + 1);
   }
 
-  /** The bytes of the first message that are known to be missing. */
+  /** Returns how many more bytes the first message needs. The result is only a lower bound while
+   * the length prefix is incomplete. */
   public long missing() {
     return Math.max(0, PREFIX_BYTES + length() - size());
   }
@@ -138,7 +140,7 @@ public final class MessageBuffer {
     }
   }
 
-  /** Frees everything. */
+  /** Discards all buffered data and frees its memory. */
   public void clear() {
     if (held != null) {
       held.release();

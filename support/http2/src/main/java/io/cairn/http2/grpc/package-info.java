@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * How gRPC uses a stream of HTTP/2: its headers, and the prefixes of its messages.
+ * The gRPC framing on an HTTP/2 stream: headers and length-prefixed messages.
  *
  * <p>This package must never depend on a service or look inside a message. Start reading at {@link
  * io.cairn.http2.grpc.MessageBuffer}.

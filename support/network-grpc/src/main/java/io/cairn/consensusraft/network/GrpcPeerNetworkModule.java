@@ -5,7 +5,7 @@ import dagger.Module;
 
 /**
  * The former name of {@link io.cairn.networkgrpc.GrpcPeerNetworkModule}, kept for existing
- * distributions. New distributions list that module.
+ * distributions. New distributions should use the new name.
  *
  * <p>This type is not marked as deprecated, because distributions that treat warnings as errors
  * must still build.
