@@ -42,7 +42,8 @@ final class Archiving {
   }
 
   /**
-   * Reads the keys and creates the object store, if an archive is configured. The store is closed
+   * Reads the encryption keys and creates the object store, if an archive is configured. The store
+   * is closed
    * before the lanes stop, so that no lane keeps waiting for a call to the store.
    */
   static Optional<Archiving> prepare(ServerConfig config, MemberParts parts, StartedParts started)

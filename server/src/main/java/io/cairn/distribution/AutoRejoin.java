@@ -30,8 +30,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server's part of {@code --auto-rejoin}. If a start finds that the log is lost, the start is
- * aborted, and the next {@link Server} of the process is told of the loss. That server obtains a
+ * Implements {@code --auto-rejoin} in the server. If the member finds at startup that its log is
+ * lost, startup is aborted, and the next {@link Server} of the process is told of the loss. That
+ * server obtains a
  * new id from the cluster. Only then does it set the old files aside. The loss is not stored: a new
  * process detects the loss again, unless an operator has restored the files.
  */
@@ -44,10 +45,11 @@ final class AutoRejoin {
   private final EventLog log;
   private final Repairs repairs;
 
-  /** The loss that the previous start of this process found; null if there was none. */
+  /** The lost-log error from this process's previous startup attempt; null if there was none. */
   private @Nullable StartException loss;
 
-  /** Whether this start has recorded its repair. Owned by the join lane while a join runs. */
+  /** Whether this startup attempt has recorded the rejoin as a repair. Owned by the join lane while
+   * a join runs. */
   private boolean isRecorded;
 
   @Inject
@@ -67,7 +69,8 @@ final class AutoRejoin {
   }
 
   /**
-   * Whether the option is in effect. A member that forces a new cluster has no cluster to rejoin.
+   * Whether {@code --auto-rejoin} is in effect. A member that forces a new cluster has no cluster
+   * to rejoin.
    */
   boolean isEnabled() {
     return config.values().isTrue("auto-rejoin") && !config.cluster().forceNew();
@@ -81,8 +84,8 @@ final class AutoRejoin {
   }
 
   /**
-   * Makes this start replace the member, because an earlier start found that the member's log is
-   * lost.
+   * Makes the server rejoin under a new member ID, because an earlier startup attempt found that
+   * the log is lost.
    */
   void replaceMember(StartException why) {
     loss = why;
@@ -93,7 +96,8 @@ final class AutoRejoin {
   }
 
   /**
-   * Obtains the ids of a member without a data directory. This blocks until the cluster admits the
+   * Obtains the cluster ID and member ID for a member that has no data directory. This blocks until
+   * the cluster admits the
    * member, or all initial members confirm that the cluster is new.
    */
   Bootstrap.Outcome join(Bootstrap bootstrap, MemberNetwork network, CompletableFuture<?> stop)
@@ -133,8 +137,8 @@ final class AutoRejoin {
             Optional.empty(),
             false,
             !hasAskedToReplace(formerId));
-    // The record is written no earlier than the first request. A later run relies on the record to
-    // distinguish a requested removal from an operator's.
+    // Do not record the repair until the first join request is made. After a restart, the record
+    // shows whether this member requested its own removal or an operator removed it.
     Bootstrap.Outcome ids = await(candidate, _ -> record(formerId, why.finding()), network, stop);
     record(formerId, why.finding());
     return ids;
@@ -142,7 +146,8 @@ final class AutoRejoin {
 
   /**
    * Returns a future that completes when a configured member reports that {@code self} has been
-   * removed. Cancelling the future stops the requests. This does not depend on the option.
+   * removed. Cancelling the future stops the polling. This method works even without {@code
+   * --auto-rejoin}.
    */
   CompletableFuture<Void> watchRemoval(
       MemberIdentity self, List<String> contacts, MemberNetwork network) {
@@ -187,8 +192,8 @@ final class AutoRejoin {
   }
 
   /**
-   * Records the repair before a member is removed. The replacement of each id counts towards the
-   * limit once, however often the process is restarted.
+   * Records the repair before the old member ID is removed. Each replaced ID counts only once
+   * towards the repair limit, however often the process restarts.
    */
   private void record(long replaced, String why) {
     if (isRecorded) {
@@ -206,9 +211,9 @@ final class AutoRejoin {
   }
 
   /**
-   * Whether the directory of a removed member is to be replaced. It is replaced if the member has
-   * rejoined since the directory was copied, or is about to rejoin. A member that an operator has
-   * removed stays removed.
+   * Whether to replace a data directory whose member ID has been removed from the cluster. This is
+   * true if the member is about to rejoin, or if the directory is an old copy from before a rejoin.
+   * A member that an operator has removed stays removed.
    */
   boolean replacesRemoved(long removed, Bootstrap bootstrap, MemberNetwork network) {
     long timeoutNanos =
@@ -220,7 +225,8 @@ final class AutoRejoin {
                 .join());
   }
 
-  /** Ends a pending repair, once member {@code self} is about to serve. */
+  /** Marks a pending repair as finished or abandoned. Called when member {@code self} is about to
+   * serve. */
   void started(long self) throws IOException {
     Optional<Repair> pending = findPending();
     if (pending.isPresent() && replaces(pending.get(), self)) {

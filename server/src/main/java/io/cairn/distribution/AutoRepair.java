@@ -34,8 +34,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the {@linkplain EngineRebuild rebuild of a damaged engine} to the start and the failure
- * of a server.
+ * Runs the {@linkplain EngineRebuild rebuild of a damaged engine} when a server starts, and
+ * requests a rebuild when damage makes a server fail.
  */
 @ThreadSafe
 @Singleton
@@ -82,7 +82,7 @@ final class AutoRepair {
   }
 
   /**
-   * Prepares the engines of an open data directory, and returns whether this start must {@link
+   * Prepares the engines of an open data directory, and returns whether the member must {@link
    * #fetch} a snapshot instead of opening the store.
    */
   boolean isDue(EngineDirectories engines, Consensus consensus, StoppedMember stopped)
@@ -126,7 +126,7 @@ final class AutoRepair {
     return isFetched;
   }
 
-  /** Whether {@link #fetch} has replaced the engine, so that the member must start again. */
+  /** Whether {@link #fetch} has replaced the engine. If so, the member must restart. */
   boolean isFetched() {
     return isFetched;
   }
@@ -148,7 +148,7 @@ final class AutoRepair {
     }
   }
 
-  /** Ends a pending rebuild. Call it when the member is up to date. */
+  /** Marks a pending rebuild as over. Call this method once the member is up to date. */
   void finish(Kernel kernel) throws IOException {
     if (config.cluster().forceNew()) {
       rebuild.cancel();
@@ -161,7 +161,8 @@ final class AutoRepair {
    * caused by engine damage.
    */
   synchronized boolean repairsAtNextStart(Throwable failure) {
-    // The request is repeated, because a snapshot may have replaced the engine that was marked.
+    // Request the rebuild again, because a snapshot may have replaced the engine that was marked as
+    // damaged.
     isRequested |= request(failure);
     return isRequested;
   }
@@ -189,7 +190,7 @@ final class AutoRepair {
     if (recent.isEmpty()) {
       return List.of();
     }
-    // The cause is left out, because it may name paths and keys.
+    // The message omits the cause of the repair, because the cause may contain paths and keys.
     String what =
         ("This member has repaired itself %s in the last 24 hours. The latest repair"
                 + " began at %s and was a %s.")

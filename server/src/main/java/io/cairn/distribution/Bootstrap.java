@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines the ids of a member that has no data directory yet. A founder of a new cluster derives
+ * Determines the cluster ID and member ID for a member that has no data directory yet. A founder of
+ * a new cluster derives
  * its ids from the founders' addresses. A joining member asks the running cluster.
  *
  * <p>Error messages use etcd's wording where etcd has an equivalent.
@@ -49,7 +50,7 @@ final class Bootstrap {
   }
 
   /**
-   * The ids of the member.
+   * The member's cluster ID and member ID.
    *
    * @param joinedMembers the members of the running cluster that it joins; empty if it creates a
    *     new cluster
@@ -69,7 +70,7 @@ final class Bootstrap {
   }
 
   /**
-   * Determines the ids. This may block while other members are queried.
+   * Determines the cluster ID and member ID. This may block while other members are queried.
    *
    * @throws StartException if the configuration contradicts itself or the cluster
    */
@@ -80,7 +81,7 @@ final class Bootstrap {
 
   /**
    * The first log entries of a new cluster. The list is empty if {@code self} is not a founder of
-   * the configured cluster, because a member that joined must not invent entries.
+   * the configured cluster, because a joining member must get its entries from the leader.
    */
   List<ConfigurationChange> firstEntries(MemberIdentity self) {
     Map<String, Long> ids = founders();
@@ -112,7 +113,8 @@ final class Bootstrap {
   }
 
   /**
-   * Describes a member without a data directory, for {@code --auto-rejoin}. The member may create a
+   * Returns the join candidate that {@code --auto-rejoin} uses for a member without a data
+   * directory. The member may create a
    * cluster only if it is configured as an initial member of a new cluster.
    */
   Joiner.Candidate candidate() throws StartException {
@@ -341,7 +343,7 @@ final class Bootstrap {
    * The result of a request.
    *
    * @param description the response; null if there is none
-   * @param why the reason if there is none
+   * @param why the reason why there is no response
    */
   private record Response(@Nullable ClusterDescription description, String why) {
     static Response of(ClusterDescription description) {

@@ -28,8 +28,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Collects the plugins of a component that provides the server itself. Such a component may also
- * bind parts directly, without a plugin; this class describes them as plugins.
+ * Collects the plugins from a Dagger component that builds the server. Such a component may also
+ * bind a backend, transport or other part directly. This class wraps each of those parts in a
+ * plugin.
  */
 final class BoundParts {
   /** A transport that is bound under this name serves the client URLs. */
@@ -65,7 +66,8 @@ final class BoundParts {
   }
 
   /**
-   * Returns the listed plugins, plus one plugin for each bound part that no listed plugin creates.
+   * Returns the plugins that the component lists. Each directly bound part is added as a plugin,
+   * unless a listed plugin already creates that part.
    */
   Plugins plugins() {
     // Remove duplicates, because HttpModule and HttpApiModule list the same plugin.
@@ -97,7 +99,7 @@ final class BoundParts {
     return all;
   }
 
-  /** Adds each backend unless a plugin already has its name. */
+  /** Adds a plugin for each backend, unless a plugin with the same name exists. */
   static Plugins withBackends(Plugins plugins, Map<String, Provider<StorageBackend>> backends) {
     Plugins all = plugins;
     for (Map.Entry<String, Provider<StorageBackend>> each : backends.entrySet()) {
@@ -109,7 +111,8 @@ final class BoundParts {
   }
 
   /**
-   * Whether the component has bound this transport directly. Such a transport chooses its own
+   * Whether the Dagger component provides this transport directly, without a plugin. Such a
+   * transport chooses its own
    * addresses.
    */
   static boolean isBound(Plugin plugin) {

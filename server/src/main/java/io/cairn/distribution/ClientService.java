@@ -86,8 +86,8 @@ final class ClientService {
   }
 
   /**
-   * Creates the transports, and binds the addresses of the transports that can serve probes and
-   * metrics without a store. Registers the listeners in {@code started}.
+   * Creates the transports and registers their listeners in {@code started}. If a transport can
+   * serve probes and metrics before the store is open, its addresses are bound now.
    */
   void listen(int connectionsMax, StartedParts started) throws StartException {
     Map<Installed, List<ListenAddress>> others = new LinkedHashMap<>();
@@ -98,7 +98,7 @@ final class ClientService {
         others.put(each, addresses);
       }
     }
-    // The other transports share a quarter of the file descriptors.
+    // Additional transports share a quarter of the client connection limit.
     int share = others.isEmpty() ? 0 : Math.max(1, connectionsMax / 4 / others.size());
     add(
         parts.chosen(Choice.TRANSPORT),
@@ -119,7 +119,8 @@ final class ClientService {
   }
 
   /**
-   * Serves {@code store} after {@link #listen}, and registers the parts to stop in {@code started}.
+   * Starts serving {@code store}, and registers the shutdown actions in {@code started}. Call
+   * {@link #listen} first.
    *
    * @return the addresses bound for the client URLs
    */

@@ -50,7 +50,8 @@ final class DataDirectory implements AutoCloseable {
   private @Nullable DirectoryLock lock;
   private @Nullable MemberIdentity identity;
 
-  /** The stored identity of a new member, until its first start is recorded. */
+  /** The stored identity of a new member whose first start has not been recorded yet; otherwise
+   * null. */
   private @Nullable MemberIdentity unstarted;
 
   private @Nullable Bootstrap bootstrap;
@@ -190,7 +191,8 @@ final class DataDirectory implements AutoCloseable {
     firstEntries = used.firstEntries(identity());
   }
 
-  /** The origin of the member's cluster; empty for a cluster with a shared log. */
+  /** Returns the bootstrap settings of the member's cluster. The result is empty if the cluster
+   * uses a shared log. */
   Optional<Bootstrap> findBootstrap() {
     return Optional.ofNullable(bootstrap);
   }
@@ -239,7 +241,7 @@ final class DataDirectory implements AutoCloseable {
     unstarted = null;
   }
 
-  /** Whether the directory holds no state that matters, so that its contents can be removed. */
+  /** Whether the member can discard the directory's contents and start from scratch. */
   private boolean beginsAnew(
       MemberIdentity found, String backend, boolean durable, StoppedMember stoppedMember)
       throws IOException {
@@ -267,8 +269,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Whether the member's remaining files can be removed, given that its backend is not durable. The
-   * log would restore only a part of the state, or nothing after log compaction. A member with
+   * Whether a member with a non-durable backend may delete its remaining files. Replaying the log
+   * would restore only a part of the state, or nothing after log compaction. A member with
    * peers must still keep its log, because the log holds votes and acknowledged entries.
    */
   private boolean isForgotten(MemberIdentity found, String backend, StoppedMember stoppedMember)
@@ -317,7 +319,7 @@ final class DataDirectory implements AutoCloseable {
         cluster.initialElectionTickAdvance());
   }
 
-  /** etcd's request timeout: five seconds and two election timeouts. */
+  /** Returns the request timeout. As in etcd, it is five seconds plus two election timeouts. */
   static int requestTimeoutMillis(ServerConfig.Cluster cluster) {
     return REQUEST_MILLIS + REQUEST_ELECTIONS * cluster.electionMillis();
   }

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The plugins that a server is built of.
+ * The set of plugins from which a server is built.
  *
  * <p>A distribution names its implementation in {@code
  * META-INF/services/io.cairn.distribution.Distribution}. The server, {@code cairnutl} and {@link
@@ -31,7 +31,7 @@ public interface Distribution {
         .orElse(() -> Set.copyOf(Plugins.find(classes)));
   }
 
-  /** Returns this distribution with the plugins {@code more} added. */
+  /** Returns a distribution that has this distribution's plugins plus {@code more}. */
   default Distribution with(Plugin... more) {
     return () -> Stream.concat(plugins().stream(), Stream.of(more)).collect(Collectors.toSet());
   }

@@ -10,7 +10,7 @@ import io.cairn.spi.plugin.Plugin;
 /** Lets operators add plugins as jars. Without this module, the plugins are fixed at build time. */
 @Module
 public interface DropInModule {
-  /** Lists the plugin. */
+  /** Adds the drop-in plugin to the distribution's set of plugins. */
   @Provides
   @IntoSet
   static Plugin dropIns() {

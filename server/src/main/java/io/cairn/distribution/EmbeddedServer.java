@@ -32,7 +32,8 @@ import java.util.stream.Stream;
  * #close}.
  */
 public final class EmbeddedServer implements AutoCloseable {
-  /** The last occurrence of an option wins, so callers can override these. */
+  /** Default options that select free local ports. Callers can override them, because the last
+   * occurrence of an option wins. */
   private static final List<String> FREE_LOCAL_PORTS =
       List.of(
           "--listen-client-urls=http://127.0.0.1:0",
@@ -63,7 +64,8 @@ public final class EmbeddedServer implements AutoCloseable {
     return start(Distribution.installed(), options);
   }
 
-  /** Starts a server with other plugins, such as {@code Distribution.installed().with(plugin)}. */
+  /** Starts a server from a custom distribution, such as {@code
+   * Distribution.installed().with(plugin)}. */
   public static EmbeddedServer start(Distribution distribution, String... options)
       throws StartException {
     return start(Assembler.of(distribution), options);
@@ -106,7 +108,8 @@ public final class EmbeddedServer implements AutoCloseable {
     return new EmbeddedServer(server, clientUrl(config.listen().clientAddresses(), bound));
   }
 
-  /** Returns the first TCP address, or a Unix socket if there is none. */
+  /** Returns the URL of the first TCP address. If there is no TCP address, returns the URL of a
+   * Unix socket. */
   private static URI clientUrl(List<ListenAddress> wanted, List<InetSocketAddress> bound) {
     for (int i = 0; i < bound.size(); i++) {
       InetSocketAddress address = bound.get(i);
@@ -133,7 +136,8 @@ public final class EmbeddedServer implements AutoCloseable {
     return client;
   }
 
-  /** The interface that transports use. It must not be used after {@link #close}. */
+  /** Returns the low-level store interface that transports use. It must not be used after {@link
+   * #close}. */
   public StoreService store() {
     return server.store();
   }
@@ -148,8 +152,9 @@ public final class EmbeddedServer implements AutoCloseable {
   }
 
   /**
-   * Calls {@code listener} for each change of {@code keys} from now on, once and in order, on a
-   * dedicated thread. {@link CairnClient#watch} also offers past revisions and previous values.
+   * Calls {@code listener} once for each future change to {@code keys}. The calls are made in
+   * order, on a dedicated thread. {@link CairnClient#watch} also offers past revisions and previous
+   * values.
    *
    * @return a handle for the watch; closing the handle or the server cancels the watch
    */

@@ -48,11 +48,11 @@ import java.util.Set;
 @Module
 public interface EnvironmentModule {
 
-  /** Each lane runs on a thread. */
+  /** Binds the scheduler that runs each lane on its own thread. */
   @Binds
   Scheduler scheduler(ThreadLanes lanes);
 
-  /** The plugins that the component's modules list. */
+  /** The plugins contributed by the Dagger component's modules. */
   @Multibinds
   Set<Plugin> plugins();
 
@@ -88,11 +88,12 @@ public interface EnvironmentModule {
   @BindsOptionalOf
   AccessControl access();
 
-  /** The authenticator that accompanies access control. */
+  /** The authenticator that is used together with the bound access control. */
   @BindsOptionalOf
   Authenticator authenticator();
 
-  /** Optional. Without a binding, every stopped member is assumed to have peers that rely on it. */
+  /** An optional binding that inspects a stopped member's files. Without this binding, the server
+   * assumes that every stopped member has peers that rely on it. */
   @BindsOptionalOf
   StoppedMember stoppedMember();
 
@@ -152,7 +153,8 @@ public interface EnvironmentModule {
     return config.syncs() ? new FileDisk(config.dataDir()) : FileDisk.withoutSync(config.dataDir());
   }
 
-  /** The record of repairs. It is loaded once the data directory is locked. */
+  /** Provides the history of automatic repairs. The history is loaded once the data directory is
+   * locked. */
   @Provides
   @Singleton
   static Repairs repairs(
@@ -162,7 +164,7 @@ public interface EnvironmentModule {
     return repairs;
   }
 
-  /** Available once the member's directory is open. */
+  /** Provides the consensus options. The member's data directory must already be open. */
   @Provides
   static ConsensusOptions consensusOptions(DataDirectory home) {
     return home.consensusOptions();

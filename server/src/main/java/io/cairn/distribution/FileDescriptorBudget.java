@@ -29,8 +29,8 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
   private static final int ENGINES = 2;
 
   /**
-   * The descriptors of an engine apart from its data files: locks, directories, files being
-   * written.
+   * The descriptors that an engine needs in addition to its data files: locks, directories, and
+   * files being written.
    */
   private static final int ENGINE_OWN = 24;
 
@@ -50,7 +50,7 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
   /** Engine files and peer connections each get 1/SHARE of the descriptors. */
   private static final int SHARE = 16;
 
-  /** The plan for a server that has the process to itself. */
+  /** Returns the descriptor budget, assuming that the server is the only user of this process. */
   static FileDescriptorBudget ofThisProcess() {
     return of(ProcessLimits.openFiles());
   }

@@ -17,7 +17,7 @@ import io.cairn.spi.plugin.PluginDescriptor;
  */
 @Module
 public interface HttpModule {
-  /** Finds the plugin on the class path. */
+  /** Finds the HTTP API plugin on the class path. */
   @Provides
   @IntoSet
   static Plugin http() {

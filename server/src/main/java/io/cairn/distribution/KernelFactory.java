@@ -75,7 +75,7 @@ final class KernelFactory {
     this.clients = clients;
   }
 
-  /** The engines of the data directory; none is opened yet. */
+  /** Returns the engine directories in the data directory, without opening an engine. */
   EngineDirectories engines(
       StorageBackend backend, MemoryPlan plan, FileDescriptorBudget descriptors)
       throws IOException {
@@ -144,7 +144,8 @@ final class KernelFactory {
                   tracer,
                   config.limits().warnings(),
                   time,
-                  // A configured budget covers the whole process.
+                  // If a memory budget is configured, it covers the whole process, so there is no
+                  // spare memory to borrow.
                   config.memoryBytes() == 0
                       ? borrowed -> MemoryPlan.spareBytes(SystemMemory.read(), borrowed)
                       : SpareMemory.NONE));

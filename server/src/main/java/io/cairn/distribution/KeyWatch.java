@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notifies a listener of every change of some keys, once and in order.
+ * Notifies a listener of every change to a range of keys, exactly once and in order.
  *
  * <p>The listener runs on a dedicated thread and may block: the store keeps only revision numbers
  * for a slow listener, not values. If a compaction removes events that a slow listener has not
@@ -38,7 +38,8 @@ public final class KeyWatch implements AutoCloseable {
 
   private final Consumer<Change> listener;
   private final WatchStream stream;
-  // Released by the store when a message may be available, and by close.
+  // Wakes the watch thread. The store releases a permit when a message may be available; close()
+  // also releases one.
   private final Semaphore wakes = new Semaphore(0);
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private final Thread thread;
@@ -46,7 +47,8 @@ public final class KeyWatch implements AutoCloseable {
   // watch thread.
   private volatile boolean closed;
 
-  /** Returns when the watch is established, so that it sees all later changes. */
+  /** Creates the watch and blocks until it is established, so that the listener sees all later
+   * changes. */
   KeyWatch(WatchService watches, KeyRange keys, Consumer<Change> listener) {
     this.listener = listener;
     stream = watches.open(Caller.LOCAL, wakes::release);
@@ -93,7 +95,7 @@ public final class KeyWatch implements AutoCloseable {
     }
   }
 
-  /** The next message; null once the watch is closed. */
+  /** Waits for the next message. Returns null once the watch is closed. */
   private @Nullable WatchMessage await() {
     while (!closed) {
       WatchMessage message = stream.next();

@@ -25,8 +25,8 @@ final class Listener {
   private List<InetSocketAddress> bound = List.of();
 
   /**
-   * Creates a listener. Its errors name {@code origin} as the setting that configures the
-   * addresses.
+   * Creates a listener. {@code origin} names the setting that configures the addresses, for use in
+   * error messages.
    */
   Listener(
       String name,
@@ -49,7 +49,7 @@ final class Listener {
     return bound;
   }
 
-  /** Binds the addresses if the transport can do that without a store. */
+  /** Binds the addresses, if the transport can listen before the store is open. */
   void listen(StartedParts started) throws StartException {
     if (!(transport instanceof SecureTransport)
         && addresses.stream().anyMatch(address -> address.security().offersTls())) {

@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The server's process. */
+/** The entry point of the server process. */
 public final class Main {
   private Main() {}
 

@@ -62,8 +62,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the parts of one member lazily from its plugins, and publishes the parts' metrics and
- * health checks. Only the thread that starts the member may use this class.
+ * Lazily creates a member's parts, such as its backend and transports, from plugins. Also publishes
+ * the parts' metrics and health checks. Only the thread that starts the member may use this class.
  *
  * <p>Methods throw {@link PluginException} if a plugin is missing or fails.
  */
@@ -77,7 +77,8 @@ final class MemberParts implements PluginContext {
   private final MetricRegistry metrics;
   private final List<Object> services;
 
-  /** The parts by kind. The value is null while the plugins of a kind create their parts. */
+  /** Maps each plugin kind to the objects that its plugins have created. The value is null while
+   * creation is in progress. */
   private final Map<Kind, @Nullable List<?>> created = new EnumMap<>(Kind.class);
 
   private @Nullable Configuration settings;
@@ -120,7 +121,8 @@ final class MemberParts implements PluginContext {
     return settings().plugins();
   }
 
-  /** The plugin that the option names, or the default. */
+  /** Returns the plugin that the configuration selects for {@code choice}, or the default plugin.
+   */
   Installed chosen(Choice choice) {
     return plugins()
         .choose(
@@ -162,7 +164,8 @@ final class MemberParts implements PluginContext {
     return find(TlsProvider.class).orElse(TlsProvider.NONE);
   }
 
-  /** The parts for access control. Without an access plugin, every caller has all permissions. */
+  /** Returns the access control components. Without an access plugin, every caller has all
+   * permissions. */
   AccessPlugin.Parts access() {
     return parts(Kind.AUTH, AccessPlugin.class, access -> Optional.of(access.create(this))).stream()
         .findFirst()
@@ -242,8 +245,8 @@ final class MemberParts implements PluginContext {
       created.put(kind, null);
       created.put(kind, creation.get());
     }
-    // A plugin that asks for parts of its own kind gets an empty list, because they do not exist
-    // yet.
+    // If a plugin asks for components of its own kind, they are still being created, so it gets an
+    // empty list.
     return (List<T>) Objects.requireNonNullElse(created.get(kind), List.of());
   }
 

@@ -30,7 +30,8 @@ import java.util.concurrent.CompletableFuture;
  * cluster.
  */
 final class RestoredFounding implements ClusterFounding {
-  // The timing does not affect the log, but the consensus options require it.
+  // The consensus options require timing values, but these values do not affect the log that is
+  // written.
   private static final int HEARTBEAT_MILLIS = 100;
   private static final int ELECTION_MILLIS = 1_000;
 

@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Manages the life cycle of one member.
  *
- * <p>A start first binds all addresses, so that probes and metrics respond. It then starts the
+ * <p>At startup, the server first binds all addresses, so that probes and metrics respond. It then
+ * starts the
  * parts in this order: directory, engine, recovery, consensus, other members, clients. The started
  * parts are stopped in reverse order, both at shutdown and when a later step of the start fails. A
  * leader transfers leadership before it disconnects its clients.
@@ -73,12 +74,13 @@ public final class Server {
   private final AutoRejoin rejoin;
   private final CompletableFuture<Void> departed = new CompletableFuture<>();
 
-  /** Completes if peers prove during the start that the log is lost; cancelled after the start. */
+  /** Completes if peers prove during startup that this member has lost its log. The future is
+   * cancelled after startup. */
   private final CompletableFuture<ConsensusException> loss = new CompletableFuture<>();
 
   private @Nullable Kernel opened;
 
-  // Written by the start, read by the thread that handles signals.
+  // Written during startup, and read by the thread that handles signals.
   private volatile TlsProvider tls = TlsProvider.NONE;
 
   @Inject
@@ -165,7 +167,8 @@ public final class Server {
     throw failure;
   }
 
-  /** Whether a new server can repair the cause of this server's failed start. */
+  /** Whether a new {@code Server} instance can repair the problem that kept this server from
+   * starting. */
   boolean startsAgainAfter(StartException failure) {
     return repair.isFetched()
         || repair.repairsAtNextStart(failure)
@@ -324,14 +327,15 @@ public final class Server {
   }
 
   /**
-   * Replaces the engine, and then fails so that the member starts again. Returns if a stop is
+   * Replaces the engine with a fetched snapshot, and then throws so that the member restarts.
+   * Returns normally if a stop is
    * requested first, or if an operator has removed the member.
    */
   private void fetchEngine(
       EngineDirectories engines, MemberNetwork network, CompletableFuture<?> stopRequested)
       throws StartException {
     MemberIdentity self = home.identity();
-    // No leader sends a snapshot to a removed member.
+    // Stop waiting if this member has been removed, because no leader would send it a snapshot.
     CompletableFuture<Void> removed =
         rejoin.watchRemoval(
             self, home.findBootstrap().map(Bootstrap::contacts).orElse(List.of()), network);
@@ -370,8 +374,9 @@ public final class Server {
   }
 
   /**
-   * Handles a lost log. A start in progress fails; a running member restarts the process. The
-   * peers' refusal is recorded in the data directory.
+   * Handles the discovery that this member has lost its log. During startup, the startup fails;
+   * later, the process restarts. The data directory records that the peers have refused this
+   * member.
    */
   private boolean takeOverLoss(ConsensusException found) {
     if (loss.complete(found)) {
@@ -382,7 +387,7 @@ public final class Server {
     return false;
   }
 
-  /** Fails if other members have shown during the start that this directory is outdated. */
+  /** Fails if other members have proved during startup that this data directory is outdated. */
   private void requireLogKept(MemberNetwork network) throws StartException {
     if (!loss.cancel(false)) {
       throw loss.join();

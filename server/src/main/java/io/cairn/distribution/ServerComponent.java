@@ -8,11 +8,11 @@ import io.cairn.distribution.plugins.Plugins;
 import io.cairn.spi.environment.EventLog;
 import jakarta.inject.Singleton;
 
-/** Wires one member from the plugins of its configuration. */
+/** The Dagger component that assembles one member from its configured plugins. */
 @Singleton
 @Component(modules = EnvironmentModule.class)
 interface ServerComponent {
-  /** The server, not started. */
+  /** Returns the server without starting it. */
   Server server();
 
   /** Creates the component for a configuration. */

@@ -8,7 +8,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The files that describe a data directory whose log is kept elsewhere. {@code member/SHARED_LOG}
+ * The marker files in the data directory of a member that uses a shared log. {@code
+ * member/SHARED_LOG}
  * names the consensus engine, and {@code member/REMOVED} says that the member has left its cluster.
  *
  * @param shownPath the data directory, for messages
@@ -18,7 +19,8 @@ record SharedLogMarks(Disk disk, String shownPath) {
   private static final String REMOVED = MemberDirectory.MEMBER + "/REMOVED";
 
   /**
-   * Refuses a directory that another engine has used. A forced start may move the directory to a
+   * Refuses a directory that another consensus engine has used. A forced start may switch the
+   * directory to a
    * shared log.
    *
    * @param shared the name of the chosen engine, if its log is shared

@@ -11,11 +11,12 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** The parts of a server that run, and how each is stopped. */
+/** Tracks the running components of a server, and the action that stops each component. */
 final class StartedParts {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** Stops a part. If it fails, the other parts are still stopped. */
+  /** An action that stops one component. If the action fails, the other components are still
+   * stopped. */
   interface Stop {
     void run() throws Exception;
   }

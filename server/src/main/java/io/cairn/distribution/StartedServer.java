@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * A server whose start has returned.
+ * A server whose {@code start} method has returned.
  *
  * @param addresses the addresses bound for clients; none if the server was stopped early
  */

@@ -47,14 +47,15 @@ final class StorageFailureExit implements ProcessExit {
   }
 
   /**
-   * Registers the action that transfers leadership. It must return when another member leads, or
+   * Registers the action that transfers leadership. The action must return once another member is
+   * the leader, or
    * after a timeout.
    */
   void handOverWith(Runnable bounded) {
     handOver = bounded;
   }
 
-  /** Lets the process restart itself for a repair while {@code allowed} holds. */
+  /** Lets the process restart itself for a repair while {@code allowed} returns true. */
   void restartWhile(BooleanSupplier allowed) {
     mayRestart = allowed;
   }

@@ -45,7 +45,8 @@ final class ToolParts implements BackendSource {
   }
 
   /**
-   * Reads the server's flags, and the variables of the archive and of plugins. Other variables are
+   * Reads the server's flags, and the environment variables for archive and plugin options. Other
+   * variables are
    * ignored, because a tool often runs in the environment of a server with other settings.
    */
   Configuration configure(List<String> flags, Optional<Path> pluginsDir) throws ToolException {

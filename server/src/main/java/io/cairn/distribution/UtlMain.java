@@ -10,16 +10,17 @@ import jakarta.inject.Provider;
 import java.util.List;
 import java.util.Map;
 
-/** The process of {@code cairnutl}: the tool with the plugins of a distribution. */
+/** The entry point of {@code cairnutl}. It runs the tool with a distribution's plugins. */
 public final class UtlMain {
   private UtlMain() {}
 
-  /** Runs the tool of the {@linkplain Distribution#installed installed} distribution and exits. */
+  /** Runs {@code cairnutl} with the {@linkplain Distribution#installed installed} distribution's
+   * plugins, and exits. */
   public static void main(String[] arguments) {
     run(List.of(arguments), Distribution.installed());
   }
 
-  /** Runs the tool of a distribution and exits. */
+  /** Runs {@code cairnutl} with the given distribution's plugins, and exits. */
   public static void run(List<String> arguments, Distribution distribution) {
     run(arguments, new ToolParts(Assembler.of(distribution).plugins(), System.getenv()));
   }

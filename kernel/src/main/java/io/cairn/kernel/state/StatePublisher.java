@@ -23,7 +23,8 @@ public final class StatePublisher {
   /** Called for every published state. */
   @FunctionalInterface
   public interface Listener {
-    /** Called when {@code after} has replaced {@code before} as the visible state. Apply lane. */
+    /** Called when {@code after} has replaced {@code before} as the visible state. Runs on the
+     * apply lane. */
     void published(State before, State after);
   }
 
@@ -34,21 +35,22 @@ public final class StatePublisher {
       long index, BooleanSupplier ended, Consumer<State> action, Runnable dropped) {}
 
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  // Guarded by its own lock. Readers that wait for an index take the lock, and publish() takes it
-  // if there are such readers.
+  // Guarded by its own monitor. A reader locks the queue to wait for an index. publish() locks the
+  // queue only if a reader is waiting.
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
-  // Guarded by `waiters`. The number of waiters at which to prune next: twice what the last pruning
-  // left.
+  // Guarded by `waiters`. The number of waiters at which to prune next: twice the number that
+  // remained after the last pruning.
   private int pruneThreshold = Scale.count(WAITERS_KEPT);
-  // Written under the lock of `waiters`, read without it. publish() sees a waiter that was added
-  // before its check, and a waiter that is added later checks the state itself.
+  // Written under the lock of `waiters`, but read without the lock. No wake-up is lost: publish()
+  // sees every waiter that was added before it read this flag, and a later waiter checks the state
+  // itself.
   private volatile boolean anyWaiters;
   // Written by the apply lane only; one volatile write publishes the state and all objects that it
   // refers to.
   private volatile State state;
 
-  /** Starts from the recovered state. */
+  /** Creates a publisher whose initial state is {@code recovered}. */
   public StatePublisher(State recovered) {
     this.state = recovered;
   }
@@ -73,8 +75,9 @@ public final class StatePublisher {
   }
 
   /**
-   * Performs the first part of {@link #publish}, without running the waiting actions. Callers that
-   * hold a lock use it, so that the actions do not run under that lock.
+   * Makes {@code next} visible and calls the listeners. Unlike {@link #publish}, this method does
+   * not run the waiting actions. A caller that holds a lock uses this method to keep the actions
+   * from running under that lock.
    */
   public void show(State next) {
     State before = state;
@@ -85,14 +88,15 @@ public final class StatePublisher {
   }
 
   /**
-   * Replaces the state by another form of the same content, such as a trimmed index. Listeners are
-   * not called, because there is no change.
+   * Replaces the state with an equivalent state, for example after the key index was trimmed.
+   * Listeners are not called, because the content is unchanged.
    */
   public void replace(State next) {
     state = next;
   }
 
-  /** The second part of {@link #publish}. */
+  /** Runs the waiting actions whose index has been applied. This is the last step of {@link
+   * #publish}. */
   public void release() {
     if (anyWaiters) {
       release(state);
@@ -118,7 +122,8 @@ public final class StatePublisher {
 
   /**
    * Runs {@code action} once {@code index} is applied, unless the caller gives up. Once {@code
-   * ended} holds, {@code dropped} may run instead of the action, on any thread. Abandoned actions
+   * ended} returns true, {@code dropped} may run instead of the action, on any thread. Abandoned
+   * actions
    * are dropped because a member can lag for hours, for example while it receives a snapshot.
    * Clients that time out and retry would otherwise fill the member's memory.
    */

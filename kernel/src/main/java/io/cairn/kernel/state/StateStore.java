@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * The engine and the key index that hold a state. All later states that result from applying
  * entries share the same store.
  *
- * <p>Every {@link State} names its store, which holds everything that the state shows. A snapshot
- * from another member has a new store; the former store is retired ({@link #retire}), and closed
+ * <p>Every {@link State} refers to the store that holds its data. Installing a snapshot from
+ * another member creates a new store. The former store is retired ({@link #retire}), and closed
  * after its last use.
  *
  * <p><b>Threads.</b> Any thread may call the methods other than {@link #retire}. A retired store
@@ -36,7 +36,7 @@ public final class StateStore {
   // retired. At 0 no new use can begin.
   private final AtomicInteger uses = new AtomicInteger(1);
 
-  /** A store that owns the engine and the index. */
+  /** Creates a store that takes ownership of the engine and the index. */
   public StateStore(StorageEngine engine, KeyIndex index) {
     this.engine = engine;
     this.index = index;
@@ -53,8 +53,8 @@ public final class StateStore {
   }
 
   /**
-   * Pins a state of this store's key index. Returns null if that state is too old, in which case
-   * the caller takes a newer state.
+   * Pins the version of the key index that has the given root. Returns null if that version is too
+   * old, in which case the caller retries with a newer state.
    */
   @Nullable IndexView tryKeys(IndexRoot root) {
     return index.tryView(root);
@@ -89,12 +89,13 @@ public final class StateStore {
     }
   }
 
-  /** Ends a use. */
+  /** Releases one reference to the engine. */
   void release() {
     uses.decrementAndGet();
   }
 
-  /** Refuses new uses from now on. A state of another store must already have been published. */
+  /** Retires the store, so that it accepts no new readers. The caller must first publish a state
+   * that refers to another store. */
   @OnLane("apply")
   public void retire() {
     index.retire();
@@ -106,13 +107,13 @@ public final class StateStore {
     return uses.get() == 0 && !index.isRead();
   }
 
-  /** Closes engine and index, after the last use. */
+  /** Closes the engine and the index. Call it only when the store is no longer in use. */
   public void close() {
     engine.close();
     index.close();
   }
 
-  /** A view that counts as a use of the engine until it is closed. */
+  /** A view that is included in the engine's reference count until the view is closed. */
   private final class CountedView implements StorageView {
     private final StorageView view;
 

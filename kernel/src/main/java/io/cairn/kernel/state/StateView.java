@@ -5,7 +5,8 @@ import io.cairn.kernel.index.IndexView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A published state whose key index is pinned for reading. Close it promptly, because it keeps
+ * A published state whose key index is pinned for reading. Close the view promptly, because it
+ * keeps
  * alive all index pages that the writer replaces meanwhile.
  *
  * @param state the state

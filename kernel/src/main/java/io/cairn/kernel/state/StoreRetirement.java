@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * Closes retired stores after their last use, such as a read, backup or hash that began before the
- * store was retired. It polls for the end of the last use, so that reads have no additional cost.
+ * store was retired. This class polls until a store is unused, so it adds no cost to reads.
  */
 @ThreadSafe
 public final class StoreRetirement {
@@ -25,7 +25,7 @@ public final class StoreRetirement {
   private final List<Retired> retired = new ArrayList<>();
   private boolean isCheckScheduled;
 
-  /** Polls and closes on {@code lane}. */
+  /** Creates an instance that polls and closes retired stores on {@code lane}. */
   public StoreRetirement(Scheduler scheduler, Lane lane) {
     this.scheduler = scheduler;
     this.lane = lane;

@@ -7,7 +7,8 @@ import io.cairn.spi.store.Bytes;
 import java.util.List;
 
 /**
- * The numbers in the engine's table {@code meta}. They are committed together with the data they
+ * The store-wide numbers, such as the applied index, in the engine's {@code meta} table. They are
+ * committed together with the data they
  * describe, so the numbers and the data in a view always match.
  *
  * @param appliedIndex the last applied entry
@@ -47,7 +48,7 @@ public record StoredNumbers(
     return new StoredNumbers(found[0], found[1], found[2], found[3], found[4]);
   }
 
-  /** Whether all records that the compact revision made unreadable have been deleted. */
+  /** Whether compaction has finished deleting records up to the compact revision. */
   public boolean isFreed() {
     return compacted == compactRevision;
   }

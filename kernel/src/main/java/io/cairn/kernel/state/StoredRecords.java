@@ -40,15 +40,16 @@ public final class StoredRecords implements RecordReader {
   private final Consumer<StorageException.Damaged> whenDamaged;
 
   /**
-   * Counts scans on all threads, so that one scan in every few is admitted to a full cache. The
-   * exact value does not matter.
+   * Counts the scans of all threads, so that only every nth scan adds its records to a full cache.
+   * The counter's exact value does not matter.
    */
   private final AtomicInteger scans = new AtomicInteger();
 
   /**
-   * Reads the recent log first, then {@code cache}, then {@code secondary}, then the engine.
+   * Creates a reader that tries the recent log first, then {@code cache}, then {@code secondary},
+   * then the engine.
    *
-   * @param whenDamaged receives damage that a read finds, before that read fails
+   * @param whenDamaged called when a read finds damaged data, before that read fails
    */
   public StoredRecords(
       StatePublisher statePublisher,
@@ -94,8 +95,8 @@ public final class StoredRecords implements RecordReader {
   }
 
   /**
-   * Reads the records {@code misses} from the engine. The read has requested {@code count} records
-   * in total.
+   * Reads the records listed in {@code misses} from the engine. {@code count} is the total number
+   * of requested records, including cache hits.
    */
   private boolean fetch(List<Miss> misses, int count, long bytesMax, @Nullable Bytes[] into) {
     boolean isFull = cache.isFull();
@@ -159,7 +160,8 @@ public final class StoredRecords implements RecordReader {
   }
 
   /**
-   * Whether the records of a read may evict others. A scan that is larger than the cache would
+   * Whether a read may evict cached records to cache its own. A scan that is larger than the cache
+   * would
    * evict all records that other reads use, and the eviction would cost about as much as the scan
    * itself. So only some parts of a scan go into a full cache; records that are read repeatedly are
    * cached after a few reads.

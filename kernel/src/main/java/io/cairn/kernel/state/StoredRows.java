@@ -12,7 +12,7 @@ public final class StoredRows {
   private StoredRows() {}
 
   /**
-   * Runs a decoder of rows.
+   * Runs {@code decoder}, which decodes rows from {@code table}.
    *
    * @throws StorageException.Damaged if a row is malformed
    */

@@ -7,24 +7,26 @@ import io.cairn.spi.storage.Table.KeyOrder;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
 
-/** The tables of the engine and the keys of {@link #META}. Part of the stored format. */
+/** Defines the engine's tables and the keys in the {@link #META} table. These names are part of the
+ * storage format. */
 public final class Tables {
   /** The history of keys. It maps etcd's revision keys to a checksum and the encoded key-value. */
   public static final Table REVISIONS = new Table("revisions", KeyOrder.ASCENDING);
 
-  /** Leases by id. */
+  /** Maps each lease ID to its lease. */
   public static final Table LEASES = new Table("leases", KeyOrder.ANY);
 
-  /** Access control. */
+  /** The table that stores the access control state. */
   public static final Table AUTH = AccessTable.TABLE;
 
-  /** The member registry, removed ids included. */
+  /** The member registry, including the IDs of removed members. */
   public static final Table MEMBERS = new Table("members", KeyOrder.ANY);
 
   /** Raised alarms. */
   public static final Table ALARMS = new Table("alarms", KeyOrder.ANY);
 
-  /** Store-wide numbers, under the keys below. Each value is 8 bytes, big endian. */
+  /** Holds store-wide numbers, such as the applied index. The keys are defined below. Each value is
+   * 8 bytes, big endian. */
   public static final Table META = new Table("meta", KeyOrder.ANY);
 
   /** All tables, in the fixed order that is used to open an engine. */
@@ -51,7 +53,7 @@ public final class Tables {
    */
   public static final Bytes COMPACTED = Bytes.utf8("compacted");
 
-  /** The version of this layout. */
+  /** The version of the storage format. */
   public static final Bytes FORMAT = Bytes.utf8("format");
 
   /**

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The published state, its flushing to the engine, and its recovery.
+ * Publishes the store's state, flushes it to the engine, and recovers it at startup.
  *
  * <p>The apply lane publishes immutable states through one field. A dedicated lane commits them to
  * the engine, many entries per batch. Recovery rebuilds the newest state that the engine holds.

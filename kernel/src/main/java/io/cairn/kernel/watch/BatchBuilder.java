@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A response ends at a revision boundary: after {@link #REVISIONS_MAX} revisions, or before the
  * revision that would make the response larger than {@link #BYTES_MAX}. A single larger revision
  * gets a response of its own. If the watcher allows fragments, that revision is split as in etcd:
- * each fragment takes at least one event, and takes more while its encoded size stays below the
+ * each fragment contains at least one event, and more events are added while its encoded size stays
+ * below the
  * threshold. A revision larger than {@link #WHOLE_BYTES_MAX} is split for every watcher: a deletion
  * of many keys, with their previous values, can be larger than the heap.
  */
@@ -33,7 +34,8 @@ final class BatchBuilder {
     MORE,
     /** The response is complete. */
     ENOUGH,
-    /** A record is not in memory, or too many records would have to be read on this thread. */
+    /** The revision cannot be added on this thread, because a record is not in memory or too many
+     * records would have to be read. */
     BLOCKED
   }
 
@@ -101,8 +103,8 @@ final class BatchBuilder {
     long main = cursor.main();
     boolean goesOn = main == next && nextSub > 0;
     int firstSub = goesOn ? nextSub : 0;
-    // The fragment threshold also counts the response's header, whose size depends on this
-    // revision.
+    // The response header counts towards the fragment threshold, and the header's size depends on
+    // this revision.
     long overhead =
         target.fragment ? EventBytes.responseSize(memberStatus.header(main), target.id) : 0;
     long cutBytes = target.fragment ? fragmentBytes : WHOLE_BYTES_MAX;
@@ -154,8 +156,7 @@ final class BatchBuilder {
   }
 
   /**
-   * The event under the cursor, in the form that {@code target} requested. Call it only where
-   * blocking is allowed.
+   * Returns the cursor's current event, encoded as {@code target} requested. May block.
    */
   Bytes eventFor(Watcher target, EventCursor cursor) {
     return Objects.requireNonNull(event(target, cursor));
@@ -199,7 +200,8 @@ final class BatchBuilder {
     return new WatchBatch(runs.finish(), revision, next, nextSub, fragment, 0);
   }
 
-  /** Returns the collected events. All revisions below {@code end} must have been searched. */
+  /** Returns the collected events. The caller must already have searched all revisions below {@code
+   * end}. */
   WatchBatch finishAt(long end) {
     return new WatchBatch(runs.finish(), revision, Math.max(next, end), nextSub, fragment, 0);
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Reads events for watchers on a dedicated lane, if the events are not in memory or reading them
  * would take too long on the stream's thread.
  *
- * <p>Each stream has at most one read in progress or waiting to be taken. A stream requests the
+ * <p>Each stream has at most one read in progress or waiting to be consumed. A stream requests the
  * next read only when its client can take more, and joins the end of the queue each time. So all
  * streams get equal turns, however much they have to catch up on. Watchers that want the same
  * events share the reads ({@link SharedBatches}).
@@ -43,7 +43,7 @@ final class CatchUp {
   /** How long a batch is kept for its stream while other reads wait for memory. */
   static final long TAKEN_WITHIN_NANOS = 100_000_000;
 
-  /** A read request: revisions and watcher. */
+  /** A request to read a watcher's events in a range of revisions. */
   record Reading(Watcher watcher, long from, int fromSub, long to) {}
 
   private final Scheduler scheduler;
@@ -60,7 +60,7 @@ final class CatchUp {
   private final LinkedHashMap<Watcher, WatchBatch> held = new LinkedHashMap<>();
   private long heldBytes;
 
-  /** Whether a turn is scheduled on the lane, or the lane waits for memory. */
+  /** Whether a read task is scheduled on the lane, or the lane is waiting for memory. */
   private boolean reading;
 
   /** The timer that ends the wait for memory; null while the lane does not wait. */
@@ -81,7 +81,7 @@ final class CatchUp {
     this.bytesMax = bytesMax;
   }
 
-  /** Queues a read. The stream receives the result. */
+  /** Queues a read. The result is delivered to the watcher's stream. */
   void read(Reading wanted) {
     synchronized (lock) {
       waiting.put(wanted.watcher(), wanted);
@@ -110,7 +110,7 @@ final class CatchUp {
     return events;
   }
 
-  /** Called when the stream has taken the events read for {@code watcher}. */
+  /** Called when the stream has consumed the events that were read for {@code watcher}. */
   void taken(Watcher watcher) {
     synchronized (lock) {
       dropHeld(watcher);
@@ -168,8 +168,8 @@ final class CatchUp {
     try {
       hold(watcher, batchFor(wanted));
     } catch (StorageException.Damaged damage) {
-      // End only this stream, which needs the damaged record. Its client resumes, perhaps on
-      // another member.
+      // Close only the stream that needs the damaged record. Its client resumes the watch, perhaps
+      // on another member.
       watcher.stream.end(report(damage));
     }
     synchronized (lock) {

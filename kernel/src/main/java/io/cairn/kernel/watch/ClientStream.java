@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watch stream of one client, from its opening to its end. {@link StreamRequests} handles the
+ * The watch stream of one client. {@link StreamRequests} handles the
  * stream's requests, and {@link StreamDelivery} produces the stream's messages.
  *
  * <p>The stream, its watchers and its queued requests and responses are charged to the caller's
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("caller")
 final class ClientStream implements WatchStream {
-  /** The memory of a stream without watchers. */
+  /** The memory used by a stream that has no watchers. */
   private static final int STREAM_BYTES = 1024;
 
   private final WatchHub hub;
@@ -43,11 +43,13 @@ final class ClientStream implements WatchStream {
   private final StreamDelivery delivery;
   private final StreamRequests requests;
 
-  // Set once, by any thread. The stream's thread then closes the stream.
+  // The reason for ending the stream. Any thread may set it, once. The stream's thread then closes
+  // the stream.
   private volatile @Nullable Reason ended;
-  // Set once, by the stream's thread. The hub's lane then stops the stream's ticks.
+  // Set once, by the stream's thread. The hub's lane then stops the stream's progress timer.
   private volatile boolean closed;
-  // Set by the hub's lane. Either nextTick() or close() cancels the tick, whichever runs second.
+  // The next tick of the progress timer, set by the hub's lane. If nextTick() races with close(),
+  // the method that runs second cancels the tick.
   private volatile Scheduler.@Nullable Cancellable nextTick;
 
   ClientStream(

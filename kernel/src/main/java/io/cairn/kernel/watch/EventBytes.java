@@ -12,12 +12,13 @@ import io.cairn.spi.store.WireCursor;
  * computes the size of responses.
  */
 final class EventBytes {
-  /** The largest result of {@link #responseSize}: six numbers, and the length of the header. */
+  /** The maximum result of {@link #responseSize}: six numeric fields, plus the header's tag and
+   * length prefix. */
   static final int RESPONSE_SIZE_MAX = 6 * 11 + 2;
 
   private EventBytes() {}
 
-  /** The key-value of a deletion (rule V5). */
+  /** Encodes the key-value for a delete event (rule V5). */
   static Bytes deleted(Bytes key, long revision) {
     byte[] out = new byte[KeyValueFormat.size(key, 0, revision, 0, Bytes.EMPTY, 0)];
     KeyValueFormat.write(out, 0, key, 0, revision, 0, Bytes.EMPTY, 0);

@@ -32,7 +32,7 @@ interface EventCursor extends AutoCloseable {
   /** The key-value of the event. */
   Bytes keyValue();
 
-  /** The event, encoded as a run that contains only this event. */
+  /** Returns the current event, encoded as a list with one event. */
   Bytes event();
 
   @Override

@@ -2,22 +2,23 @@
 package io.cairn.kernel.watch;
 
 /**
- * Locates the events of one message, so that they can be read again.
+ * The position of one message's events in the history, from which the events can be read again.
  *
  * @param watcher selects the events
  * @param noted the revisions with events for the watcher, if they are known; otherwise all
  *     revisions are searched
  * @param from the first revision
- * @param fromSub the number of changes of that revision that earlier messages covered
+ * @param fromSub how many changes in revision {@code from} were covered by earlier messages
  * @param next the first revision that the message does not cover completely
- * @param nextSub the number of changes of that revision that were searched
+ * @param nextSub how many changes in revision {@code next} were searched
  * @param bytes the size of the events
  */
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals().
 record EventSpan(
     Watcher watcher, long[] noted, long from, int fromSub, long next, int nextSub, long bytes) {
 
-  /** The span of {@code batch}, which is about to be sent to {@code watcher}. */
+  /** Returns the span of revisions covered by {@code batch}, which is about to be sent to {@code
+   * watcher}. */
   static EventSpan of(Watcher watcher, long[] noted, WatchBatch batch) {
     return new EventSpan(
         watcher,
@@ -40,7 +41,8 @@ record EventSpan(
     return !before && !endsBefore(event) && watcher.wants(event);
   }
 
-  /** Whether the event under the cursor, and so every later one, comes after the message. */
+  /** Whether the message ends before the cursor's current event, and therefore before all later
+   * events. */
   boolean endsBefore(EventCursor event) {
     return event.main() > next || (event.main() == next && event.sub() >= nextSub);
   }

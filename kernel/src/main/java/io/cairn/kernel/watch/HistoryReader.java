@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 final class HistoryReader {
   /**
-   * The estimated cost of looking up one revision, counted in sequentially read records. Depending
-   * on the engine, the actual cost is 5 to 25 records.
+   * The estimated cost of looking up one revision, as a multiple of the cost of reading one record
+   * sequentially. The actual factor is 5 to 25, depending on the engine.
    */
   private static final int RECORDS_PER_CHOICE = 16;
 
-  /** The maximum number of keys and changes of the index that are visited for one response. */
+  /** The maximum number of keys and changes to visit in the key index for one response. */
   private static final int INDEX_STEPS_MAX = 4096;
 
   private final StatePublisher statePublisher;
@@ -45,8 +45,8 @@ final class HistoryReader {
   }
 
   /**
-   * Searches the revisions from the watcher's next revision to {@code to}, or until the response is
-   * full. Does not block.
+   * Searches for events from the watcher's next revision up to {@code to}, and stops early if the
+   * response is full. Does not block.
    *
    * @return null if the catch-up lane has to read some of the revisions
    */
@@ -122,8 +122,8 @@ final class HistoryReader {
       long last = Math.min(to, view.firstRevision() - 1);
       try (StoredEvents events =
           stored(watcher, from, fromSub, last, Scale.count(INDEX_STEPS_MAX))) {
-        // A compact revision is published before its records are deleted. So if the compact
-        // revision is not above `from` now, the view has all the records to read.
+        // A compaction publishes its revision before it deletes records. So if the compact revision
+        // is still at or below `from`, the view has all the required records.
         long compactRevision = compactRevision();
         if (from < compactRevision) {
           return WatchBatch.compacted(compactRevision);
@@ -190,9 +190,10 @@ final class HistoryReader {
   }
 
   /**
-   * The stored events of the revisions {@code from} to {@code to}. Revisions without events for the
-   * watcher may be skipped. So a watcher of few keys that has fallen far behind reads only its own
-   * events.
+   * Opens a cursor over the stored events in the revisions {@code from} to {@code to}. Revisions
+   * without events for the
+   * watcher may be skipped. So if a watcher covers few keys and has fallen far behind, only its own
+   * events are read.
    *
    * @param fromSub how many changes of the first revision are skipped. A large revision is read in
    *     many parts, each of which begins where the previous one ended
@@ -232,7 +233,8 @@ final class HistoryReader {
   }
 
   /**
-   * Returns an unfiltered range of the recent log, which all watchers of the whole key space share.
+   * Returns all events in a range of revisions from the recent log. All watchers of the whole key
+   * space share these events.
    *
    * @return null if the range is not completely in memory, or if it may have to be split into
    *     fragments

@@ -9,7 +9,7 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Finds previous records through the key index. */
+/** Uses the key index to find the record that a key had before an event. */
 @ThreadSafe
 final class IndexedPreviousRecords implements PreviousRecords {
   private final RecordReader records;

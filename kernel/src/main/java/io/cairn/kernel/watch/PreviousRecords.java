@@ -5,7 +5,7 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the previous key-value of a key for an event. */
+/** Finds the key-value that a key had before an event. */
 @ThreadSafe
 interface PreviousRecords {
   /**

@@ -33,7 +33,7 @@ final class ProgressSweep {
     this.left = watchers.iterator();
   }
 
-  /** The revision that the notification will name. */
+  /** The revision that the progress notification will report. */
   long revision() {
     return revision;
   }

@@ -5,13 +5,13 @@ import io.cairn.kernel.records.RecentCursor;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 
-/** Events of the recent log. */
+/** A cursor over the events in the recent log. */
 @OnLane("owner")
 final class RecentEvents implements EventCursor {
   private final RecentCursor records;
   private boolean on;
 
-  /** A cursor on the first record of {@code records}. */
+  /** Creates a cursor that is positioned on the first record in {@code records}. */
   RecentEvents(RecentCursor records) {
     this.records = records;
     this.on = records.next();
@@ -64,6 +64,7 @@ final class RecentEvents implements EventCursor {
 
   @Override
   public void close() {
-    // Nothing is pinned: the arrays stay in memory as long as they are referenced.
+    // There is nothing to release. The arrays are not pinned; they stay in memory as long as they
+    // are referenced.
   }
 }

@@ -25,10 +25,10 @@ final class RequestOrder {
    */
   static final int WAITING_MAX = 16_384;
 
-  /** The memory of a waiting request or response. */
+  /** The memory used by one queued request or response. */
   private static final int WAITING_BYTES = 96;
 
-  /** Continues a request when its caller is known. */
+  /** A callback that continues a request once its caller has been authenticated. */
   interface Identified {
     /** Continues the request with the caller's {@code identity}. */
     void as(Identity identity);
@@ -76,7 +76,7 @@ final class RequestOrder {
     return response;
   }
 
-  /** Makes further requests wait for {@link #resume}. */
+  /** Queues further requests until {@link #resume} is called. */
   void pause() {
     paused = true;
   }
@@ -124,7 +124,7 @@ final class RequestOrder {
     then = null;
   }
 
-  /** Why the caller could not be identified. */
+  /** Returns the reason why the caller could not be authenticated. */
   static Reason reasonOf(CompletableFuture<Identity> failed) {
     return failed.state() == Future.State.FAILED
             && failed.exceptionNow() instanceof StoreException refusal

@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the latest batches of the catch-up lane for other watchers that want the same events.
+ * Caches the batches that the catch-up lane has read most recently, so that other watchers can
+ * reuse them.
  *
  * <p>Watchers fall behind together: after a restart, or in a burst of writes. Reading the engine
  * for each of them would be slower than the writes, so the watchers would never catch up.
@@ -50,7 +51,8 @@ final class SharedBatches {
     }
   }
 
-  /** A batch of at most {@code batchBytesMax} that satisfies {@code wanted}; null if none does. */
+  /** Returns a cached batch that satisfies {@code wanted} and is no larger than {@code
+   * batchBytesMax}, or null if there is none. */
   @Nullable WatchBatch find(Reading wanted, long batchBytesMax) {
     for (Entry entry : entries) {
       if (entry.from == wanted.from()
@@ -95,8 +97,8 @@ final class SharedBatches {
   }
 
   /**
-   * Copies the events of a batch into one array. The copy is sent with one write, and keeps no
-   * array of the recent log in memory.
+   * Copies the events of a batch into one array. The copy can be sent with one write, and does not
+   * keep the recent log's arrays in memory.
    */
   private static WatchBatch inOneArray(WatchBatch batch) {
     if (batch.runs().isEmpty()) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class SharedEvents {
-  /** The smallest key-value for which sharing is cheaper than encoding again. */
+  /** The minimum key-value size at which sharing an event is cheaper than encoding it again. */
   static final int KEY_VALUE_BYTES_MIN = 4096;
 
   private static final int SLOTS = 256;
@@ -39,7 +39,8 @@ final class SharedEvents {
     return event == null ? null : Bytes.of(event);
   }
 
-  /** Makes {@code event} available to other watchers. The event must occupy its whole array. */
+  /** Makes {@code event} available to other watchers. The event must occupy its whole backing
+   * array. */
   void add(EventCursor cursor, Bytes event) {
     entries.set(
         slot(cursor), new Encoded(cursor.main(), cursor.sub(), new WeakReference<>(event.array())));

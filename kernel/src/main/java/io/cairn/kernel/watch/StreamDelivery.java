@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("caller")
 final class StreamDelivery {
-  /** The maximum number of revisions that the stream's own thread searches to catch up. */
+  /** The maximum number of revisions that the stream's own thread searches for a watcher that is
+   * catching up. */
   static final int REVISIONS_HERE_MAX = 1024;
 
   /** The maximum number of idle watchers that are visited before the stream yields its thread. */
@@ -39,8 +40,8 @@ final class StreamDelivery {
   private final CatchUp catchUp;
 
   /**
-   * Creates a builder for each response, because an idle stream must not keep the arrays of its
-   * last events.
+   * Supplies a new builder for each response. A reused builder would keep an idle stream's last
+   * events in memory.
    */
   private final Supplier<BatchBuilder> builders;
 
@@ -49,11 +50,12 @@ final class StreamDelivery {
   private final WatchRights rights;
 
   private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
-  // Watchers that wait for the catch-up lane, which reads for one watcher of the stream at a time.
+  // The watchers that are waiting for the catch-up lane. That lane serves only one watcher per
+  // stream at a time.
   private final LinkedHashSet<Watcher> toFetch = new LinkedHashSet<>();
 
-  // While one of the following three fields is set, requests wait, because their responses must not
-  // interrupt the messages being sent.
+  // Requests are queued while any of the following three fields is set, because their responses
+  // must not interrupt the messages being sent.
 
   /**
    * The watcher that has been sent only some fragments of a revision. The remaining fragments
@@ -69,7 +71,7 @@ final class StreamDelivery {
   /** The newest revision for which events have been sent. */
   private long newestSent;
 
-  /** Locates the events of the latest message. */
+  /** The position of the latest message's events in the history. */
   private @Nullable EventSpan latest;
 
   StreamDelivery(
@@ -93,13 +95,13 @@ final class StreamDelivery {
     this.rights = rights;
   }
 
-  // Requests.
+  // The following methods handle the client's requests.
 
   boolean hasWatcher(long id) {
     return watchers.containsKey(id);
   }
 
-  /** Adds a watcher that the hub notifies of every revision after {@code revision}. */
+  /** Adds a watcher. The hub notifies it of every revision after {@code revision}. */
   void add(Watcher watcher, long revision) {
     watchers.put(watcher.id, watcher);
     if (watcher.next > revision) {
@@ -115,7 +117,7 @@ final class StreamDelivery {
     }
   }
 
-  /** Removes a watcher; false if there is none with that id. */
+  /** Removes a watcher. Returns false if no watcher has that ID. */
   boolean remove(long id) {
     Watcher watcher = watchers.remove(id);
     if (watcher == null) {
@@ -162,8 +164,8 @@ final class StreamDelivery {
       if (inbox.isSignalled()) {
         takeSignals();
       }
-      // Read the revision before checking the rights, so that the stream sends only revisions that
-      // were published before the rights changed.
+      // Read the revision before checking permissions. The stream then never sends a revision that
+      // was published after a permission was revoked.
       long published = statePublisher.state().revision();
       AccessView access = rights.unsettled();
       if (access != null && !settle(access)) {
@@ -241,8 +243,8 @@ final class StreamDelivery {
     if (stock == null) {
       return null;
     }
-    // Start the next catch-up read even if nothing was fetched for this watcher, because its events
-    // may have been evicted.
+    // Start the next catch-up read even if this watcher has no fetched events, because they may
+    // have been evicted.
     fetchNext();
     @Nullable WatchBatch watchBatch = stock.fetched();
     if (watchBatch != null) {
@@ -297,13 +299,13 @@ final class StreamDelivery {
       ResponseHeader header = memberStatus.header(watchBatch.revision());
       return new WatchMessage.Events(header, watcher.id, watchBatch.runs(), watchBatch.fragment());
     }
-    // A notification for this revision must not follow events of a newer revision. Such events may
-    // already have been sent while the hub is still processing their batch.
+    // A progress notification must not report a revision older than events already sent. The stream
+    // may have sent events from a batch that the hub is still processing.
     boolean isCurrent = upToDate && watcher.next <= notedUpTo + 1;
     if (watcher.progressDue && isCurrent && watcher.startRevision <= notedUpTo) {
       watcher.progressDue = false;
-      // A sweep ends with a notification for all watchers. Until then, a notification for one
-      // watcher must not report a revision above the sweep's revision.
+      // A progress sweep ends with one notification for all watchers. Until then, a notification
+      // for a single watcher must not report a revision above the sweep's revision.
       long revision = sweep == null ? notedUpTo : Math.min(notedUpTo, sweep.revision());
       return new WatchMessage.Progress(memberStatus.header(revision), watcher.id);
     }
@@ -354,8 +356,8 @@ final class StreamDelivery {
     if (partlySent == watcher) {
       partlySent = null;
     }
-    // Drop the pending progress request. As after a compaction, the client has to repeat the
-    // request.
+    // Drop the pending progress request. The client has to repeat the request, as it does after a
+    // compaction.
     sweep = null;
     resumeRequests();
   }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 final class StreamInbox {
   /**
-   * The revisions and events that a watcher can send next.
+   * The revisions and events that can be sent to a watcher next.
    *
    * @param fetched the events that the catch-up lane has read
    * @param to the revision up to which the watcher is catching up
@@ -54,11 +54,11 @@ final class StreamInbox {
   private volatile boolean identified;
   private volatile boolean accessChanged;
   private boolean closed;
-  // The watcher with this stream's outstanding catch-up read. The read is either in progress, or
-  // finished but not yet consumed by the stream.
+  // The watcher for which this stream has an outstanding catch-up read. The read is either in
+  // progress, or finished but not yet consumed by the stream.
   private @Nullable Watcher fetching;
-  // The number of watchers that the catch-up lane is reading for or will read for. They are not in
-  // the queue.
+  // The number of watchers whose catch-up read is pending or in progress. These watchers are not in
+  // the ready queue.
   private int left;
 
   StreamInbox(StatePublisher statePublisher, MemoryCharge charge, Runnable wake) {
@@ -70,7 +70,8 @@ final class StreamInbox {
   // The following methods run on the stream's thread.
 
   /**
-   * The next watcher in the queue, or null. If there is none, the next item that is added wakes the
+   * Removes and returns the next watcher in the queue, or returns null. If the queue is empty, the
+   * next item that is added wakes the
    * stream again, unless {@link #isSignalled} is already true.
    */
   @Nullable Watcher poll() {
@@ -154,8 +155,8 @@ final class StreamInbox {
   }
 
   /**
-   * The events and revisions that {@code watcher} can send, up to revision {@code limit}; null
-   * while the catch-up lane reads for the watcher.
+   * Takes the events and revisions that can be sent to {@code watcher}, up to revision {@code
+   * limit}. Returns null if the watcher is gone or its catch-up read has not finished.
    */
   @Nullable PendingEvents take(Watcher watcher, long limit) {
     synchronized (lock) {
@@ -194,7 +195,8 @@ final class StreamInbox {
     }
   }
 
-  /** Skips the watcher until the catch-up lane has read its events. */
+  /** Hands the watcher over to the catch-up lane. The stream skips the watcher until the lane has
+   * read the watcher's events. */
   void leave(Watcher watcher) {
     synchronized (lock) {
       if (watcher.next >= watcher.liveFrom) {
@@ -221,7 +223,8 @@ final class StreamInbox {
   }
 
   /**
-   * Creates the catch-up read for a watcher that blocks all other messages of the stream. This read
+   * Creates the catch-up read for a watcher whose events must be sent before any other message.
+   * This read
    * does not wait for the stream's other reads.
    */
   CatchUp.Reading readingFor(Watcher watcher, long limit) {
@@ -257,7 +260,7 @@ final class StreamInbox {
     }
   }
 
-  /** Whether {@code watcher} still lacks events up to {@code revision}. */
+  /** Whether {@code watcher} has unsent events at or below {@code revision}. */
   boolean isBehind(Watcher watcher, long revision) {
     synchronized (lock) {
       return watcher.isBehind(revision);
@@ -329,8 +332,8 @@ final class StreamInbox {
   }
 
   /**
-   * Delivers events, on the catch-up lane. Returns false if the watcher does not need them any
-   * more.
+   * Stores the events that were read for {@code watcher}. Called on the catch-up lane. Returns
+   * false if the watcher no longer needs the events.
    */
   boolean fetched(Watcher watcher, WatchBatch watchBatch) {
     boolean wakes;
@@ -351,8 +354,8 @@ final class StreamInbox {
   }
 
   /**
-   * Called on the catch-up lane when events were dropped before the stream took them. The watcher
-   * requests them again at its turn.
+   * Called on the catch-up lane when events were evicted before the stream consumed them. The
+   * stream requests them again when it next serves the watcher.
    */
   @SuppressWarnings(
       "ReferenceEquality") // Compared by identity, because an equal batch may have been read later.
@@ -402,7 +405,7 @@ final class StreamInbox {
     }
   }
 
-  /** Makes the transport ask for messages. Must be called without holding a lock. */
+  /** Signals the transport to poll the stream for messages. The caller must not hold a lock. */
   void wake() {
     wake.run();
   }

@@ -132,8 +132,8 @@ final class StreamRequests {
   }
 
   /**
-   * The range to watch. An empty key stands for the smallest possible key, in permission checks
-   * too.
+   * Returns the range to watch. An empty key stands for the smallest possible key. This also
+   * applies to permission checks.
    */
   private static KeyRange rangeOf(WatchRequest request) {
     Bytes key = request.key().isEmpty() ? KeyRange.ZERO : request.key();
@@ -152,7 +152,7 @@ final class StreamRequests {
     refuse(reason);
   }
 
-  /** Responds that a watcher was not created. */
+  /** Tells the client that the watcher was not created. */
   void refuse(Reason reason) {
     order.respond(new WatchMessage.Refused(header(), reason));
   }

@@ -17,17 +17,18 @@ import java.util.List;
 record WatchBatch(
     List<Bytes> runs, long revision, long next, int nextSub, boolean fragment, long compactedAt) {
 
-  /** A batch that says that there are no events before {@code next}. */
+  /** Returns an empty batch, which reports that there are no events before revision {@code next}.
+   */
   static WatchBatch nothing(long next) {
     return new WatchBatch(List.of(), 0, next, 0, false, 0);
   }
 
-  /** A batch that says that the watcher's next revision has been compacted. */
+  /** Returns a batch reporting that the watcher's next revision has been compacted. */
   static WatchBatch compacted(long compactRevision) {
     return new WatchBatch(List.of(), 0, 0, 0, false, compactRevision);
   }
 
-  /** The bytes of the events. */
+  /** Returns the total size of the events, in bytes. */
   long bytes() {
     long sum = 0;
     for (Bytes run : runs) {

@@ -20,7 +20,7 @@ import java.util.List;
 /** The watch service. */
 @ThreadSafe
 public final class WatchFacade implements WatchService, AutoCloseable {
-  /** How many records a stream's own thread visits for one response. */
+  /** The maximum number of records that a stream's own thread visits to build one response. */
   private static final int RECORDS_PER_RESPONSE = 256;
 
   private final WatchOptions options;

@@ -48,7 +48,7 @@ final class WatchHub {
   // empty, the watcher has no events up to that revision.
   private volatile long revision;
 
-  // Owned by the apply lane: the state of access control that streams know of.
+  // The access control state that streams were last notified of. Owned by the apply lane.
   private AccessView access;
 
   WatchHub(
@@ -72,7 +72,7 @@ final class WatchHub {
     noLeaderNotifier.add(this::leaderLost);
   }
 
-  /** Starts to check for a leader. */
+  /** Starts the periodic check of whether the cluster has a leader. */
   void start() {
     noLeaderNotifier.start();
   }
@@ -100,7 +100,7 @@ final class WatchHub {
     }
   }
 
-  /** Registers a stream; false if the hub is closed. */
+  /** Registers a stream. Returns false if the hub is closed. */
   boolean open(ClientStream stream) {
     synchronized (lock) {
       return !closed && streams.add(stream);
@@ -123,8 +123,8 @@ final class WatchHub {
   long add(Watcher watcher) {
     synchronized (lock) {
       registry.add(watcher);
-      // The watcher misses no revision above `now`. The hub queues such revisions under this lock,
-      // so it will do so after the watcher is registered.
+      // The watcher cannot miss a revision above `now`. The hub needs this lock to queue such a
+      // revision, so the watcher will be registered by then.
       long now = statePublisher.state().revision();
       watcher.stream.inbox().begin(watcher, now);
       return now;
@@ -138,7 +138,8 @@ final class WatchHub {
     }
   }
 
-  /** Ticks {@code stream} repeatedly, at the progress interval plus up to 10% of jitter. */
+  /** Starts the progress timer of {@code stream}. The timer's period is the progress interval plus
+   * up to 10% jitter. */
   void keepTicking(ClientStream stream) {
     lane.execute(() -> tickLater(stream));
   }
@@ -220,7 +221,7 @@ final class WatchHub {
     }
   }
 
-  /** Queues a revision for each watcher that it receives, and collects the streams to wake. */
+  /** Queues a revision for each visited watcher, and collects the streams to wake. */
   private static final class Wakes implements Consumer<Watcher> {
     private final List<StreamInbox> streams = new ArrayList<>();
     private long revision;

@@ -16,7 +16,7 @@ import io.cairn.kernel.options.KernelOptions;
 public record WatchOptions(
     int progressMillis, int electionMillis, int fragmentBytes, long catchUpBytes) {
 
-  /** The parameters for the options of a kernel. */
+  /** Derives the watch parameters from the kernel's options. */
   public static WatchOptions of(KernelOptions options) {
     KernelOptions.Watch watch = options.watch();
     return new WatchOptions(

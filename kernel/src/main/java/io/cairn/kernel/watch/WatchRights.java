@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Checks after each change of access control whether the caller of a stream may still read the
  * watched keys.
  *
- * <p>The caller keeps the identity with which it created its watchers. It keeps its rights even if
+ * <p>The caller keeps the identity with which it created its watchers. The caller keeps its rights
+ * even if
  * its token expires or predates a role change. It loses its rights when its user is deleted or the
  * user's password changes.
  */
@@ -29,7 +30,8 @@ final class WatchRights {
   private final Callers callers;
   private final Caller caller;
 
-  /** The last state of access control in which all watchers were found to be permitted. */
+  /** The most recent access control state against which all watchers passed the permission check.
+   */
   private @Nullable AccessView settled;
 
   /**
@@ -93,7 +95,7 @@ final class WatchRights {
     return result.isDone();
   }
 
-  /** Why the caller has lost all rights, or null. */
+  /** Returns the reason why the caller has lost all its rights, or null if it has not. */
   @Nullable Reason rejectionOfCaller(AccessView view) {
     CompletableFuture<Identity> result = awaited;
     awaited = null;
@@ -117,7 +119,8 @@ final class WatchRights {
         : new Reason.InvalidAuthToken();
   }
 
-  /** Why {@code range} may not be read any more, or null. */
+  /** Returns the reason why the caller may no longer read {@code range}, or null if reading is
+   * still allowed. */
   @Nullable Reason rejectionFor(AccessView view, KeyRange range) {
     Identity known = identity;
     return known == null ? null : view.check(known, new Access.Read(range));

@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
  * that limit, the numbers are dropped and the watcher catches up again. For a watcher of the whole
  * key space no numbers are noted: every published revision has events for it.
  *
- * <p>Fields are grouped by the lock or thread that owns them; no others are shared between threads.
+ * <p>Fields are grouped by the lock or thread that owns them; no other fields are shared between
+ * threads.
  */
 final class Watcher {
   /** The maximum number of queued revisions. etcd queues the same number of responses. */
   static final int NOTED_MAX = 128;
 
-  /** The memory of a watcher and its entries in the registries, without its keys. */
+  /** The memory used by a watcher and its registry entries, excluding the watched keys. */
   private static final int WATCHER_BYTES = 448;
 
   /**
@@ -33,7 +34,8 @@ final class Watcher {
 
   static final long[] NOTHING_NOTED = {};
 
-  /** Watchers with equal selections get the same events. */
+  /** The range and options that determine a watcher's events. Watchers with equal selections get
+   * the same events. */
   record Selection(KeyRange range, boolean noPut, boolean noDelete, boolean prevKv) {}
 
   final ClientStream stream;
@@ -46,7 +48,7 @@ final class Watcher {
   final long startRevision;
   final Selection selection;
 
-  /** The memory that was charged when the watcher was requested. */
+  /** The bytes that were charged to the client's memory account for this watcher. */
   final int chargedBytes;
 
   /** Guarded by the hub's lock: the watcher's position in its group. */
@@ -61,7 +63,8 @@ final class Watcher {
   boolean queued;
 
   /**
-   * Whether the catch-up lane is reading for this watcher; the stream's thread skips the watcher.
+   * Whether the catch-up lane is reading events for this watcher. If so, the stream's thread skips
+   * the watcher.
    */
   boolean fetching;
 
@@ -80,11 +83,12 @@ final class Watcher {
 
   // The following fields are owned by the stream's thread.
 
-  /** The first revision that has not been sent completely. Set first by {@link #begin}. */
+  /** The first revision that has not been sent completely. Initialized by {@link #begin}. */
   long next;
 
   /**
-   * If revision {@link #next} is sent in fragments, the number of its changes that have been sent.
+   * The number of changes in revision {@link #next} that have already been sent, if that revision
+   * is split into fragments.
    */
   int nextSub;
 
@@ -115,12 +119,13 @@ final class Watcher {
     this.chargedBytes = bytesFor(request);
   }
 
-  /** The memory of the watcher that {@code request} creates. */
+  /** Returns the memory needed by the watcher that {@code request} creates. */
   static int bytesFor(WatchRequest request) {
     return WATCHER_BYTES + request.key().length() + request.rangeEnd().length();
   }
 
-  /** A copy of {@code request} that does not keep the buffer of the decoded message in memory. */
+  /** Copies {@code request}, so that the watcher does not keep the whole message buffer in memory.
+   */
   static WatchRequest compact(WatchRequest request) {
     return new WatchRequest(
         request.key().compact(),
@@ -196,7 +201,7 @@ final class Watcher {
     return forgottenFrom != 0;
   }
 
-  /** Starts the watcher while {@code revision} is the newest revision. */
+  /** Initializes the watcher's position. {@code revision} is the store's current revision. */
   void begin(long revision) {
     next = startRevision == 0 ? revision + 1 : startRevision;
     liveFrom = Math.max(revision + 1, startRevision);
@@ -242,7 +247,7 @@ final class Watcher {
     }
   }
 
-  /** Whether a published revision up to {@code revision} has not been sent. */
+  /** Whether the watcher has an unsent published revision at or below {@code revision}. */
   boolean isBehind(long revision) {
     if (watchesEverything || next < liveFrom) {
       return next <= revision;

@@ -8,11 +8,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watchers by range: watchers of single keys in a map, watchers of ranges in a tree, and
- * watchers of the whole key space in a list. Guarded by the hub's lock.
+ * Indexes the watchers by key range. Watchers of single keys are kept in a map, watchers of ranges
+ * in a tree, and watchers of the whole key space in a list. Guarded by the hub's lock.
  */
 final class WatcherRegistry {
-  // Iterated only where the order does not matter.
+  // A hash map is safe here, because no code depends on its iteration order.
   private final Map<Bytes, WatcherGroup> singles = new HashMap<>();
   private final RangeTree ranges = new RangeTree();
   private final WatcherGroup everything = new WatcherGroup();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Watches: sends clients all changes of their ranges, in order.
+ * Watches: this package sends each client all changes to its watched ranges, in order.
  *
  * <p>A watcher is a range, filters and the next revision to send. No encoded events are queued for
  * a watcher. Instead, the apply lane queues ("notes") revision <em>numbers</em> for the watchers
@@ -28,7 +28,7 @@
  * and the only outside code that is called is the client's memory account.
  *
  * <p>This package knows published state, the recent log and the engine's table of revisions. It
- * knows nothing of requests other than watches, of how messages are encoded or how records are
+ * does not depend on other request types, on the encoding of messages, or on how records are
  * created.
  */
 @NullMarked

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Writes records as lines, on a separate lane.
+ * Writes audit records, one per line, on a separate lane.
  *
  * <p>Requests never wait for the log. Records are dropped when the disk is full or slower than the
  * requests. Dropped records are counted, logged, and reported in the next line that is written.
@@ -44,9 +44,9 @@ public final class AuditLog implements MetricSource, AutoCloseable {
 
   /** The importance of a record. */
   enum Priority {
-    /** A failed call of a client that is not an administrator. */
+    /** A failed call by a client that is not an administrator. */
     REFUSED(2),
-    /** A successful call of an ordinary user. */
+    /** A successful call by an ordinary user. */
     USER(5),
     /** An administrator's login, read or write. */
     ADMINISTRATOR(7),

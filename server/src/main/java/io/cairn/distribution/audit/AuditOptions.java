@@ -23,7 +23,7 @@ public record AuditOptions(
     reads = List.copyOf(reads);
   }
 
-  /** Whether a key of {@code range} begins with one of {@code prefixes}. */
+  /** Whether any key in {@code range} begins with one of {@code prefixes}. */
   static boolean concerns(List<Bytes> prefixes, KeyRange range) {
     for (Bytes prefix : prefixes) {
       if (range.isSingle()

@@ -31,10 +31,11 @@ record AuditRecord(
     List<Detail> details,
     @Nullable KeyRange keys,
     String result) {
-  /** Longer strings and keys are truncated, so that queued records take little memory. */
+  /** The maximum length of a string or key. Longer values are truncated, so that queued records
+   * take little memory. */
   private static final int TEXT_MAX = 512;
 
-  /** A part of a request that is not secret. */
+  /** The name and value of a request field that is not secret. */
   record Detail(String name, String value) {
     Detail {
       if (value.length() > TEXT_MAX) {
@@ -48,7 +49,8 @@ record AuditRecord(
     keys = keys == null ? null : new KeyRange(cut(keys.key()), cut(keys.end()));
   }
 
-  /** Estimates the memory that the record takes. Its line is usually shorter. */
+  /** Estimates the record's size in memory. The line written to the audit log is usually shorter.
+   */
   int bytes() {
     int bytes = 160 + user.length() + remote.length();
     for (Detail detail : details) {
@@ -81,7 +83,8 @@ record AuditRecord(
     out.endObject();
   }
 
-  /** A key that is not UTF-8 is written in Base64 under another name, to avoid ambiguity. */
+  /** Writes a key as a JSON field. A key that is not valid UTF-8 is written in Base64 under a
+   * different field name, to avoid ambiguity. */
   private static void write(JsonWriter out, String name, Bytes key) throws IOException {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(key.asByteBuffer()).toString();

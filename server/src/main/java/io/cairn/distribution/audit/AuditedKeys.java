@@ -57,7 +57,7 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
   }
 
   /**
-   * Records the call only if its response can name keys. A plain count reveals no key, and the
+   * Records the call only if its response can contain keys. A plain count reveals no key, and the
    * console polls for counts.
    */
   @Override

@@ -28,7 +28,8 @@ public final class AuditedStore implements StoreService {
   private final MaintenanceService maintenance;
   private final AuthService auth;
 
-  /** Records the calls of {@code store}. Callers are identified in the same way as in the store. */
+  /** Wraps {@code store} to record the calls made to it. The wrapper identifies callers in the same
+   * way as the store does. */
   public AuditedStore(
       StoreService store,
       AuditOptions options,

@@ -24,7 +24,7 @@ record AuditedUsers(AuthService auth, Recorder recorder) implements AuthService 
   @Override
   public CompletionStage<AuthResult> execute(Caller caller, AuthRequest request) {
     return switch (request) {
-      // Every client may ask whether authentication is enabled.
+      // This call is not recorded, because every client may ask whether authentication is enabled.
       case AuthRequest.Status _ -> auth.execute(caller, request);
       case AuthRequest.Authenticate login ->
           recorder.login(caller, login.name(), what(request), () -> auth.execute(caller, request));

@@ -24,7 +24,8 @@ final class AuditedWatch implements WatchStream {
   private final AuditOptions options;
   private final Recorder recorder;
 
-  /** The ranges of the create requests that await a response. Responses come in this order. */
+  /** The key ranges of the watch creation requests that await a response. Responses arrive in
+   * request order. */
   private final Queue<KeyRange> asked = new ArrayDeque<>();
 
   AuditedWatch(WatchStream stream, Caller caller, AuditOptions options, Recorder recorder) {

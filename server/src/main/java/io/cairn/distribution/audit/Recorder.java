@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the records of a call when the call has completed. */
+/** Creates the audit records for a call once the call has completed. */
 @ThreadSafe
 final class Recorder {
   private final AuditLog log;
@@ -44,12 +44,12 @@ final class Recorder {
     this.time = time;
   }
 
-  /** Makes a call and records it as {@code what}. */
+  /** Runs {@code call} and writes an audit record with the description {@code what}. */
   <R> CompletionStage<R> call(Caller caller, What what, Supplier<CompletionStage<R>> call) {
     return call(caller, result -> List.of(what), call);
   }
 
-  /** Makes a call whose result determines what is recorded. */
+  /** Runs {@code call} and writes the audit records that {@code told} derives from the result. */
   @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
   <R> CompletionStage<R> call(Caller caller, Told<R> told, Supplier<CompletionStage<R>> call) {
     if (caller == Caller.LOCAL) {
@@ -73,7 +73,8 @@ final class Recorder {
     return result;
   }
 
-  /** Makes a login as the user {@code name} and records it as {@code what}. */
+  /** Runs a login call for the user {@code name}, and writes an audit record with the description
+   * {@code what}. */
   @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
   <R> CompletionStage<R> login(
       Caller caller, String name, What what, Supplier<CompletionStage<R>> call) {
@@ -94,7 +95,8 @@ final class Recorder {
     return result;
   }
 
-  /** Records a request on a stream that has just completed. */
+  /** Records a request that arrived on a stream. Call this method as soon as the request completes.
+   */
   void record(Caller caller, What what, @Nullable Throwable failure) {
     Actor actor = known(identify(caller));
     add(caller, actor.name(), what, failure, priority(actor, what, failure));
@@ -152,7 +154,8 @@ final class Recorder {
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    // Record only the messages of refusals, because other messages might quote the request.
+    // Record the error message only if the store refused the call. Other error messages might quote
+    // the request.
     return cause instanceof StoreException refusal ? errorText.apply(refusal) : "internal error";
   }
 
@@ -164,7 +167,7 @@ final class Recorder {
    */
   private record Actor(String name, boolean isAdministrator) {}
 
-  /** Derives the records of a call from its result. */
+  /** Derives the audit records from a call's result. */
   @FunctionalInterface
   interface Told<R> {
     /**
@@ -175,7 +178,7 @@ final class Recorder {
   }
 
   /**
-   * The subject of a record.
+   * The description of a call in an audit record.
    *
    * @param call the method
    * @param keys the keys that the call concerns
@@ -193,7 +196,7 @@ final class Recorder {
       return keys != null && details.isEmpty();
     }
 
-    /** A call with up to two details: name, value, name, value. */
+    /** Describes a call with up to two details, given as alternating names and values. */
     static What of(String call, String... details) {
       return new What(
           call,

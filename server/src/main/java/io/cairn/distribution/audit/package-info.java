@@ -3,8 +3,8 @@
  * The audit log: who did what, as one JSON line for each call. When enabled, it wraps the store
  * that serves clients. Start at {@link io.cairn.distribution.audit.AuditedStore}.
  *
- * <p>Values, passwords, tokens and hashes are never recorded: records are built from request fields
- * that the code lists, not from whole requests.
+ * <p>Values, passwords, tokens and hashes are never recorded: records are built from explicitly
+ * listed request fields, not from whole requests.
  */
 @NullMarked
 package io.cairn.distribution.audit;

@@ -62,13 +62,15 @@ public final class ArchiveSettings {
             "How long revisions stay restorable; 0 keeps them forever.");
   }
 
-  /** The options that tools read from the environment too. */
+  /** Returns the archive options. Command-line tools also read these options from the environment.
+   */
   public static List<Option> options() {
     return section().options();
   }
 
   /**
-   * Checks the options. Returns nothing if no archive is configured.
+   * Validates the options and returns the settings. The result is empty if no archive is
+   * configured.
    *
    * @throws ConfigException if an option is invalid
    */
@@ -111,7 +113,8 @@ public final class ArchiveSettings {
     return TimeUnit.NANOSECONDS.toMillis(values.nanos(RETENTION));
   }
 
-  /** The plugin for the URL. A directory needs none. */
+  /** Returns the plugin that handles the archive URL's scheme. An archive in a local directory
+   * needs no plugin. */
   public Optional<Installed> findPlugin() {
     return values.plugins().all(PluginDescriptor.Kind.ARCHIVE).stream()
         .filter(plugin -> plugin.name().equals(url.getScheme()))

@@ -22,7 +22,7 @@ final class CompactionOptions {
   }
 
   /**
-   * When history is compacted.
+   * Returns the settings for automatic compaction.
    *
    * @throws ConfigException naming the option that is wrong
    */

@@ -26,7 +26,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
  * Parses a configuration file as leniently as etcd does, because scripts append to such files. If a
- * key is repeated, its last value counts. Only the first YAML document is read. Repeated keys and
+ * key is repeated, its last value wins. Only the first YAML document is read. Repeated keys and
  * further documents cause a warning.
  */
 final class ConfigDocument {

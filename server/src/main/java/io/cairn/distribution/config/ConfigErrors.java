@@ -10,7 +10,8 @@ final class ConfigErrors {
   private boolean areSyntax;
 
   /**
-   * Runs a check and records its error, which may come from code that does not know about options.
+   * Runs a check and records any error that it throws. The error may come from code that is unaware
+   * of configuration options.
    */
   void check(Runnable check) {
     try {

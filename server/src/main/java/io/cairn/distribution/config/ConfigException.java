@@ -15,12 +15,13 @@ public final class ConfigException extends RuntimeException {
     this.exitCode = exitCode;
   }
 
-  /** A command line that cannot be parsed: exit code 2, as in Go's flag package. */
+  /** Returns the error for a command line that cannot be parsed. The exit code is 2, as in Go's
+   * flag package. */
   static ConfigException syntax(String message) {
     return new ConfigException(SYNTAX, message);
   }
 
-  /** The configuration is invalid: exit code 1. */
+  /** Returns the error for an invalid configuration. The exit code is 1. */
   static ConfigException invalid(String message) {
     return new ConfigException(1, message);
   }

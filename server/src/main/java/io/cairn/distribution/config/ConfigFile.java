@@ -37,13 +37,13 @@ final class ConfigFile {
           "discovery-fallback",
           "v2-deprecation");
 
-  /** The security sections, with the option for each of their keys. */
+  /** For each security section of the file, maps the section's keys to option names. */
   private static final Map<String, Map<String, String>> SECURITY =
       Map.of(
           "client-transport-security", SecurityOptions.CLIENT_KEYS,
           "peer-transport-security", SecurityOptions.PEER_KEYS);
 
-  /** Other sections. */
+  /** For each section other than the security sections, maps the section's keys to option names. */
   private static final Map<String, Map<String, String>> SECTIONS =
       Map.of(
           "socket-options",
@@ -74,7 +74,7 @@ final class ConfigFile {
   private final ConfigErrors errors = new ConfigErrors();
   private final Map<String, String> values = new LinkedHashMap<>();
 
-  /** The keys in security sections that are synonyms of an option's proper key. */
+  /** The alternative key names that were found in the file's security sections. */
   private final List<Synonym> synonyms = new ArrayList<>();
 
   private record Synonym(String key, Option option, Object value) {}
@@ -200,8 +200,8 @@ final class ConfigFile {
   }
 
   /**
-   * Applies a synonym only if the proper key is absent. A file with both keys then has the same
-   * meaning as in etcd.
+   * Applies the value of an alternative key, but only if the standard key is absent. A file with
+   * both keys then has the same meaning as in etcd.
    */
   private void take(Synonym synonym) {
     String name = synonym.option().name();

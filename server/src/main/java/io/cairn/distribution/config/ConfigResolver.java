@@ -21,7 +21,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks option values against each other, with etcd's messages, and converts them to typed values.
+ * Checks that option values are consistent, and converts them to typed values. Error messages match
+ * etcd's.
  */
 final class ConfigResolver {
   private static final int ELECTION_MILLIS_MAX = 50_000;
@@ -32,7 +33,7 @@ final class ConfigResolver {
    */
   private static final int REQUEST_BYTES_MAX = 1 << 30;
 
-  /** The minimum memory budget. The launcher's minimum heap is half of it. */
+  /** The minimum memory budget. The launcher's minimum heap size is half this value. */
   private static final long MEMORY_BYTES_MIN = 256L << 20;
 
   /** The sampling rate, in samples per million, at which every request is traced. */
@@ -42,8 +43,9 @@ final class ConfigResolver {
   private static final long REQUEST_WARNING_NANOS = 300_000_000;
 
   /**
-   * The minimum interval between comparisons of the members' data. In a configuration file, 60
-   * means 60 nanoseconds, and the server would then compare constantly.
+   * The minimum interval between comparisons of the members' data. It guards against a missing
+   * unit: in a configuration file, 60 means 60 nanoseconds, which would make the server compare
+   * constantly.
    */
   private static final long COMPARISON_NANOS_MIN = 1_000_000_000L;
 
@@ -303,8 +305,8 @@ final class ConfigResolver {
   }
 
   /**
-   * The initial members. This member's entry among them matters only if the member has no data
-   * directory.
+   * Returns the initial members and their peer URLs. This member's own entry matters only if it has
+   * no data directory yet.
    */
   private Map<String, List<String>> initialCluster(String name, List<String> advertised) {
     if (!values.isGiven("initial-cluster")) {

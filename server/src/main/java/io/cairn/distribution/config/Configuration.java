@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the command line, the environment and the configuration file by etcd's rules: a file
- * overrides everything else, and a flag conflicts with its variable.
+ * overrides everything else, and setting both a flag and its environment variable is an error.
  */
 public final class Configuration implements Settings {
   private static final String FILE = "config-file";
@@ -120,7 +120,7 @@ public final class Configuration implements Settings {
     }
   }
 
-  /** The plugins whose options this configuration has. */
+  /** Returns the plugins whose options are part of this configuration. */
   public Plugins plugins() {
     return table.plugins();
   }
@@ -208,7 +208,7 @@ public final class Configuration implements Settings {
     return arguments.stream().anyMatch(flag -> flag.matches("--?version(=true)?"));
   }
 
-  /** Whether only the version is asked for. */
+  /** Whether {@code --version} was given. */
   public boolean asksForVersion() {
     return isTrue("version");
   }
@@ -311,7 +311,8 @@ public final class Configuration implements Settings {
       throw new IllegalArgumentException("there is no option '" + name + "'");
     }
     String value = given.getOrDefault(name, option.defaultValue());
-    // Scripts pass empty URL lists from unset variables. etcd keeps the default then.
+    // An empty URL list keeps the default, as in etcd. Scripts pass empty lists when a shell
+    // variable is unset.
     return value.isEmpty() && option.type() == Option.Type.URLS ? option.defaultValue() : value;
   }
 
@@ -328,7 +329,7 @@ public final class Configuration implements Settings {
     return GoDuration.parse(duration);
   }
 
-  /** The options that are set but have no effect. */
+  /** Returns the options that are set but have no effect, grouped by reason. */
   private Map<String, List<Option>> ignoredByReason() {
     Map<String, List<Option>> groups = new LinkedHashMap<>();
     for (Option option : table.all()) {

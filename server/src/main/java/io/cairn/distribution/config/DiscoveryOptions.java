@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** Defines and resolves the options for discovering the members of a new cluster. */
 final class DiscoveryOptions {
-  /** The keys of these options in their section of the configuration file. */
+  /** Maps each key in the configuration file's discovery section to its option name. */
   static final Map<String, String> KEYS =
       Map.ofEntries(
           Map.entry("token", "discovery-token"),
@@ -81,7 +81,7 @@ final class DiscoveryOptions {
   }
 
   /**
-   * Where the initial members are found.
+   * Returns the method for discovering the initial members.
    *
    * @throws ConfigException naming the options that exclude each other, or that are wrong
    */
@@ -93,7 +93,8 @@ final class DiscoveryOptions {
       throw ConfigException.invalid(
           "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\"");
     }
-    // An empty value (from a template) or the default in etcd's sample file counts as unset.
+    // Treat the option as unset if it is empty, as templates may leave it, or if it has the default
+    // value from etcd's sample file.
     String initial = values.text("initial-cluster");
     boolean isStatic =
         values.isGiven("initial-cluster")

@@ -33,11 +33,13 @@ final class DocumentLimits {
 
   private DocumentLimits() {}
 
-  /** A list or map that has not ended, and the expanded size of everything before it. */
+  /** A list or map that is still being parsed. {@code start} is the expanded size of everything
+   * that precedes the list or map. */
   private record Open(Optional<Anchor> anchor, long start) {}
 
   /**
-   * Checks the events up to the first syntax error, which the caller finds and reports itself.
+   * Checks the YAML parser's events up to the first syntax error, which the caller finds and
+   * reports itself.
    *
    * @throws ConfigException if the text is nested too deeply or its aliases expand too far
    */
@@ -49,7 +51,8 @@ final class DocumentLimits {
       for (Event event : new Parse(settings).parseString(text)) {
         if (event instanceof CollectionStartEvent start) {
           open.push(new Open(start.getAnchor(), size++));
-          // Until the collection ends, an alias that refers to it would expand forever.
+          // An alias inside the collection that it refers to would expand forever. So the anchor
+          // counts as the maximum size until the collection ends.
           start.getAnchor().ifPresent(anchor -> sizes.put(anchor, EXPANDED_SIZE_MAX));
         } else if (event instanceof CollectionEndEvent) {
           Open ended = open.pop();

@@ -135,7 +135,8 @@ final class FlagParser {
               "invalid value \"%s\" for %s: must be one of %s"
                   .formatted(value, where, String.join(", ", choices)));
         }
-        // Other values are checked where they are used, because the rules differ.
+        // Values of other types are checked where they are used, because each option has its own
+        // rules.
       }
     }
     return value;
@@ -171,7 +172,8 @@ final class FlagParser {
     return TRUE.contains(value) ? Boolean.TRUE : FALSE.contains(value) ? Boolean.FALSE : null;
   }
 
-  /** Converts a number to decimal. Go also reads {@code 0x10}, {@code 010} and {@code 1_000}. */
+  /** Converts a number to decimal notation. As in Go, forms such as {@code 0x10}, {@code 010} and
+   * {@code 1_000} are accepted. */
   private static String number(String value, String where, boolean signed) {
     Matcher parts = NUMBER.matcher(value);
     if (parts.matches() && (signed || parts.group("sign").isEmpty())) {

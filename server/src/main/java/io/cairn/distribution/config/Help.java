@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
-/** The texts of {@code --help} and {@code --version}. */
+/** Produces the output of {@code --help} and {@code --version}. */
 public final class Help {
   /** The usage summary. */
   public static final String USAGE =
@@ -68,7 +68,8 @@ public final class Help {
     return text.toString();
   }
 
-  /** Every option with its default, in etcd's format. Those without an effect come last. */
+  /** Returns the full help text, which lists every option and its default in etcd's format. Options
+   * that have no effect come last. */
   static String complete(OptionTable table) {
     StringBuilder text = new StringBuilder(USAGE).append(EXAMPLES);
     for (OptionSection section : table.sections()) {

@@ -6,7 +6,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The options under one heading of the help. It is changed only while a table is built. */
+/** The options under one heading of the help text. A section is modified only while the option
+ * table is being built. */
 final class OptionSection {
   private final String title;
   private final List<Option> options = new ArrayList<>();

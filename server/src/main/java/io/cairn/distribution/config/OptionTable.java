@@ -110,7 +110,7 @@ final class OptionTable {
     return plugins;
   }
 
-  /** All options by section, in the order of the help. */
+  /** Returns all options, grouped into sections in the order of the help text. */
   List<OptionSection> sections() {
     return sections;
   }
@@ -119,7 +119,7 @@ final class OptionTable {
     return byName.values();
   }
 
-  /** The option of that name, or null. */
+  /** Returns the option with the given name, or null if there is none. */
   @Nullable Option find(String name) {
     return byName.get(name);
   }

@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Keeps passwords out of the log: passwords in options, and those in environment variables meant
- * for other programs, such as {@code ETCD_ROOT_PASSWORD} in etcd images.
+ * Keeps passwords out of the log. This covers options, and also environment variables that are
+ * meant for other programs, such as {@code ETCD_ROOT_PASSWORD} in etcd container images.
  */
 final class Secrets {
   private static final String HIDDEN = "***";

@@ -10,7 +10,7 @@ import java.util.Set;
  * The layout of the TLS options in etcd's configuration file. A TLS plugin declares the options.
  */
 final class SecurityOptions {
-  /** The keys of the client TLS options in their section of the configuration file. */
+  /** Maps each key in the configuration file's client TLS section to its option name. */
   static final Map<String, String> CLIENT_KEYS =
       Map.ofEntries(
           entry("cert-file", "cert-file"),
@@ -25,7 +25,7 @@ final class SecurityOptions {
           entry("allowed-cn", "client-cert-allowed-cn"),
           entry("allowed-hostname", "client-cert-allowed-hostname"));
 
-  /** The keys of the peer TLS options in their section of the configuration file. */
+  /** Maps each key in the configuration file's peer TLS section to its option name. */
   static final Map<String, String> PEER_KEYS =
       Map.ofEntries(
           entry("cert-file", "peer-cert-file"),

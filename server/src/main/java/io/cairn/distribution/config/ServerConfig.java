@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The server's configuration after all checks.
+ * The server's validated configuration.
  *
  * @param name the member's name
  * @param dataDir the data directory
@@ -46,7 +46,7 @@ public record ServerConfig(
     Optional<AuditOptions> audit,
     List<Feature> features,
     Configuration values) {
-  /** The name of the output for systemd's journal. */
+  /** The log output name that selects systemd's journal. */
   public static final String JOURNAL = "systemd/journal";
 
   /**
@@ -56,7 +56,7 @@ public record ServerConfig(
    * @param clientAddresses their distinct addresses
    * @param advertisedClientUrls the URLs advertised to clients
    * @param peerAddresses where the server listens for other members
-   * @param transport the limits of connections
+   * @param transport the connection limits
    */
   public record Listen(
       List<String> clientUrls,
@@ -101,9 +101,10 @@ public record ServerConfig(
       KernelOptions.Comparisons comparisons) {}
 
   /**
-   * How the member gets its ids. These settings are ignored once the member has a data directory.
+   * The bootstrap settings, which determine the cluster ID and member ID. These settings are
+   * ignored once the member has a data directory.
    *
-   * @param initial the initial members: name to peer URLs, sorted
+   * @param initial maps each initial member's name to its peer URLs, in sorted order
    * @param joins whether the cluster is already running and knows this member
    * @param token the cluster token; the ids of a new cluster are derived from this token and the
    *     addresses
@@ -161,14 +162,14 @@ public record ServerConfig(
   }
 
   /**
-   * How the connection to a registry is secured.
+   * How the connection to a discovery registry is secured.
    *
    * @param always whether endpoints without a scheme use TLS
    * @param files the client certificate and the trusted CAs
    */
   public record RegistrySecurity(boolean always, TlsProvider.ClientFiles files) {}
 
-  /** The credentials with which this member logs in to a registry. */
+  /** The credentials with which this member logs in to a discovery registry. */
   public record RegistryUser(String name, String password) {}
 
   /**
@@ -199,7 +200,7 @@ public record ServerConfig(
     /** History older than the retention period is compacted. */
     record Periodic(long retentionNanos) implements Compaction {}
 
-    /** All but this many revisions are compacted. */
+    /** The newest {@code retained} revisions are kept, and older history is compacted. */
     record Revisions(long retained) implements Compaction {}
   }
 

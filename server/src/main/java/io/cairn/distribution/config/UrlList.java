@@ -18,13 +18,13 @@ import java.util.TreeSet;
  * sorted and has no duplicates.
  */
 final class UrlList {
-  /** The operating system's limit for the path of a Unix socket. */
+  /** The operating system's limit on the length of a Unix socket path. */
   private static final int SOCKET_BYTES_MAX = 107;
 
   private UrlList() {}
 
   /**
-   * The URLs in {@code text}.
+   * Parses the URLs in {@code text}.
    *
    * @throws ConfigException if a URL is invalid
    */
@@ -76,7 +76,7 @@ final class UrlList {
    */
   static InetSocketAddress bindAddress(String option, String url) {
     String authority = authority(url);
-    // The percent sign before the interface of an IPv6 address is escaped in a URL (RFC 6874).
+    // In a URL, the percent sign that introduces an IPv6 zone ID is escaped as %25 (RFC 6874).
     String host = hostOf(authority).replace("%25", "%");
     boolean isIp = host.matches("[0-9.]+") || host.contains(":");
     if (!isIp && !host.equals("localhost")) {
@@ -98,7 +98,7 @@ final class UrlList {
   static String scheme(String url) {
     int end = url.indexOf("://");
     if (end < 0) {
-      // Go reads "unix:/path", without an authority, as a URL too.
+      // As in Go, "unix:/path" is a valid URL even though it lacks the "//".
       return url.startsWith("unix:") ? "unix" : url.startsWith("unixs:") ? "unixs" : "";
     }
     return url.substring(0, end);
@@ -150,7 +150,8 @@ final class UrlList {
     }
   }
 
-  /** The host, port and optional path, without the parts of the URL that are ignored. */
+  /** Returns the URL's host, port and optional path. User information, the query and the fragment
+   * are dropped. */
   private static String authority(String url) {
     String rest = url.substring(url.indexOf("://") + 3).split("[?#]", 2)[0];
     return rest.substring(rest.lastIndexOf('@') + 1);

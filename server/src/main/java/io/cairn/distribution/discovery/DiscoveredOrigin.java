@@ -11,7 +11,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The founders of a cluster that a new member has discovered. The member stores the list in its
+ * The list of cluster founders that a new member has obtained through discovery. The member stores
+ * the list in its
  * data directory, because the first log entries are derived from that list. A member that restarts
  * before it has a log might otherwise discover different founders.
  *
@@ -27,7 +28,7 @@ public record DiscoveredOrigin(String self, Origin origin) {
     StringBuilder text = new StringBuilder();
     text.append("token ").append(origin.token()).append('\n');
     text.append("self ").append(self).append('\n');
-    // URLs cannot contain spaces, but names can.
+    // The name comes last on the line, because a name can contain spaces and a URL cannot.
     origin
         .initial()
         .forEach((name, urls) ->

@@ -26,7 +26,7 @@ public final class PeerUrlMatch {
 
   private final Resolver resolver;
 
-  /** Creates a comparison that resolves host names with {@code resolver}. */
+  /** Creates a matcher that resolves host names with {@code resolver}. */
   public PeerUrlMatch(Resolver resolver) {
     this.resolver = resolver;
   }
@@ -77,8 +77,8 @@ public final class PeerUrlMatch {
     if (host != null) {
       return uri.getScheme() + "://" + resolver.resolve(host) + ":" + uri.getPort();
     }
-    // Parse the authority here, because Java finds no host in 'http://etcd_1:2380', although
-    // containers have such names.
+    // Parse the host and port manually. Java's URI class does not recognize a host name with an
+    // underscore, as in 'http://etcd_1:2380', but containers use such names.
     String authority = String.valueOf(uri.getRawAuthority());
     int colon = authority.lastIndexOf(':');
     return colon < 1 || !url.startsWith("http")

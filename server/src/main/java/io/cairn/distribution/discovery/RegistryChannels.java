@@ -27,7 +27,7 @@ final class RegistryChannels implements AutoCloseable {
   private final TlsProvider provider;
   private final List<Endpoint> endpoints;
 
-  /** An endpoint, by the name that the operator gave it. */
+  /** An endpoint's configured name and its gRPC channel. */
   record Endpoint(String name, ManagedChannel channel) {}
 
   /**

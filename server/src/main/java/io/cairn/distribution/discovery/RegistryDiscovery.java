@@ -32,13 +32,13 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Finds the founders of a cluster through a shared token. Each founder registers itself in another
- * cluster and waits until the expected number of members have registered. Keys and values are
- * etcd's, so etcd and Cairn members could find each other.
+ * cluster and waits until the expected number of members have registered. The keys and values have
+ * etcd's format, so etcd and Cairn members could find each other.
  */
 final class RegistryDiscovery implements AutoCloseable {
   private static final String REGISTRY = "/_etcd/registry/";
 
-  /** The longest pause after failures is 2^8 seconds, as in etcd. */
+  /** How many times the retry delay may double. The longest delay is 2^8 seconds, as in etcd. */
   private static final int DOUBLINGS_MAX = 8;
 
   private static final long POLL_MILLIS = 500;

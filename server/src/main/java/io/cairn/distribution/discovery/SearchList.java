@@ -21,7 +21,7 @@ record SearchList(List<String> domains, int dotsMin) {
   private static final String DOTS_OPTION = "ndots:";
   private static final int DOTS_MAX = 15;
 
-  /** The rules of this machine. */
+  /** Reads the DNS search rules of this machine. */
   static SearchList ofSystem() {
     return parse(read("/etc/resolv.conf"), read("/proc/sys/kernel/hostname").strip());
   }
@@ -49,7 +49,7 @@ record SearchList(List<String> domains, int dotsMin) {
           }
         }
         default -> {
-          // A comment, or a setting that does not concern names.
+          // Ignore comments, and settings that do not affect the search list.
         }
       }
     }
@@ -58,7 +58,8 @@ record SearchList(List<String> domains, int dotsMin) {
         dotsMin);
   }
 
-  /** The full names to try for {@code name}, in order. A name that ends with a dot is complete. */
+  /** Returns the fully qualified names to try for {@code name}, in order. A name that ends with a
+   * dot is already fully qualified. */
   List<String> candidates(String name) {
     if (name.endsWith(".")) {
       return List.of(withoutRoot(name));

@@ -35,7 +35,8 @@ final class SrvDiscovery {
   /** Asks a name server. */
   @FunctionalInterface
   interface Lookup {
-    /** The SRV records of a full name: priority, weight, port and host, separated by spaces. */
+    /** Looks up the SRV records for a fully qualified name. Each record consists of priority,
+     * weight, port and host, separated by spaces. */
     List<String> records(String name) throws NamingException;
   }
 
@@ -47,13 +48,13 @@ final class SrvDiscovery {
     this.lookup = lookup;
   }
 
-  /** Discovery with the name servers and the search list of this machine. */
+  /** Creates an instance that uses this machine's name servers and DNS search list. */
   static SrvDiscovery ofSystem() {
     return new SrvDiscovery(SearchList.ofSystem(), SrvDiscovery::records);
   }
 
   /**
-   * The founders of the cluster to which a new member belongs.
+   * Looks up the founders of the cluster to which a new member belongs.
    *
    * @throws DiscoveryException if there are no records, or none for this member
    */
@@ -81,8 +82,8 @@ final class SrvDiscovery {
           "cannot find local etcd member \"%s\" in SRV records: --initial-advertise-peer-urls=%s is none of %s"
               .formatted(name, String.join(",", configured.advertisedPeerUrls()), urls));
     }
-    // Derive the IDs from the domain by default. Release 0.1.0 always does so, and another founder
-    // may run that release.
+    // By default, derive the cluster and member IDs from the domain. Release 0.1.0 always does so,
+    // and another founder may run that release.
     String token = configured.token().equals(DEFAULT_TOKEN) ? dns.domain() : configured.token();
     return new DiscoveredOrigin(
         self, new Origin(founders, configured.joins(), token, configured.advertisedPeerUrls()));
@@ -113,8 +114,8 @@ final class SrvDiscovery {
     }
   }
 
-  // JNDI requires a Hashtable. JNDI is banned because it can deserialize objects from a directory,
-  // but its DNS provider returns only strings.
+  // JNDI requires a Hashtable. JNDI is normally banned, because it can deserialize objects from a
+  // directory service. It is safe here, because the DNS provider returns only strings.
   @SuppressWarnings({"BanJNDI", "JdkObsolete"})
   private static List<String> records(String name) throws NamingException {
     Hashtable<String, String> settings = new Hashtable<>();

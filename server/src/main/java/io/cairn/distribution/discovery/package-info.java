@@ -2,7 +2,7 @@
 /**
  * Finds the founders of a new cluster in DNS or in a registry, and compares peer URLs.
  *
- * <p>This package must not form the cluster. Start reading at {@link
+ * <p>Creating the cluster does not belong in this package. Start reading at {@link
  * io.cairn.distribution.discovery.FounderDiscovery}.
  */
 @NullMarked

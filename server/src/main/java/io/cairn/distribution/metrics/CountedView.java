@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
-/** A view that is counted until it is closed. It may be closed more than once. */
+/** A storage view that is included in the count of open views until it is closed. It may be closed
+ * more than once. */
 final class CountedView implements StorageView {
   private final StorageView view;
   private final LongAdder open;

@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Measures the calls of storage engines. A snapshot from another member replaces the engine, so a
+ * Measures the calls to storage engines. A snapshot from another member replaces the engine, so a
  * server may have several engines. Their calls are counted together.
  */
 @ThreadSafe
@@ -26,7 +26,8 @@ final class EngineMetrics implements MetricSource {
   private final LongAdder reclaiming = new LongAdder();
   private final LongAdder openViews = new LongAdder();
 
-  /** Open engines that publish metrics. The first one serves; another may be loading a snapshot. */
+  /** The open engines that publish metrics. The first engine serves requests; a second may be
+   * loading a snapshot. */
   private final List<MetricSource> sources = new CopyOnWriteArrayList<>();
 
   EngineMetrics(TimeSource time) {
@@ -78,7 +79,8 @@ final class EngineMetrics implements MetricSource {
       commits.record(time.nanos() - begun);
     }
 
-    /** A barrier is counted as part of a commit, because etcd makes each commit durable. */
+    /** The barrier's duration is recorded in the commit metric, because a commit in etcd includes
+     * making the data durable. */
     @Override
     public void barrier() {
       long begun = time.nanos();

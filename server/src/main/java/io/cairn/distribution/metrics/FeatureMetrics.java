@@ -7,7 +7,7 @@ import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import java.util.List;
 
-/** Which of etcd's feature gates are enabled. */
+/** Reports which of etcd's feature gates are enabled. */
 @ThreadSafe
 record FeatureMetrics(List<Feature> features) implements MetricSource {
   @Override

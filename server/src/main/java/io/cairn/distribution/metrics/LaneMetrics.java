@@ -6,7 +6,7 @@ import io.cairn.environment.ThreadLanes;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 
-/** How busy each lane is: the first thing to look at when a member is slow. */
+/** Reports how busy each lane is. Check these metrics first when a member is slow. */
 record LaneMetrics(ThreadLanes lanes) implements MetricSource {
   private static final double NANOS_PER_SECOND = 1e9;
 

@@ -28,7 +28,8 @@ final class ProcessMetrics implements MetricSource {
   private static final String RESIDENT = "VmRSS:";
   private static final double KILO = 1024;
 
-  // Fields of /proc/self/stat after the program name.
+  // The positions of fields in /proc/self/stat, counted from the first field after the program
+  // name.
   private static final int USER_TICKS = 11;
   private static final int SYSTEM_TICKS = 12;
   private static final int START_TICKS = 19;
@@ -48,7 +49,7 @@ final class ProcessMetrics implements MetricSource {
 
   private static void collectProcess(MetricSink sink) throws IOException {
     String stat = Files.readString(PROCESS.resolve("stat"));
-    // The name is in parentheses and may contain anything.
+    // Skip the program name, which is in parentheses and may contain any character.
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     sink.counter(
             "process_cpu_seconds_total",

@@ -27,7 +27,8 @@ public final class ServerMetrics implements AutoCloseable {
   /** Guarded by this. */
   private final List<OpenTelemetryMetrics> published = new ArrayList<>();
 
-  /** Measures the process, its lanes and the distribution's additional sources. */
+  /** Registers metrics for the process and its lanes, and the distribution's additional metric
+   * sources. */
   @Inject
   public ServerMetrics(
       ServerConfig config,
@@ -52,7 +53,7 @@ public final class ServerMetrics implements AutoCloseable {
     return engines.measured(engine);
   }
 
-  /** Adds {@code part} if it publishes metrics. */
+  /** Registers {@code part} as a metric source, if it publishes metrics. */
   public void add(Object part) {
     registry.add(part);
   }

@@ -9,7 +9,7 @@ public enum Choice {
   BACKEND("backend", Kind.STORAGE, "storage backend"),
   /** The consensus engine. */
   CONSENSUS("consensus", Kind.CONSENSUS, "consensus engine"),
-  /** The transport on the client URLs. */
+  /** The transport that serves the client URLs. */
   TRANSPORT("transport", Kind.TRANSPORT, "transport for etcd's API");
 
   private final String option;

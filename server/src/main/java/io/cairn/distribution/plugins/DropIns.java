@@ -22,7 +22,8 @@ import java.util.ServiceConfigurationError;
 import java.util.jar.JarFile;
 
 /**
- * Loads plugins from the jars in a directory, if a distribution lists this plugin.
+ * Loads drop-in plugins from the jars in a directory. This loader is itself a plugin, and is active
+ * only if the distribution lists it.
  *
  * <p>Drop-ins see the JDK, the SPI and each other, but none of the server's other classes or
  * libraries. A plugin therefore brings its own libraries, in any version.
@@ -33,7 +34,7 @@ public final class DropIns implements ExtensionPlugin {
 
   private static final String SHARED = "io.cairn.spi.";
 
-  /** The plugins in a directory, and the jars that contain none. */
+  /** The plugins found in a directory, and the jars there that contain no plugin. */
   record Found(List<Installed> plugins, List<Path> libraries) {}
 
   @Override
@@ -63,8 +64,8 @@ public final class DropIns implements ExtensionPlugin {
     if (jars.isEmpty()) {
       return found;
     }
-    // The class loader stays open until the process exits, because parts load more classes from it
-    // later.
+    // The class loader stays open until the process exits, because plugins load more classes from
+    // it later.
     ClassLoader classes = new PluginClasses(jars.stream().map(DropIns::url).toArray(URL[]::new));
     for (Path jar : jars) {
       List<Plugin> plugins = listedIn(jar, classes);
@@ -83,7 +84,7 @@ public final class DropIns implements ExtensionPlugin {
 
   /** Reads the service files of one jar at a time, so that an error can name the jar. */
   private static List<Plugin> listedIn(Path jar, ClassLoader classes) {
-    // A class loader silently skips a jar that is damaged.
+    // Open the jar to detect damage, because a class loader silently skips a damaged jar.
     try (JarFile _ = new JarFile(jar.toFile());
         URLClassLoader one =
             new URLClassLoader(new URL[] {url(jar)}, classes) {
@@ -108,7 +109,8 @@ public final class DropIns implements ExtensionPlugin {
 
   private static List<Path> jars(Path directory) {
     List<Path> jars = new ArrayList<>();
-    // Archives from macOS have a hidden file '._NAME' for each file.
+    // Skip hidden files, because archives created on macOS contain a '._NAME' file for each real
+    // file.
     try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "[!.]*.jar")) {
       files.forEach(jars::add);
     } catch (IOException e) {
@@ -127,7 +129,8 @@ public final class DropIns implements ExtensionPlugin {
     }
   }
 
-  /** Takes the SPI from the server and everything else from the plugins or the JDK. */
+  /** A class loader that loads the SPI from the server, and all other classes from the plugin jars
+   * or the JDK. */
   private static final class PluginClasses extends URLClassLoader {
     PluginClasses(URL[] jars) {
       super("plugins", jars, ClassLoader.getPlatformClassLoader());

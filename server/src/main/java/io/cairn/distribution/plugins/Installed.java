@@ -48,7 +48,7 @@ public record Installed(
           Kind.ARCHIVE, ArchivePlugin.class,
           Kind.EXTENSION, ExtensionPlugin.class);
 
-  /** Checks a plugin of the distribution. */
+  /** Validates a plugin that is built into the distribution. */
   public static Installed builtIn(Plugin plugin) {
     Path jar = jarOf(plugin.getClass());
     return of(plugin, jar == null ? plugin.getClass().getName() : jar.toString(), false);
@@ -85,7 +85,8 @@ public record Installed(
   }
 
   /**
-   * The jar of a class, or null. The jar is found through a resource lookup, not through the code
+   * Returns the jar that contains a class, or null. The jar is found through a resource lookup, not
+   * through the code
    * source. For a class from the ahead-of-time cache, the code source names the jar's location at
    * build time.
    */
@@ -97,7 +98,7 @@ public record Installed(
         : null;
   }
 
-  /** This plugin under another name. */
+  /** Returns a copy of this record with a different plugin name. */
   public Installed named(String other) {
     return new Installed(other, plugin, descriptor, options, source, isDropIn);
   }
@@ -107,7 +108,8 @@ public record Installed(
     return descriptor.kind();
   }
 
-  /** The description for operators. It omits directories, because clients may read it. */
+  /** Returns the plugin's description for operators. Directory paths are omitted, because clients
+   * may also read the description. */
   public PluginRegistry.Entry entry() {
     return new PluginRegistry.Entry(
         descriptor,

@@ -50,12 +50,12 @@ public final class Plugins {
     }
   }
 
-  /** The plugins that a distribution lists. */
+  /** Creates an instance from the plugins that a distribution lists. */
   public static Plugins of(Collection<? extends Plugin> listed) {
     return new Plugins(listed.stream().map(Installed::builtIn), List.of());
   }
 
-  /** Finds the plugins that the jars of a class loader list. */
+  /** Finds the plugins that are declared as services in the class loader's jars. */
   public static List<Plugin> find(ClassLoader classes) {
     Map<Class<?>, ServiceLoader.Provider<? extends Plugin>> found = new LinkedHashMap<>();
     for (Class<? extends Plugin> service : List.of(Plugin.class, StorageBackend.class)) {
@@ -104,7 +104,7 @@ public final class Plugins {
     return all(kind).stream().anyMatch(each -> each.name().equals(name));
   }
 
-  /** The plugins among which an option chooses. */
+  /** Returns the plugins that can be selected for {@code choice}. */
   public List<Installed> candidates(Choice choice) {
     return all(choice.kind()).stream()
         .filter(each ->
@@ -126,7 +126,8 @@ public final class Plugins {
     return best.size() == 1 ? Optional.of(best.getFirst()) : Optional.empty();
   }
 
-  /** The candidate with this name, or the default if {@code name} is empty. */
+  /** Returns the plugin named {@code name} among the candidates for {@code choice}, or the default
+   * plugin if {@code name} is empty. */
   public Installed choose(Choice choice, String name) {
     List<Installed> candidates = candidates(choice);
     List<String> names = candidates.stream().map(Installed::name).toList();

@@ -10,7 +10,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Writes log lines to systemd's journal with the priority of their level, so that {@code journalctl
+ * Writes log lines to systemd's journal with the syslog priority that matches each line's log
+ * level, so that {@code journalctl
  * -p warning} works. Lines that the journal rejects go to {@code fallback}.
  */
 public final class JournalOutput extends OutputStream {

@@ -2,7 +2,7 @@
 package io.cairn.distribution.process;
 
 /**
- * Lifts restrictions that the JDK's TLS has and etcd's does not. Only system properties control
+ * Lifts TLS restrictions that the JDK imposes but etcd does not. Only system properties control
  * these restrictions. The properties apply to the whole JVM, so an embedded server does not set
  * them.
  */
@@ -15,7 +15,7 @@ public final class JsseSettings {
    */
   public static void apply() {
     // Disable SNI, because the JDK refuses a server name with an underscore. A member has only one
-    // certificate, so it does not need the name to choose one.
+    // certificate, so it does not need SNI to select a certificate.
     setUnlessSet("jdk.tls.server.disableExtensions", "server_name");
     // By default the JDK refuses chains of more than 8 client or 10 server certificates. The limit
     // of 32 KiB per handshake message still bounds memory use.

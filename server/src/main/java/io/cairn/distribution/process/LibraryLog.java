@@ -19,7 +19,7 @@ import java.util.logging.SimpleFormatter;
  * <p>Libraries log every broken connection at length. This handler therefore writes only their
  * warnings, unless the log level is debug. Operators cannot act on a client's HTTP/2 errors, such
  * as disconnecting before a response. These errors are logged at debug level even if gRPC reports
- * them as warnings. <b>Threads.</b> Any.
+ * them as warnings. <b>Threads.</b> Any thread may use this class.
  */
 public final class LibraryLog extends Handler {
   private final EventLog log;
@@ -69,7 +69,7 @@ public final class LibraryLog extends Handler {
 
   @Override
   public void flush() {
-    // The member's log does not buffer.
+    // There is nothing to flush, because the member's log does not buffer.
   }
 
   @Override

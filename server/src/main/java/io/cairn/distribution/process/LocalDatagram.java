@@ -14,7 +14,7 @@ import java.util.concurrent.locks.LockSupport;
  * JDK does not support Unix domain datagram sockets.
  */
 final class LocalDatagram {
-  /** The maximum number of attempts, which take two seconds in total. */
+  /** The maximum number of send attempts. Together, the attempts take two seconds. */
   private static final int ATTEMPTS_MAX = 40;
 
   private static final long PAUSE_NANOS = 50_000_000;

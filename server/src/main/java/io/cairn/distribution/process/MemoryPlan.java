@@ -10,7 +10,7 @@ import io.cairn.kernel.options.KernelOptions;
  * and gives the storage engine a quarter of the budget outside the heap.
  *
  * @param kernel the kernel's shares of the heap
- * @param unflushedBytes how much published state may wait for the engine
+ * @param unflushedBytes the limit on published state that has not been flushed to the engine
  * @param engineBytes the engine's caches and buffers
  * @param waitingBytes the limit on the total size of proposals that are waiting to be logged or
  *     applied. Further proposals are refused. Each proposal takes twice its size, because its
@@ -45,7 +45,7 @@ public record MemoryPlan(
    */
   private static final long PROCESS_BYTES = 96L << 20;
 
-  /** The approximate heap size of a client call, without its request. */
+  /** The approximate heap memory used by one client call, excluding the request itself. */
   private static final int CALL_BYTES = 1536;
 
   private static final int WAITING_PROPOSALS_MAX = 20_000;

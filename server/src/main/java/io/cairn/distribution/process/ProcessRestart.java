@@ -50,7 +50,8 @@ public final class ProcessRestart {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment path = arena.allocateFrom(program);
       MemorySegment arguments = arguments(commandLine, arena);
-      // The JDK leaves sockets and locked files open across exec.
+      // Mark the descriptors close-on-exec. The JDK would otherwise leave sockets and locked files
+      // open across exec.
       for (int descriptor : descriptors()) {
         var _ = (int) fcntl.invokeExact(descriptor, F_SETFD, FD_CLOEXEC);
       }

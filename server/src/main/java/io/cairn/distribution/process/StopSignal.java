@@ -25,8 +25,8 @@ public final class StopSignal {
   private static final int SIGTERM = 15;
 
   /**
-   * The signals to ignore, as etcd does. By default they would terminate the process, and log
-   * rotation tools send USR1.
+   * The signals that the server ignores, as etcd does. By default these signals terminate the
+   * process. Log rotation tools, for example, send USR1.
    */
   private static final List<String> IGNORED =
       List.of("USR1", "ALRM", "VTALRM", "PROF", "IO", "PWR");
@@ -58,8 +58,8 @@ public final class StopSignal {
   }
 
   /**
-   * Terminates the process by raising the signal that it has received. This has no effect if the
-   * process is PID 1.
+   * Terminates the process by re-raising the stop signal that was received. This has no effect if
+   * the process is PID 1.
    */
   public void raise() {
     int signal = received.join();
@@ -76,7 +76,8 @@ public final class StopSignal {
             received.complete(number);
           }
         };
-    // Background jobs started with '&' inherit SIGINT as ignored, and the JVM leaves it that way.
+    // A background job started with '&' ignores SIGINT, and the JVM installs no handler for an
+    // ignored signal. Restore the default action and try again.
     if (!handle(name, stop)) {
       restoreDefault(number);
       handle(name, stop);

@@ -24,7 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Sends the SDK's messages with the gRPC client that the server already has. Otherwise the SDK
+ * Sends the OpenTelemetry SDK's messages with the gRPC client that the server already has.
+ * Otherwise the SDK
  * would need another HTTP client.
  */
 final class CollectorConnection implements GrpcSender {
@@ -49,7 +50,7 @@ final class CollectorConnection implements GrpcSender {
   private final MethodDescriptor<byte[], byte[]> method;
   private final long timeoutNanos;
 
-  /** Creates a plaintext channel, which connects at the first message. */
+  /** Creates a plaintext channel, which connects when the first message is sent. */
   CollectorConnection(GrpcSenderConfig config) {
     this.channel =
         NettyChannelBuilder.forTarget(config.getEndpoint().getAuthority()).usePlaintext().build();

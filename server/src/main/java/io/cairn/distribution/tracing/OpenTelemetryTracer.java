@@ -33,7 +33,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends spans to a collector by OTLP, in batches. Names and attributes are etcd's, so that queries
+ * Sends spans to a collector by OTLP, in batches. Span names and attributes match etcd's, so that
+ * queries
  * written for etcd work.
  */
 @ThreadSafe

@@ -64,7 +64,8 @@ final class TracedSpan implements TracedRequest {
     }
   }
 
-  /** Null for requests that have no details. */
+  /** Returns a builder for a span that describes the request, or null if the request has no details
+   * to trace. */
   private @Nullable SpanBuilder describe(Object question) {
     return switch (question) {
       case RangeRequest range ->

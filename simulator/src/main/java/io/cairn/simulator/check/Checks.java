@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Runs all checkers on one history. */
 public final class Checks {
-  /** The highest clock rate of the fault model, relative to true time. */
+  /** The fastest rate at which a simulated clock may run, relative to true time. */
   private static final double CLOCK_RATE_MAX = 1.1;
 
   private Checks() {}
@@ -19,7 +19,8 @@ public final class Checks {
    * The result of the checks.
    *
    * @param violations the violations; empty if the history is correct
-   * @param components the search's verdict on each component; empty if there was no search
+   * @param components the search's verdict on each component (an independent group of keys); empty
+   * if there was no search
    */
   public record Found(List<Violation> violations, List<SearchCheck.Component> components) {}
 
@@ -49,8 +50,8 @@ public final class Checks {
     for (SearchCheck.Component component : components) {
       if (component.verdict() == SearchCheck.Verdict.VIOLATION) {
         String what = "no linearization exists for the operations on " + component.keys();
-        // The ordered check has more information, so the search must find an order for every
-        // history that the ordered check accepts.
+        // The ordered check knows the log, so it is stricter than the search. If the ordered check
+        // accepts a history, the search must also find a valid order.
         violations.add(
             new Violation(
                 "B", log.isEmpty() || orderedFound ? what : what + "; the checkers disagree"));

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("owner")
 final class KeyHistories {
   /**
-   * The state of a key, starting at a revision. The value is null if that revision deleted the key.
+   * The state of a key from {@code revision} until its next change. The value is null if that
+   * revision deleted the key.
    */
   private record Version(long revision, @Nullable KeyValue value) {}
 
@@ -38,7 +39,7 @@ final class KeyHistories {
     versions.add(new Version(revision, value));
   }
 
-  /** The state of a key at a revision, or null. */
+  /** Returns the key-value at a revision, or null if the key did not exist then. */
   @Nullable KeyValue valueAt(Bytes key, long at) {
     List<Version> versions = byKey.get(key);
     return versions == null ? null : valueAt(versions, at);
@@ -61,7 +62,7 @@ final class KeyHistories {
     return low == 0 ? null : versions.get(low - 1).value();
   }
 
-  /** The keys of a range that existed at a revision, in order. */
+  /** Returns the key-values in {@code range} as of revision {@code at}, in key order. */
   List<KeyValue> inRange(KeyRange range, long at) {
     List<KeyValue> found = new ArrayList<>();
     if (range.isVoid()) {

@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A possible state of a few keys at some moment, derived from the history alone. Revisions are
  * known only for operations that got a response. Instances are immutable; states that differ only
- * in the revision share cells.
+ * in the revision share their map of keys.
  */
 final class KeyState {
   static final KeyState EMPTY = new KeyState(new TreeMap<>(), 0, 0);
 
-  /** The modification revision is not known. */
+  /** Marks a modification revision that is not known. */
   private static final long UNKNOWN = -1;
 
   /**
@@ -47,10 +47,10 @@ final class KeyState {
    */
   record When(long known, long above, long upTo) {}
 
-  /** The keys that are present; never changed. */
+  /** Maps each existing key to its state. The map is never modified. */
   private final NavigableMap<Bytes, Cell> cells;
 
-  /** The sum of the hashes of all cells. */
+  /** The sum of the hashes of all entries in {@link #cells}. */
   private final long cellsPrint;
 
   /** The highest revision in any response so far. */
@@ -63,7 +63,7 @@ final class KeyState {
   }
 
   /**
-   * An existing key.
+   * The state of an existing key.
    *
    * @param modRevision {@link #UNKNOWN} if the put got no response
    * @param print a hash of the cell and its key
@@ -85,7 +85,7 @@ final class KeyState {
     }
   }
 
-  /** Distributes the bits of a number (the finalizer of SplitMix64). */
+  /** Mixes the bits of a number, using the SplitMix64 finalizer. */
   static long mix(long bits) {
     long z = bits + 0x9e3779b97f4a7c15L;
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
@@ -105,7 +105,8 @@ final class KeyState {
   }
 
   /**
-   * The possible states after {@code operation} takes effect now; none if it cannot.
+   * Returns the states that can result from applying {@code operation} to this state. The list is
+   * empty if the operation cannot take effect in this state.
    *
    * @param when the possible revisions
    */
@@ -188,7 +189,7 @@ final class KeyState {
           case VERSION -> cell.version();
           case CREATE -> cell.createRevision();
           case MOD -> cell.modRevision();
-          // The search skips components with leases.
+          // This value does not matter, because the search skips groups of keys that use leases.
           case LEASE -> 0;
           case VALUE, UNKNOWN -> UNKNOWN;
         };
@@ -230,10 +231,11 @@ final class KeyState {
     private final long knownRevision;
     private final SearchPruning searchPruning;
 
-    /** The exclusive lower bound for a change whose revision is unknown. */
+    /** If the revision of this change is unknown, it must be greater than this value. */
     private long above;
 
-    /** Shares the cells of the previous state until the first change. */
+    /** The keys as modified by this operation. The map is shared with the previous state, and
+     * copied on the first write. */
     private NavigableMap<Bytes, Cell> working;
 
     private long print;
@@ -259,7 +261,7 @@ final class KeyState {
       return new KeyState(working, print, Math.max(before.revision, knownRevision));
     }
 
-    /** Sets a key, or removes it. */
+    /** Sets a key, or removes the key if {@code cell} is null. */
     private void set(Bytes key, @Nullable Cell cell) {
       if (!changed) {
         working = new TreeMap<>(working);
@@ -347,7 +349,8 @@ final class KeyState {
       return this;
     }
 
-    /** Whether the response has the complete range at its revision. */
+    /** Whether the response to this request shows the complete key range, as of the response's
+     * revision. */
     private static boolean isPlain(RangeRequest range) {
       return range.revision() <= 0
           && range.limit() <= 0

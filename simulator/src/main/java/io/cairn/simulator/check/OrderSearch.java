@@ -51,7 +51,8 @@ final class OrderSearch {
     this.searchPruning = searchPruning;
   }
 
-  /** The search for an order of the operations of one component. */
+  /** Creates a search for a valid order of {@code operations}, which all belong to one independent
+   * group of keys. */
   static OrderSearch of(List<Judged> operations, SearchPruning searchPruning) {
     List<Node> nodes = new ArrayList<>();
     int certain = 0;
@@ -65,8 +66,8 @@ final class OrderSearch {
       nodes.add(call);
       certain += call.isCertain() ? 1 : 0;
     }
-    // At the same instant, calls sort before returns, so that two operations that meet at one point
-    // count as concurrent.
+    // If times are equal, calls sort before returns. An operation that starts exactly when another
+    // returns therefore counts as concurrent with it.
     nodes.sort(
         Comparator.comparingLong(Node::atNanos).thenComparingInt(node -> node.isCall ? 0 : 1));
     Node head = new Node(new Judged(EMPTY, Footprint.of(EMPTY.call())), null, searchPruning);
@@ -142,8 +143,8 @@ final class OrderSearch {
   }
 
   /**
-   * Returns the operations of {@code unknown} that affect the operations of {@code next}, directly
-   * or indirectly. The others can take effect later.
+   * Returns the operations in {@code unknown} that directly or indirectly affect an operation in
+   * {@code next}. The remaining operations can take effect later.
    */
   private static List<Node> relevant(List<Node> next, List<Node> unknown) {
     List<Node> mattering = new ArrayList<>(next);
@@ -155,7 +156,7 @@ final class OrderSearch {
     return unknown.stream().filter(node -> !rest.contains(node)).toList();
   }
 
-  /** Advances to the next choice that has not been visited; false if there is none. */
+  /** Advances the frame to its next unvisited choice. Returns false if there is none. */
   private boolean advance(Frame frame) {
     while (true) {
       if (frame.choice + 1 < frame.choices.size()) {
@@ -173,7 +174,7 @@ final class OrderSearch {
         continue;
       }
       KeyState after = frame.choices.get(frame.choice);
-      // An operation with unknown outcome that changes nothing need not be tried.
+      // Skip an operation if its outcome is unknown and it would change nothing.
       boolean idle = !frame.node().isCertain() && after.holdsTheSame(frame.before);
       if (!idle && seen.add(new Memo(done + frame.node().print, after.print()))) {
         return true;
@@ -188,8 +189,8 @@ final class OrderSearch {
   }
 
   /**
-   * Sorts the operations with an unknown outcome. Those that allow a completed operation to take
-   * effect next come first.
+   * Sorts the operations whose outcome is unknown. An operation sorts first if applying it lets a
+   * completed operation take effect next.
    */
   private void orderUnknownByUse(Frame frame) {
     List<Node> certain = frame.candidates.subList(0, frame.certain);
@@ -242,7 +243,8 @@ final class OrderSearch {
     /** A hash of the operation. The sum of such hashes identifies a set of operations. */
     final long print;
 
-    /** The revision from the response, or derived from other responses; 0 if unknown. */
+    /** The operation's revision, taken from its response or derived from other responses; 0 if
+     * unknown. */
     final long revision;
 
     /** The exclusive lower bound of the operation's revision, if the operation changes anything. */
@@ -252,7 +254,7 @@ final class OrderSearch {
     @Nullable Node previous;
     @Nullable Node next;
 
-    /** Creates the node for an operation's return, which only marks its time. */
+    /** Creates the node for an operation's return. This node only marks the return time. */
     Node(Judged one) {
       this.operation = one.operation();
       this.isCall = false;
@@ -326,7 +328,7 @@ final class OrderSearch {
    */
   private record Candidates(List<Node> nodes, int certain, long lowest) {}
 
-  /** A position of the search, and the choices that were tried there. */
+  /** A frame on the search stack: a state, and the choices that have been tried from that state. */
   private static final class Frame {
     final KeyState before;
     final List<Node> candidates;

@@ -53,7 +53,8 @@ public final class OrderedCheck {
   private final StoreModel model;
   private final List<Violation> violations = new ArrayList<>();
 
-  // The model's response and the log index of each operation. Neither map is iterated.
+  // These two maps hold each operation's expected response and log index. Neither map is iterated,
+  // so their order does not matter.
   private final Map<Long, Object> answers = new HashMap<>();
   private final Map<Long, Long> indexes = new HashMap<>();
 
@@ -75,7 +76,7 @@ public final class OrderedCheck {
 
   private final Timeline access = new Timeline();
 
-  /** One state of users and roles, in the product and in the model. */
+  /** One state of users and roles, as represented by the production code and by the model. */
   private record AccessState(AccessView product, Rights model) {}
 
   private OrderedCheck(long clusterId, List<LogEntry> log, List<Operation> operations) {
@@ -173,8 +174,8 @@ public final class OrderedCheck {
   }
 
   /**
-   * Checks that the product's permission check agrees with the model, because the replay relies on
-   * the product's check.
+   * Checks that the production code and the model make the same permission decision. This check is
+   * needed because the log replay uses the production code.
    */
   private void comparePermission(Operation operation) {
     io.cairn.spi.store.Operation request =

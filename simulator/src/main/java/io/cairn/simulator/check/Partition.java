@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Divides keys into components. Two keys are in one component if a chain of requests connects them.
+ * Divides keys into components. Two keys are in the same component if a request uses both, or if a
+ * chain of such requests connects them.
  */
 @OnLane("owner")
 final class Partition {
@@ -55,7 +56,8 @@ final class Partition {
     return root;
   }
 
-  /** Returns the component of a key that some request names. */
+  /** Returns the component that contains {@code key}. The key must appear in at least one request.
+   */
   int of(Bytes key) {
     return root(at(key));
   }

@@ -26,7 +26,8 @@ import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the decisions of Raft cores around a change of leader: D1 to D5 of docs/simulator.md.
+ * Checks the decisions of Raft cores around a change of leader: rules D1 to D5 in
+ * docs/simulator.md.
  *
  * <p>A wrong vote or an unconfirmed read does harm only if several other things go wrong at the
  * same time. These checks fail at the wrong decision itself. The checks see only the effects of
@@ -35,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("simulation")
 public final class RaftDecisions {
-  /** The last entry of a log. */
+  /** The term and index of a log's last entry. */
   private record Position(long term, long index) {
     boolean isBehind(Position other) {
       return term != other.term ? term < other.term : index < other.index;
@@ -57,13 +58,13 @@ public final class RaftDecisions {
     private Position last;
     private Configuration configuration;
 
-    /** Null before the first step. */
+    /** The member's Raft role; null before the core's first step. */
     private @Nullable RoleView role;
 
-    /** The first entry that the member appended as the leader of its term. */
+    /** The index of the first entry that the member appended after it became leader. */
     private long firstOfTerm;
 
-    /** The candidate that the member voted for, by term. */
+    /** Maps each term to the candidate that the member voted for. */
     private final Map<Long, Long> votes = new TreeMap<>();
 
     CoreProcess(Position last, Configuration configuration) {
@@ -92,7 +93,7 @@ public final class RaftDecisions {
   private long steps;
   private long commit;
 
-  /** Reports wrong decisions to {@code found}. */
+  /** Creates a checker that reports wrong decisions to {@code found}. */
   public RaftDecisions(Consumer<Violation> found) {
     this.found = found;
   }
@@ -107,7 +108,7 @@ public final class RaftDecisions {
     processes.put(member, new CoreProcess(last, recovered.configuration()));
   }
 
-  /** Checks the effects of one step of a core. */
+  /** Checks the effects that a Raft core produced in one step. */
   public void stepped(RaftCore core, Effects effects) {
     steps++;
     CoreProcess process = process(core.self());
@@ -148,7 +149,7 @@ public final class RaftDecisions {
             "D1",
             "the log of a candidate ends at %s, but it sends %s".formatted(process.last, request));
       }
-      // A member that has lost its term in a crash campaigns in that term again.
+      // A member may campaign twice in the same term, if it crashed before that term was durable.
       candidates.merge(
           new Campaign(header.from(), header.term()),
           claimed,
@@ -218,7 +219,8 @@ public final class RaftDecisions {
 
   /**
    * Checks the read index that a member returns. The index is safe only if a quorum was still in
-   * this member's term after the read started. Only a message can prove this condition.
+   * this member's term after the read started. Only messages from the members of that quorum can
+   * prove this.
    */
   public void readAnswered(long member, ReadStart start, long index) {
     CoreProcess process = processes.get(member);

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * An immutable model of users' permissions on keys. It shares no code with the product. Checker A
- * compares the model's decisions with the product's.
+ * An immutable model of users' permissions on keys. It shares no code with the server. {@link
+ * OrderedCheck} compares the model's decisions with the server's.
  */
 public final class Rights {
   /** The state of a new cluster. */
@@ -42,7 +42,7 @@ public final class Rights {
     this.grants = grants;
   }
 
-  /** The state after a request that was not refused. */
+  /** Returns the permissions that result from applying an accepted request. */
   Rights after(AuthRequest request) {
     boolean nextEnabled = enabled;
     List<Assignment> nextAssignments = new ArrayList<>(assignments);
@@ -100,8 +100,8 @@ public final class Rights {
   }
 
   /**
-   * Whether the user's grants cover a range. The first uncovered key can only be the start of the
-   * range or the end of a grant.
+   * Whether the user's grants cover a range. A gap can begin only at the start of the range or at
+   * the end of a grant, so only those keys need to be checked.
    */
   private boolean covers(String user, Permission.Kind kind, KeyRange range) {
     if (!enabled || assignments.contains(new Assignment(user, Users.ROOT))) {

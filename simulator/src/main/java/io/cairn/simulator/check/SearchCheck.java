@@ -24,7 +24,7 @@ import java.util.TreeMap;
  */
 @OnLane("owner")
 public final class SearchCheck {
-  /** The verdict on a component. */
+  /** The result of the search for one component, which is an independent group of keys. */
   public enum Verdict {
     /** A valid order exists. */
     OK,
@@ -37,7 +37,7 @@ public final class SearchCheck {
   }
 
   /**
-   * One component.
+   * A group of keys that is searched independently, and its verdict.
    *
    * @param keys its keys
    * @param operations how many operations touch it

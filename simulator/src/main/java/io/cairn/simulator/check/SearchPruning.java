@@ -43,10 +43,10 @@ import org.jspecify.annotations.Nullable;
 final class SearchPruning {
   private static final int HASHED_BYTES = 64;
 
-  /** A key as it was written by one operation. */
+  /** Identifies one write to a key by its modification revision. */
   private record Written(Bytes key, long modRevision) {}
 
-  /** A key from its creation to its deletion. */
+  /** Identifies one lifetime of a key, from its creation to its deletion. */
   private record Created(Bytes key, long createRevision) {}
 
   private record Valued(Bytes key, Bytes value) {
@@ -136,8 +136,8 @@ final class SearchPruning {
   }
 
   /**
-   * Returns the lowest free revision above {@code revision}. A revision is free if it may belong to
-   * an operation without a response.
+   * Returns the lowest free revision above {@code revision}. A revision is free if no acknowledged
+   * change has it, so an operation that got no response may have used it.
    */
   long nextFree(long revision) {
     return revision + 1 < Integer.MAX_VALUE ? taken.nextClearBit((int) revision + 1) : revision + 1;
@@ -164,14 +164,15 @@ final class SearchPruning {
     return pinned.getOrDefault(operation.number(), 0L);
   }
 
-  /** The version that a key must get at a revision, or 0 if no response shows that version. */
+  /** Returns the version that the write at {@code modRevision} must give the key, or 0 if no
+   * response shows that version. */
   long versionAt(Bytes key, long modRevision) {
     return versions.getOrDefault(new Written(key, modRevision), 0L);
   }
 
   /**
-   * Returns the next version of a key that a response shows after {@code revision}, or {@link
-   * Long#MAX_VALUE} if there is none. Only versions with this create revision are considered.
+   * Returns the key's first version after {@code revision} that appears in any response, or {@link
+   * Long#MAX_VALUE} if there is none. Only versions with the given create revision are considered.
    */
   long versionAfter(Bytes key, long createRevision, long revision) {
     NavigableMap<Long, Long> seen = versionsOf.get(new Created(key, createRevision));

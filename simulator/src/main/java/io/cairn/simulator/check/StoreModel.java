@@ -64,7 +64,7 @@ public final class StoreModel {
   private final KeyHistories keys = new KeyHistories();
   private final NavigableMap<Long, List<Watching.Event>> events = new TreeMap<>();
 
-  /** The events of each key, by revision. */
+  /** Maps each key to its events, grouped by revision. */
   private final Map<Bytes, NavigableMap<Long, List<Watching.Event>>> eventsByKey =
       new HashMap<>(); // This map is never iterated, so its order does not matter.
 
@@ -83,7 +83,7 @@ public final class StoreModel {
   /** The members with a NOSPACE alarm. */
   private final Set<Long> noSpace = new TreeSet<>();
 
-  /** The entry that most recently granted each lease ID. */
+  /** Maps each lease ID to the index of the entry that most recently granted it. */
   // This map is never iterated, so its order does not matter.
   private final Map<Long, Long> grants = new HashMap<>();
 
@@ -93,7 +93,7 @@ public final class StoreModel {
   // The events of the entry that is being applied. They belong to the next revision.
   private List<Watching.Event> changes = new ArrayList<>();
 
-  /** An empty store of a cluster. */
+  /** Creates a model of an empty store with the given cluster ID. */
   public StoreModel(long clusterId) {
     this.clusterId = clusterId;
   }
@@ -108,12 +108,12 @@ public final class StoreModel {
     return compactRevision;
   }
 
-  /** Users and roles; the result never changes. */
+  /** Returns an immutable view of the current users and roles. */
   public AccessView access() {
     return access.view();
   }
 
-  /** The independent model of the same permissions. */
+  /** Returns the model of users' permissions, which is independent of the production code. */
   public Rights rights() {
     return rights;
   }
@@ -123,14 +123,14 @@ public final class StoreModel {
     return Collections.unmodifiableMap(accessRows);
   }
 
-  /** The TTLs of the leases, by id. */
+  /** Returns a map from each lease ID to its TTL. */
   Map<Long, Long> leases() {
     return Collections.unmodifiableMap(leases);
   }
 
   /**
-   * Returns events by revision, in the order in which a watcher sees them. The result includes at
-   * least the revisions that concern the range.
+   * Returns events by revision, in the order in which a watcher sees them. The result includes
+   * every revision that changes a key in the range, and may include other revisions.
    */
   NavigableMap<Long, List<Watching.Event>> eventsNear(KeyRange range) {
     return range.isSingle()
@@ -138,7 +138,7 @@ public final class StoreModel {
         : events;
   }
 
-  /** Returns a response header without a term, which the model cannot know. */
+  /** Returns a response header. The term is omitted, because the model cannot know it. */
   private ResponseHeader header(long at) {
     return new ResponseHeader(clusterId, 0, at, 0);
   }
@@ -166,7 +166,7 @@ public final class StoreModel {
       case Command.Txn(TxnRequest txn) -> rejectionFor(txn, identity);
       case Command.LeaseRevoke(long id, long decidedInTerm, long _) ->
           decidedInTerm == 0 ? rejectionToWriteKeysOf(id, identity) : null;
-      // Automatic compaction has no user.
+      // Allow an anonymous compaction, because automatic compaction runs without a user.
       case Command.Compaction _ ->
           identity.equals(Identity.ANONYMOUS)
               ? null
@@ -192,7 +192,8 @@ public final class StoreModel {
     return refusal != null ? refusal : rejectionToAttach(operation, identity);
   }
 
-  /** A put that attaches a key to a lease needs permission to write all other keys of the lease. */
+  /** A put that attaches a key to a lease needs permission to write all other keys attached to that
+   * lease. */
   private @Nullable Reason rejectionToAttach(Operation operation, Identity identity) {
     return switch (operation) {
       case PutRequest put ->
@@ -484,7 +485,8 @@ public final class StoreModel {
     };
   }
 
-  /** Checks the operations of the chosen branches in order, as etcd does. */
+  /** Validates the operations in the transaction branches that will execute. As in etcd, they are
+   * validated in order. */
   private void checkChosen(TxnRequest txn) {
     List<Operation> chosen = new ArrayList<>();
     collectChosen(txn, chosen);

@@ -64,7 +64,8 @@ final class StreamCheck {
   }
 
   /**
-   * Whether a message may follow a fragment. Compaction may remove the rest of a revision; clients
+   * Whether a message may follow a fragment. A cancellation due to compaction is allowed, because
+   * compaction may remove the rest of a revision; clients
    * then drop the fragments that they have received.
    */
   private static boolean goesOnOrEnds(Said said) {

@@ -16,7 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine whose commits are checked against O4. The batch that commits an applied index must also
+ * An engine whose commits are checked against rule O4 in docs/simulator.md. The batch that commits
+ * an applied index must also
  * contain the term, the revision and the compact revision as of that entry, and every change to the
  * small tables. A record must be committed no later than its revision. This class also checks that
  * all engines agree on their replicated content as of each entry (I7). An engine that is receiving
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe // A simulation has only one thread.
 final class AuditedEngine implements ForwardingEngine {
-  /** The row that exists while a snapshot is being received. */
+  /** The key of a marker row that exists only while a snapshot is being received. */
   private static final Bytes RECEIVING = Bytes.utf8("receiving");
 
   private final StorageEngine engine;

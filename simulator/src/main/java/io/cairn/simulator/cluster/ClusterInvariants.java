@@ -39,7 +39,7 @@ public final class ClusterInvariants {
   private final CoverageCounters coverageCounters;
   private final List<Applied> log = new ArrayList<>();
 
-  /** The entries that checkers have asked for so far, decoded. */
+  /** A cache of the log entries that have been decoded for checkers so far. */
   private final List<LogEntry> decoded = new ArrayList<>();
 
   private final Map<Long, Long> leaders = new TreeMap<>();
@@ -72,7 +72,8 @@ public final class ClusterInvariants {
     operations.put(payload, operation);
   }
 
-  /** Checks that a member applies each index once, with the same entry as all other members. */
+  /** Checks that a member applies each index exactly once, and that all members apply the same
+   * entry at that index. */
   void applies(SimulatedMember member, CommittedEntry entry, boolean change) {
     check(
         entry.index() == member.lastApplied() + 1,
@@ -155,7 +156,7 @@ public final class ClusterInvariants {
                 .formatted(member, held, state.appliedIndex(), known));
   }
 
-  /** Checks the state that a member commits to its engine as of an entry. */
+  /** Checks the state that a member commits to its engine at applied index {@code applied}. */
   void stores(
       SimulatedMember member, long applied, long term, long revision, long compactRevision) {
     check(
@@ -187,7 +188,7 @@ public final class ClusterInvariants {
                 + applied);
   }
 
-  /** Checks that the small tables as of an entry are the same on all members. */
+  /** Checks that the small tables are the same on all members at applied index {@code applied}. */
   void stores(SimulatedMember member, long applied, String tables) {
     String known = smallTables.putIfAbsent(applied, tables);
     if (known != null) {
@@ -279,13 +280,13 @@ public final class ClusterInvariants {
     return log.size();
   }
 
-  /** The log as applied, with the operations that its entries belong to. */
+  /** Returns the applied log entries, each linked to the client operation that proposed it. */
   public List<LogEntry> log() {
     decode();
     return List.copyOf(decoded);
   }
 
-  /** An entry that a member has applied. */
+  /** Returns the entry at {@code index}, which some member must already have applied. */
   LogEntry entry(long index) {
     decode();
     return decoded.get((int) index - 1);

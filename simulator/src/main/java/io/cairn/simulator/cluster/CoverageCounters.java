@@ -22,7 +22,7 @@ public final class CoverageCounters {
     }
   }
 
-  /** The counts, by situation. */
+  /** Returns a map from each situation to the number of times it occurred. */
   public Map<String, Long> counts() {
     return counts;
   }

@@ -32,8 +32,9 @@ record ExitReason(String what, Throwable cause) {
   }
 
   /**
-   * Whether the member has detected that its data is incomplete. A late message that a leader sent
-   * to an earlier run can also reveal the loss.
+   * Whether the member has detected that its data is incomplete. Either peers have refused the
+   * member, or the loss was revealed by a delayed message that a leader sent before the member
+   * restarted.
    */
   boolean hasDetectedLoss() {
     return isRefusedByOthers()

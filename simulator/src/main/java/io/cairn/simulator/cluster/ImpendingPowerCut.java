@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("simulation")
 final class ImpendingPowerCut {
-  /** How long to wait for a disk operation. */
+  /** How long a planned power failure waits for a disk operation. */
   private static final long PATIENCE_NANOS = 400_000_000;
 
   private final EventQueue queue;

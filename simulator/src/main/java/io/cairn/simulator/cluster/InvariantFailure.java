@@ -7,7 +7,8 @@ public final class InvariantFailure extends Error {
 
   private final String invariant;
 
-  /** Names the invariant, such as {@code I1}, and what was seen. */
+  /** Creates a failure from the invariant's name, such as {@code I1}, and a description of what was
+   * observed. */
   public InvariantFailure(String invariant, String what) {
     super(invariant + ": " + what);
     this.invariant = invariant;

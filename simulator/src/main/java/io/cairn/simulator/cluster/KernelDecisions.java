@@ -18,11 +18,12 @@ import java.util.stream.Stream;
 public final class KernelDecisions {
   private final SimulatedCluster cluster;
 
-  /** For each member, the request time of the newest read index that the member has received. */
+  /** Maps each member to the time at which it requested the newest read index that it has received.
+   */
   private final Map<Long, Long> confirmed = new TreeMap<>();
 
   /**
-   * The request time of the newest read index that a lessor has received. A lessor is a member that
+   * The time of the newest successful read index request by a lessor. A lessor is a member that
    * is entitled to renew leases.
    */
   private long lessorConfirmed;

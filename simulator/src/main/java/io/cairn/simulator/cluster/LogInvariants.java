@@ -26,7 +26,8 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
- * Checks the invariants I2, I3 and I6, and the shell's obligations O1 to O3. This class observes
+ * Checks the invariants I2, I3 and I6, and the obligations O1 to O3 of the code that drives the
+ * Raft core. This class observes
  * the effects of all Raft cores, the data that becomes durable, and the messages that are sent.
  * docs/simulator.md defines the names.
  */
@@ -58,7 +59,7 @@ public final class LogInvariants {
     }
   }
 
-  /** The observer of a member from its first start on. */
+  /** Creates the log observer for a member. The observer lasts across all the member's restarts. */
   Watched watch(SimulatedMember member) {
     Watched watched = new Watched(member);
     members.put(member.id(), watched);
@@ -84,20 +85,21 @@ public final class LogInvariants {
      */
     private final ModelLog promised = new ModelLog();
 
-    /** The restart counts of other members that this member has durably recorded. */
+    /** Maps each peer to its restart count, as durably recorded by this member. */
     private final Map<Long, Long> boots = new TreeMap<>();
 
     private HardState durableState = HardState.INITIAL;
 
     /**
-     * The configuration as of the member's last step. It binds each member to its data directory.
+     * The cluster configuration as of this member's last Raft step. The configuration also records
+     * which data directory belongs to each member.
      */
     private Configuration configuration = Configuration.EMPTY;
 
     /** Whether the consensus engine supports observers. If it does not, nothing is checked. */
     private boolean seen;
 
-    // The entries appended in the current run.
+    // The entries appended since the member's process last started.
     private final ModelLog appended = new ModelLog();
     private final Deque<Persist> pending = new ArrayDeque<>();
     private final Deque<Sync> syncs = new ArrayDeque<>();
@@ -195,8 +197,8 @@ public final class LogInvariants {
               || found.vote() == durableState.vote(),
           "I14",
           () -> member + " has forgotten its vote in " + durableState + ", it found " + found);
-      // If a log entry conflicts with a committed entry, the rest of this log can never be
-      // committed.
+      // If an entry conflicts with a committed entry, the entries after it can never be committed,
+      // so they need not be recovered.
       long upTo = conflictsWith(recovered) ? recovered.applied() : durable.last();
       for (Persist persist : pending) {
         if (persist.snapshot() != null) {
@@ -324,8 +326,8 @@ public final class LogInvariants {
           token <= askedToken,
           "O2",
           () -> member + " syncs a persist that was not issued: " + token);
-      // If the sync takes effect only when it completes, a power failure can lose the data until
-      // then.
+      // Some simulated syncs take effect only when they complete. Until then, a power failure can
+      // lose the data.
       syncs.add(new Sync(token, member.life().isInvisible() ? queue.now() : Long.MIN_VALUE));
       settle();
     }

@@ -64,7 +64,7 @@ final class ObservedConsensus implements Consensus {
     consensus.propose(proposal);
   }
 
-  /** D8: a lease expires by the decision of a leader that has applied an entry of its own term. */
+  /** D8: only a leader that has applied an entry from its own term may expire a lease. */
   private void checkExpiry(Command.LeaseRevoke revoke) {
     long term = revoke.decidedInTerm();
     // A fail point may delay the proposal until the member no longer leads.
@@ -110,7 +110,7 @@ final class ObservedConsensus implements Consensus {
     return index;
   }
 
-  /** Returns the callback that receives the read index of a read that starts now. */
+  /** Records that a read starts now, and returns the callback that receives its read index. */
   private LongConsumer readStarts() {
     RaftDecisions.ReadStart start = cluster.raftDecisions().readStarts();
     long askedAt = cluster.kernelDecisions().now();

@@ -10,10 +10,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Tracks the members that rejoin under new ids, and checks R1 and R2. */
+/** Tracks the members that rejoin under new ids, and checks rules R1 and R2 in docs/simulator.md.
+ */
 @OnLane("simulation")
 public final class Rejoins {
-  /** New ids count from here, so that traces are easy to read. */
+  /** The first ID given to a rejoining member. IDs are sequential, so that traces are easy to read.
+   */
   private static final long FIRST_ID = 1_000;
 
   private final SimulatedCluster cluster;
@@ -21,7 +23,7 @@ public final class Rejoins {
   /** Maps the id of a former member to the member that has taken over its machine. */
   private final Map<Long, SimulatedMember> successors = new TreeMap<>();
 
-  /** The damaged members whose other faults have ended. */
+  /** The damaged members for which the simulator has stopped injecting other faults. */
   private final Set<Long> repaired = new TreeSet<>();
 
   private long nextId = FIRST_ID;
@@ -32,17 +34,17 @@ public final class Rejoins {
     this.cluster = cluster;
   }
 
-  /** Gives all members the option {@code --auto-rejoin}. It must be called before they start. */
+  /** Enables {@code --auto-rejoin} on all members. Call this method before the members start. */
   public void enable() {
     isEnabled = true;
   }
 
-  /** Whether the members have the option. */
+  /** Whether {@code --auto-rejoin} is enabled on the members. */
   public boolean isEnabled() {
     return isEnabled;
   }
 
-  /** Stops crashing callers and leaders in the middle of a join. */
+  /** Stops injecting crashes into joining members and leaders during a join. */
   public void endFaults() {
     areFaultsOver = true;
   }
@@ -91,7 +93,7 @@ public final class Rejoins {
         && damaged.stream().noneMatch(SimulatedMember::isRolledBack);
   }
 
-  /** The started members of the newest configuration. */
+  /** Returns the simulated members that are voters or learners in the newest configuration. */
   List<SimulatedMember> listCurrent() {
     Configuration newest = cluster.invariants().configuration();
     return cluster.members().values().stream()

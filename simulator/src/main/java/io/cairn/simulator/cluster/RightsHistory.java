@@ -17,7 +17,7 @@ import java.util.TreeMap;
 public final class RightsHistory {
   private final ClusterInvariants invariants;
 
-  /** A model that receives only the commands of access control. */
+  /** A store model to which only access control commands are applied. */
   private final StoreModel model = new StoreModel(SimulatedCluster.CLUSTER_ID);
 
   private final NavigableMap<Long, Rights> changes = new TreeMap<>(Map.of(0L, Rights.NONE));
@@ -27,7 +27,8 @@ public final class RightsHistory {
     this.invariants = invariants;
   }
 
-  /** All permissions that were in effect from one applied index to another, both inclusive. */
+  /** Returns every permission state that was in effect between the applied indexes {@code from} and
+   * {@code to}, inclusive. */
   public Collection<Rights> between(long from, long to) {
     while (replayed < to) {
       LogEntry entry = invariants.entry(++replayed);

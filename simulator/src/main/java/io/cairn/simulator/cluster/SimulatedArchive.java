@@ -39,7 +39,7 @@ public final class SimulatedArchive {
     store.inject((step, _) -> misbehave(step));
   }
 
-  /** The options for one run of a member. */
+  /** Returns the archive options for one process of a member. */
   ArchiveOptions options() {
     return new ArchiveOptions(
         store,
@@ -50,12 +50,12 @@ public final class SimulatedArchive {
         false);
   }
 
-  /** Ends the faults. */
+  /** Stops injecting faults into the object store. */
   public void heal() {
     store.heal();
   }
 
-  /** A reader for each timeline. */
+  /** Opens a reader for each timeline in the archive. */
   public List<ArchiveReader> readers() {
     try {
       List<ArchiveReader> readers = new ArrayList<>();

@@ -82,7 +82,7 @@ public final class SimulatedCluster {
     return member;
   }
 
-  /** The clock and the future events. */
+  /** The event queue, which holds the simulated clock and the scheduled events. */
   public EventQueue queue() {
     return queue;
   }
@@ -92,7 +92,7 @@ public final class SimulatedCluster {
     return network;
   }
 
-  /** The surroundings of a log that the members share. */
+  /** The simulated environment of the shared log, for members that use one. */
   public SimulatedOutside outside() {
     return outside;
   }
@@ -102,42 +102,42 @@ public final class SimulatedCluster {
     return invariants;
   }
 
-  /** The observer of logs. */
+  /** The checker of the members' Raft logs. */
   LogInvariants logs() {
     return logs;
   }
 
-  /** The observer of the decisions of all cores. */
+  /** The checker for the decisions that the Raft cores make. */
   RaftDecisions raftDecisions() {
     return raftDecisions;
   }
 
-  /** The observer of the decisions of all kernels. */
+  /** The checker for the decisions that the kernels make. */
   public KernelDecisions kernelDecisions() {
     return kernelDecisions;
   }
 
-  /** The members that return under new ids. */
+  /** The tracker of members that rejoin under new IDs. */
   public Rejoins rejoins() {
     return rejoins;
   }
 
-  /** The permissions of users, as the log defines them. */
+  /** The history of users' permissions, derived from the log. */
   public RightsHistory rights() {
     return rights;
   }
 
-  /** The counters of situations. */
+  /** The counters that record how often each rare situation occurred. */
   public CoverageCounters reached() {
     return coverageCounters;
   }
 
-  /** The sizes of this cluster. */
+  /** The size and timing settings of this cluster's members. */
   public Knobs knobs() {
     return knobs;
   }
 
-  /** Creates the consensus for each run of each member. */
+  /** Returns the fixture that creates a consensus engine each time a member starts. */
   ConsensusFixture consensus() {
     return consensus;
   }
@@ -168,7 +168,8 @@ public final class SimulatedCluster {
   }
 
   /**
-   * The other members that have durably recorded a start of {@code member} later than {@code boot}.
+   * Returns the peers that have durably recorded a restart count greater than {@code boot} for
+   * {@code member}.
    */
   List<SimulatedMember> witnesses(SimulatedMember member, long boot) {
     return members.values().stream()
@@ -176,7 +177,7 @@ public final class SimulatedCluster {
         .toList();
   }
 
-  /** Compacts everything through the leader, if there is one. */
+  /** Asks the leader, if there is one, to compact the history up to its current revision. */
   void compact() {
     SimulatedMember leader = leader();
     if (leader != null) {
@@ -208,7 +209,7 @@ public final class SimulatedCluster {
     return Optional.ofNullable(archive);
   }
 
-  /** The leader of the newest term that has one, or null. */
+  /** Returns the leader with the highest term, or null if there is no leader. */
   public @Nullable SimulatedMember leader() {
     @Nullable SimulatedMember leader = null;
     long term = 0;

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("simulation")
 final class SimulatedDirectory {
-  /** Once a segment has this size, its later records prove that its first records were durable. */
+  /** The segment size above which the segment's first records are known to be durable, because
+   * later records follow them. */
   private static final int COVERED_BYTES = 4_000;
 
   private final String name;
@@ -34,12 +35,13 @@ final class SimulatedDirectory {
   private final Storage storage;
   private final SimulatedDisk disk;
 
-  /** The engines by directory. An engine is ignored if its directory does not exist on the disk. */
+  /** Holds the storage engine for each engine directory. An engine is ignored if its directory does
+   * not exist on the disk. */
   private Engines engines;
 
   private @Nullable Copy copy;
 
-  /** The engines that the running process has opened, by directory. */
+  /** Maps each directory to the engine that the running process has opened there. */
   private final Map<String, StorageEngine> open = new TreeMap<>();
 
   private boolean damaged;
@@ -53,7 +55,7 @@ final class SimulatedDirectory {
   private boolean remembersRefusal;
 
   /**
-   * The content at one moment.
+   * A point-in-time copy of the data directory.
    *
    * @param boot the restart count
    */
@@ -121,7 +123,8 @@ final class SimulatedDirectory {
     return engines.processDied(rng);
   }
 
-  /** The engine that the running process has opened in a directory, without any observer. */
+  /** Returns the engine that the running process has opened in a directory, without the wrappers
+   * that observe it. */
   StorageEngine openedEngine(String directory) {
     return Objects.requireNonNull(open.get(directory));
   }
@@ -158,7 +161,7 @@ final class SimulatedDirectory {
     engines = storage.onNewDisk(queue, Tables.ALL);
   }
 
-  /** Copies the directory. */
+  /** Saves a copy of the directory for a later {@link #rollBack}. */
   void copyAway() {
     copy = new Copy(disk.copy(), engines.copy(), boot());
   }
@@ -171,12 +174,13 @@ final class SimulatedDirectory {
     }
   }
 
-  /** The restart count of the copy; 0 if there is none. */
+  /** Returns the restart count stored in the saved copy of the directory, or 0 if there is no copy.
+   */
   long bootOfCopy() {
     return copy == null ? 0 : copy.boot();
   }
 
-  /** Restores the copy. */
+  /** Replaces the directory with its saved copy. */
   void rollBack() {
     Copy older = copy;
     if (older == null) {
@@ -189,7 +193,8 @@ final class SimulatedDirectory {
     engines = older.engines().copy();
   }
 
-  /** Whether only other members can detect that the directory is an older copy. */
+  /** Whether the directory was rolled back to an older copy, and only other members can detect the
+   * rollback. */
   boolean needsWitness() {
     return rolledBack && !remembersRefusal;
   }
@@ -207,7 +212,7 @@ final class SimulatedDirectory {
     return rolledBack;
   }
 
-  /** Whether durable bytes have changed. */
+  /** Whether an injected fault has altered durable data. */
   boolean isDamaged() {
     return damaged;
   }

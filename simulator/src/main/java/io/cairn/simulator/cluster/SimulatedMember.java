@@ -28,8 +28,7 @@ public final class SimulatedMember {
   private static final int COMPACTED_WITHIN_NANOS = 3_000_000;
 
   /**
-   * After a member is refused, the refusing members may be crashed. This is the maximum delay of
-   * that crash.
+   * The maximum delay before the simulator crashes the peers that have just refused this member.
    */
   private static final int WITNESS_DIES_WITHIN_NANOS = 2_000_000;
 
@@ -52,7 +51,7 @@ public final class SimulatedMember {
   private long boots;
   private MemberLife.Machine machine = MemberLife.Machine.HEALTHY;
 
-  // The current run.
+  // The member's current process.
   private @Nullable MemberLife life;
   private @Nullable Kernel kernel;
   private @Nullable Consensus consensus;
@@ -280,7 +279,8 @@ public final class SimulatedMember {
     return rebuild;
   }
 
-  /** Whether {@code process} is the member's latest process, and has not been cleaned up. */
+  /** Whether {@code process} is the member's latest process, and the simulator has not cleaned it
+   * up yet. */
   boolean runs(MemberLife process) {
     return life == process;
   }
@@ -381,7 +381,7 @@ public final class SimulatedMember {
         });
   }
 
-  /** Ends all faults of the member, and starts it unless it was removed. */
+  /** Stops all faults injected into the member, and starts the member unless it was removed. */
   public void repair() {
     disk().health(SimulatedDisk.Health.GOOD);
     disk().room(-1);
@@ -522,8 +522,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * Calls the member as a client's connection would. {@code operation} is 0 if the call is not in
-   * the history.
+   * Runs {@code call} in the member's process, as if it came from a client connection. {@code
+   * operation} is the call's number in the recorded history, or 0 if the call is not recorded.
    */
   public void call(long operation, Runnable call) {
     life()

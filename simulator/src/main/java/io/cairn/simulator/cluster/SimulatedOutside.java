@@ -8,7 +8,8 @@ import io.cairn.virtualtime.EventQueue;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The simulated environment of a shared log. The log and the members share one fault phase. */
+/** The simulated environment of a shared log. Faults are injected into the log and into the members
+ * during the same phase of the simulation. */
 @OnLane("simulation")
 public final class SimulatedOutside implements SharedSurroundings {
   private final EventQueue queue;
@@ -21,12 +22,12 @@ public final class SimulatedOutside implements SharedSurroundings {
     this.rng = rng;
   }
 
-  /** Begins or ends the random faults of the log. */
+  /** Enables or disables random faults in the shared log. */
   public void allowFaults(boolean allowed) {
     faults = allowed;
   }
 
-  /** Disconnects a member from the log, or reconnects the member. */
+  /** Disconnects a member from the shared log, or reconnects the member. */
   public void cutOff(long member, boolean isCut) {
     if (isCut) {
       cutOff.add(member);

@@ -42,7 +42,7 @@ final class SimulatedRebuild {
   private final SimulatedDirectory directory;
   private final Rng rng;
 
-  // These belong to the latest process.
+  // The following fields belong to the member's latest process.
   private @Nullable EngineDirectories engines;
   private @Nullable EngineRebuild rebuild;
   private boolean isPossible;
@@ -67,7 +67,8 @@ final class SimulatedRebuild {
     this.rng = rng;
   }
 
-  /** Flips a bit in a record if the member is up, and otherwise deletes its engine. */
+  /** Damages the member's engine. If the member is up, this flips a bit in a record; otherwise it
+   * deletes the engine. */
   boolean spoil(int perMille) {
     if (engines == null || !isPossible) {
       return false;
@@ -173,7 +174,7 @@ final class SimulatedRebuild {
   /** Called before the kernel starts. */
   void opened(Kernel kernel) {
     if (isPossible) {
-      // The injected damage fails a checksum, so no member diverges.
+      // A checksum always detects the injected damage, so no member's data can diverge.
       kernel.enableRebuild(() -> hasFoundDamage = true, _ -> {});
     }
     if (wasSpoiled) {
@@ -232,7 +233,8 @@ final class SimulatedRebuild {
   }
 
   /**
-   * The engines used while a snapshot is fetched. This class often cuts the power while the new
+   * Wraps the member's engines while a snapshot is fetched. The wrapper often cuts the power while
+   * the new
    * engine is being activated.
    */
   @ThreadSafe // A simulation has only one thread.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Obtains a new id for one member whose log is lost, as a server does. This class also crashes
- * callers and leaders between the steps of a join.
+ * joining members and leaders between the steps of a join.
  */
 @OnLane("simulation")
 final class SimulatedRejoin {
@@ -128,7 +128,7 @@ final class SimulatedRejoin {
     }
   }
 
-  /** Called when a process has exited for a reason that a fault explains. */
+  /** Called when a process has exited because of an injected fault. */
   void exited(ExitReason reason) {
     boolean isLost =
         reason.isRefusedByOthers()

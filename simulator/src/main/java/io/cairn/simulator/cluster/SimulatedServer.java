@@ -46,8 +46,8 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   private static final int CACHE_BYTES_MIN = 6 << 10;
 
   /**
-   * The highest memory limit of the secondary cache. At a reduced scale, each shard then holds from
-   * zero to many segments, depending on the limit.
+   * The upper bound for the secondary cache's random memory limit. With the simulator's scaled-down
+   * sizes, limits up to this bound give each shard anywhere from zero to many segments.
    */
   private static final int SPARE_BYTES_MAX = 1 << 20;
 
@@ -57,7 +57,7 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   private static final long CONTENT_COMPARISON_NANOS = TimeUnit.MINUTES.toNanos(15);
 
   /**
-   * The start of one run of a member.
+   * The parameters for starting one process of a member.
    *
    * @param identity the identity stored in the member's directory
    * @param joined the member list that the operator supplied when the member joined; empty for an
@@ -140,7 +140,8 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
     };
   }
 
-  /** One member in three compacts automatically while it leads. */
+  /** Chooses a random retention policy. One member in three compacts automatically while it is the
+   * leader. */
   private static KernelOptions.Retention retention(Rng dice) {
     return switch (dice.below(6)) {
       case 0 -> new KernelOptions.Retention.Revisions(RETAINED_REVISIONS);

@@ -26,7 +26,7 @@ final class SmallTables {
   /** The cached result of {@link #toString}; empty after a change. */
   private String text = "";
 
-  /** The rows, by table name and key. */
+  /** Maps each table name to that table's rows, sorted by key. */
   private final TreeMap<String, TreeMap<Bytes, Bytes>> content = new TreeMap<>();
 
   /** Reads all tables again. */
@@ -42,7 +42,7 @@ final class SmallTables {
     }
   }
 
-  /** Applies a change, if it concerns these tables. */
+  /** Applies a mutation if it affects one of the small tables. */
   void follow(Mutation mutation) {
     if (!SMALL.contains(mutation.table())) {
       return;
@@ -64,7 +64,8 @@ final class SmallTables {
     return content.computeIfAbsent(table.name(), _ -> new TreeMap<>());
   }
 
-  /** Returns equal strings for equal content. */
+  /** Returns a canonical string for the tables' content, so that equal content gives equal strings.
+   */
   @Override
   public String toString() {
     if (text.isEmpty()) {

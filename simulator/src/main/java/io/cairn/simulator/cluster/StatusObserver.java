@@ -13,10 +13,11 @@ final class StatusObserver {
   private final SimulatedCluster cluster;
   private final SimulatedMember member;
 
-  /** The last status of the current run. */
+  /** The last status that the member's current process reported. */
   private @Nullable ConsensusStatus last;
 
-  /** The index up to which leaders have relied on this member's log, over all its runs. */
+  /** The highest index up to which a leader has relied on this member's log. The value is kept
+   * across the member's restarts. */
   private long acknowledged;
 
   StatusObserver(SimulatedCluster cluster, SimulatedMember member) {
@@ -24,7 +25,7 @@ final class StatusObserver {
     this.member = member;
   }
 
-  /** Resets the observer for a new run. */
+  /** Resets the observer when the member starts a new process. */
   void begins() {
     last = null;
   }
@@ -46,7 +47,7 @@ final class StatusObserver {
     }
   }
 
-  /** Checks the fields that the member logged after reading its log. */
+  /** Checks the fields of the log message that the member writes after recovering its Raft log. */
   void recovered(EventLog.Field... fields) {
     for (EventLog.Field field : fields) {
       if (field.name().equals("last-index") && field.value() instanceof Long index) {

@@ -61,7 +61,7 @@ public final class CairnSim {
   private static final int WATCHING_CLIENTS = 800;
   private static final long STATES_MAX = 500_000;
 
-  /** The interval of progress reports in a long batch. */
+  /** The interval between progress reports during a long batch of simulations. */
   private static final long PROGRESS_NANOS = 300_000_000_000L;
 
   private final PrintStream out;
@@ -261,7 +261,8 @@ public final class CairnSim {
 
   private int hunt(long from, long to) {
     for (long seed = from; seed <= to; seed++) {
-      // Bare Raft cores take only a small part of a seed's run time, so they are tried first.
+      // Simulate the Raft cores on their own first, because that is much faster than simulating
+      // complete members.
       if (seed - from < CORE_SEEDS) {
         try {
           RandomCluster.playSome(seed);

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The consensus and storage implementations that the command line selects. The options are those of
- * the conformance kits.
+ * The consensus and storage implementations that the command line selects. The conformance kits
+ * accept the same options.
  *
  * @param words the rest of the command
- * @param others the chosen parts, if any
+ * @param others the selected implementations, if any
  */
 record ChosenParts(List<String> words, Optional<Parts> others) {
   private static final String JAR = "--jar";
@@ -29,9 +29,9 @@ record ChosenParts(List<String> words, Optional<Parts> others) {
   private static final String FIXTURE = "--fixture";
 
   /**
-   * Takes the options out of a command.
+   * Extracts the consensus and storage options from a command line.
    *
-   * @throws IllegalArgumentException if an option names a part that is not available
+   * @throws IllegalArgumentException if an option names an implementation that is not available
    */
   static ChosenParts parse(List<String> words) {
     List<String> left = new ArrayList<>();
@@ -71,7 +71,8 @@ record ChosenParts(List<String> words, Optional<Parts> others) {
     return Optional.of(parts);
   }
 
-  /** The named backends, or all of them if none is named. */
+  /** Returns the backends that the options name, or all available backends if the options name
+   * none. */
   private static StorageBackend[] backends(Options options) throws CannotRunException {
     if (options.list(JAR).isEmpty()) {
       throw new CannotRunException(
@@ -89,7 +90,8 @@ record ChosenParts(List<String> words, Optional<Parts> others) {
     return backends.toArray(StorageBackend[]::new);
   }
 
-  /** Whether members use Cairn's own parts. Some situations occur only with these parts. */
+  /** Whether members use the default consensus and storage implementations. Some counted situations
+   * occur only with those implementations. */
   boolean areOfCairn() {
     return others.isEmpty();
   }

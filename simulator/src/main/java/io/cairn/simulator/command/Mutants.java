@@ -27,7 +27,7 @@ import javax.tools.ToolProvider;
  * separate process.
  */
 final class Mutants {
-  /** Bugs that need at most this many seeds are tried in normal runs. */
+  /** A normal run tries only the planted bugs that must be found within this many seeds. */
   private static final int CHEAP_SEEDS = 500;
 
   /**
@@ -120,7 +120,7 @@ final class Mutants {
     return chosen;
   }
 
-  /** The commit of the sources, or an empty string if there is none. */
+  /** Returns the Git commit that is checked out, or an empty string if there is none. */
   private String commit() throws IOException {
     Path git = root.resolve(".git");
     if (Files.isRegularFile(git)) {
@@ -176,7 +176,8 @@ final class Mutants {
     return mutants;
   }
 
-  /** The number in the line with this prefix, or 0. */
+  /** Parses the number from the line that starts with {@code beginning}. Returns 0 if there is no
+   * such line. */
   private static int number(List<String> lines, String beginning) {
     return lines.stream()
         .filter(line -> line.startsWith(beginning))
@@ -220,7 +221,8 @@ final class Mutants {
     return classes;
   }
 
-  /** Returns the patched content of each file that a patch changes, by path. */
+  /** Applies the patch in memory. Returns a map from each changed file's path to its new content.
+   */
   private Map<String, String> apply(Mutant mutant) throws IOException {
     Map<String, String> texts = new TreeMap<>();
     String path = "";

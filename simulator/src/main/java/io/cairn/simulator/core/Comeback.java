@@ -36,7 +36,7 @@ final class Comeback {
     this.dice = dice;
   }
 
-  /** Plays the sequence as far as the state of the cluster allows. */
+  /** Runs the re-election scenario as far as the cluster's state allows. */
   void play() {
     List<CoreMember> all = List.copyOf(cluster.members.values());
     CoreMember first = leaderAmong(all);
@@ -89,7 +89,8 @@ final class Comeback {
   }
 
   /**
-   * Advances time for a fully connected group until it has a leader of a later term.
+   * Advances time for a fully connected group until the group elects a leader in a term greater
+   * than {@code after}.
    *
    * @param wanted the member that should lead, or null for any
    */

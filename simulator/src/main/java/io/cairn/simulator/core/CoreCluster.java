@@ -36,7 +36,7 @@ final class CoreCluster {
     wantedSnapshots.addAll(other.wantedSnapshots);
   }
 
-  /** An independent copy of the cluster; only the counters of situations are shared. */
+  /** Returns an independent copy of the cluster. Only the coverage counters are shared. */
   CoreCluster copy(Rng rng) {
     return new CoreCluster(this, rng);
   }

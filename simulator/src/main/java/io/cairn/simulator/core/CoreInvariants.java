@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Invariants that must hold after every step, checked with access to all members and their disks.
- * The numbers are those of docs/simulator.md.
+ * The invariants are numbered as in docs/simulator.md.
  */
 final class CoreInvariants {
   private final CoreCluster cluster;
@@ -33,7 +33,7 @@ final class CoreInvariants {
   private final TreeMap<String, Long> precedingTerms = new TreeMap<>();
   private final TreeMap<Long, Entry> committed = new TreeMap<>();
 
-  /** The term of the leader that first committed the entry at each index. */
+  /** Maps each log index to the term of the leader that first committed that entry. */
   private final TreeMap<Long, Long> committedIn = new TreeMap<>();
 
   private final TreeMap<String, Long> readsBegun = new TreeMap<>();
@@ -42,7 +42,8 @@ final class CoreInvariants {
   private long acknowledged;
 
   /**
-   * The checker of Raft decisions; null in a copy. The checker depends on the order of earlier
+   * The checker of Raft decisions; null in a copied cluster. The checker depends on the order of
+   * earlier
    * steps, and would therefore keep the explorer from recognizing equal states.
    */
   private @Nullable RaftDecisions decisions;
@@ -60,7 +61,7 @@ final class CoreInvariants {
     this.reached = reached;
   }
 
-  /** Returns a checker for a copy of the cluster. The counters of situations are shared. */
+  /** Returns a checker for a copy of the cluster. The coverage counters are shared. */
   CoreInvariants copy(CoreCluster other) {
     CoreInvariants copy = new CoreInvariants(other, reached);
     copy.leaders.putAll(leaders);
@@ -75,7 +76,7 @@ final class CoreInvariants {
     return copy;
   }
 
-  /** The observations so far that later checks depend on. */
+  /** Returns the recorded observations on which later checks depend. */
   List<Object> seen() {
     return List.of(
         Map.copyOf(leaders),
@@ -124,7 +125,7 @@ final class CoreInvariants {
     check(index >= readsBegun.getOrDefault(origin, 0L), () -> "I9 read " + origin + " is stale");
   }
 
-  /** Called when a message arrives at a member, in any order. */
+  /** Called when a message arrives at a member. Messages may arrive in any order. */
   void receives(CoreMember member, Message message) {
     boolean acknowledges =
         message instanceof Message.AppendAccepted || message instanceof Message.HeartbeatResponse;

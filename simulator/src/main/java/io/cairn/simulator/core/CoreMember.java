@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Raft core with the simplest possible disk and state machine. Log writes and applications of
- * entries complete at once unless the test holds them back.
+ * A Raft core with the simplest possible disk and state machine. Entries are written and applied
+ * immediately, unless the test holds them back.
  */
 final class CoreMember {
   final long id;
@@ -69,7 +69,7 @@ final class CoreMember {
     this.state = engine;
   }
 
-  /** An independent copy of the member as part of another cluster. */
+  /** Returns an independent copy of this member that belongs to the cluster {@code other}. */
   CoreMember copy(CoreCluster other, Rng rng) {
     CoreMember copy = new CoreMember(id, incarnation, settings, founders, other);
     copy.diskState = diskState;
@@ -119,7 +119,7 @@ final class CoreMember {
     return core;
   }
 
-  /** The core's entries. Those whose content is not in memory are read from the disk. */
+  /** Returns the Raft core's log entries. Content that is not in memory is read from the disk. */
   List<Entry> window() {
     List<Entry> whole = new ArrayList<>();
     for (Entry entry : core().window()) {
@@ -167,7 +167,8 @@ final class CoreMember {
     return loaded;
   }
 
-  /** Loses everything in memory, and the newest {@code lost} unsynced log writes. */
+  /** Simulates a crash. The member loses everything in memory, and its newest {@code lost} unsynced
+   * log writes. */
   void crash(int lost) {
     int kept = pending.size() - Math.min(lost, pending.size());
     for (int i = 0; i < kept; i++) {
@@ -180,7 +181,8 @@ final class CoreMember {
     core = null;
   }
 
-  /** Replaces the log by an older copy. */
+  /** Drops the log entries after {@code lastIndex}, as if the log had been replaced with an older
+   * copy. */
   void corrupt(long lastIndex) {
     if (isUp()) {
       throw new IllegalStateException("n" + id + " is up");

@@ -32,7 +32,7 @@ import java.util.TreeMap;
  */
 @OnLane("owner")
 public final class Explorer {
-  /** Events whose number is bounded. */
+  /** The kinds of events that may occur only a limited number of times in a search. */
   public enum Scarce {
     TIMEOUT,
     PROPOSAL,
@@ -59,7 +59,7 @@ public final class Explorer {
     }
   }
 
-  /** Bounds that are explored completely within seconds. */
+  /** Search bounds that are small enough for an exhaustive search to finish within seconds. */
   public static final List<Bounds> SMALL =
       List.of(
           new Bounds(3, 0, false, Map.of(TIMEOUT, 1, PROPOSAL, 1)),
@@ -68,7 +68,8 @@ public final class Explorer {
           new Bounds(2, 0, true, Map.of(TIMEOUT, 2, PROPOSAL, 1, CRASH, 1)),
           new Bounds(2, 0, true, Map.of(TIMEOUT, 2, PROPOSAL, 1, LOSS, 1, REPEAT, 1)));
 
-  /** Bounds whose exploration takes minutes. Some of them are not explored completely. */
+  /** Search bounds for which a search takes minutes. For some of these bounds, the search is not
+   * exhaustive. */
   public static final List<Bounds> LARGE =
       List.of(
           new Bounds(2, 1, true, Map.of(TIMEOUT, 1, CHANGE, 1)),
@@ -91,8 +92,8 @@ public final class Explorer {
   private final long statesMax;
 
   /**
-   * Assigns a number to each distinct part of a state. States are equal if their parts have the
-   * same numbers.
+   * Assigns a number to each distinct component of a cluster state. Two states are equal if their
+   * components have the same numbers.
    */
   private final Map<Object, Integer> numbers = new HashMap<>();
 

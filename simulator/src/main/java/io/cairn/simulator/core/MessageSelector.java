@@ -5,11 +5,12 @@ import io.cairn.consensusraft.core.Message;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Selects the messages that a command of a scenario refers to. */
+/** Selects the messages that a scenario command applies to. */
 final class MessageSelector {
   private MessageSelector() {}
 
-  /** Parses {@code [kind...] [n1->n2|n1<->n2|n1->|->n2]}. Without words, all messages match. */
+  /** Parses {@code [kind...] [n1->n2|n1<->n2|n1->|->n2]}. If {@code words} is empty, all messages
+   * match. */
   static Predicate<Message> of(List<String> words, CoreCluster cluster) {
     List<String> kinds = words.stream().filter(word -> !word.contains("->")).toList();
     List<Predicate<Message>> links =
@@ -37,7 +38,7 @@ final class MessageSelector {
             && (to.isEmpty() || message.header().to() == cluster.idOf(to));
   }
 
-  /** The name of a message's kind in a scenario. */
+  /** Returns the name that scenarios use for this kind of message. */
   static String kind(Message message) {
     return switch (message) {
       case Message.VoteRequest _, Message.VoteResponse _ -> "vote";

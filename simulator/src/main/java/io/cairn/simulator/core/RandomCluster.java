@@ -17,7 +17,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A cluster of bare cores under random faults. Messages are lost, duplicated and reordered; members
+ * A cluster of standalone Raft cores that is subjected to random faults. Messages are lost,
+ * duplicated and reordered; members
  * crash and may lose unsynced data; the network is partitioned; the membership changes. The
  * invariants are checked after every step. When the faults stop, the cluster must converge and
  * accept proposals again.
@@ -255,7 +256,7 @@ public final class RandomCluster {
             .allMatch(member -> member.commit == leaders().getFirst().commit);
   }
 
-  /** The leader of the newest term that has one. */
+  /** Returns the leader with the highest term. The list is empty if there is no leader. */
   private List<CoreMember> leaders() {
     List<CoreMember> leaders =
         cluster.members.values().stream()

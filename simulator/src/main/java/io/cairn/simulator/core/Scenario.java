@@ -39,7 +39,7 @@ public final class Scenario {
     for (String line : lines) {
       if (inExpectation) {
         if (line.equals(END)) {
-          // A broken invariant would have ended the scenario.
+          // The invariants hold here, because a violation would have aborted the scenario.
           runner.takeOutput().lines().forEach(found::add);
           found.add("invariants hold");
           found.add(line);

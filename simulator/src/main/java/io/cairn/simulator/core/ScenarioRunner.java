@@ -61,7 +61,7 @@ public final class ScenarioRunner {
     }
   }
 
-  /** The output since the last call. */
+  /** Returns the output produced since the last call, and clears the buffer. */
   public String takeOutput() {
     String result = output.toString();
     output.setLength(0);
