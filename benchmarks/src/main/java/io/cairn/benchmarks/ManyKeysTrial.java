@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** Measures a server with many keys: its size, its restart time and its reads. */
+/** Measures the memory use, disk use, restart time and read performance of a server that holds many
+ * keys. */
 final class ManyKeysTrial implements Trial {
   private static final Set<Kind> KINDS =
       EnumSet.of(Kind.MEMORY, Kind.DISK, Kind.RESTART, Kind.COLD, Kind.PAGE);
@@ -63,8 +64,8 @@ final class ManyKeysTrial implements Trial {
   }
 
   /**
-   * Reads adjacent ranges, so that each value is read once and cannot be cached by the server. The
-   * first tenth of the keys warms up the code and is not measured.
+   * Reads adjacent ranges, so that each value is read only once and the server's cache does not
+   * help. The reads of the first 10% of the keys are a warm-up and are not measured.
    */
   private static Sample cold(ServerProcess server, Row row, Settings settings)
       throws IOException, InterruptedException {

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process of one member, on free loopback ports. Every exception includes the last lines of the
- * member's log.
+ * The process of one member, which listens on free loopback ports. The exceptions that this class
+ * throws include the last lines of the member's log.
  */
 final class MemberProcess {
   private static final long STOP_SECONDS_MAX = 60;
@@ -128,14 +128,15 @@ final class MemberProcess {
     }
   }
 
-  /** Releases the member's relay. The member cannot be started again. */
+  /** Closes the member's network relay, if it has one. The member cannot be started again
+   * afterwards. */
   void close() throws IOException {
     if (relay != null) {
       relay.close();
     }
   }
 
-  /** The processes to measure. */
+  /** Returns the ID of the member's process, or an empty list if there is no process. */
   List<Long> pids() {
     Process running = process;
     return running == null ? List.of() : List.of(running.pid());

@@ -12,7 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The database of a contender that runs with {@code --consensus postgres}. Each server gets its own
+ * The PostgreSQL database used by a benchmarked server that runs with {@code --consensus postgres}.
+ * Each server gets its own
  * schema. This class needs the programs {@code psql} and {@code pgbench}.
  */
 record PostgresLog(String url) {
@@ -22,7 +23,7 @@ record PostgresLog(String url) {
   /** The duration of a pgbench run, including the time to open its connections. */
   private static final int PGBENCH_SECONDS = 6;
 
-  /** The database that a contender's flags name, if any. */
+  /** Returns the database specified in the contender's flags, if any. */
   static Optional<PostgresLog> of(Contender contender) {
     int at = contender.arguments().indexOf(URL_FLAG);
     return at < 0
@@ -37,7 +38,8 @@ record PostgresLog(String url) {
     return new Contender(cairn.name(), cairn.program(), List.copyOf(arguments));
   }
 
-  /** The schema of the server whose data is in a temporary directory. */
+  /** Returns a server's schema name, which is derived from the name of the server's temporary
+   * directory. */
   static String schemaOf(Path directory) {
     return "comparison_" + String.valueOf(directory.getFileName()).replaceAll("\\D", "");
   }

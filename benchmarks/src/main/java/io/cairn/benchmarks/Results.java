@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** The samples of two servers, row by row. */
+/** The samples measured on Cairn and on etcd, grouped by report row. */
 final class Results {
   private final Map<Row, Pair> pairs = new LinkedHashMap<>();
 
@@ -16,7 +16,7 @@ final class Results {
   private record Pair(List<Sample> cairn, List<Sample> etcd) {}
 
   /**
-   * A row of the table.
+   * One row in the table of results.
    *
    * @param ratio the median ratio of Cairn to etcd, over pairs of samples that were taken back to
    *     back
@@ -35,7 +35,8 @@ final class Results {
       double cpuRatio,
       double generatorShareMax) {}
 
-  /** Adds a sample of Cairn or of etcd. */
+  /** Records a sample for a row. The sample was measured on Cairn if {@code cairn} is true, and
+   * otherwise on etcd. */
   void add(boolean cairn, Row row, Sample sample) {
     Pair pair = pairs.computeIfAbsent(row, _ -> new Pair(new ArrayList<>(), new ArrayList<>()));
     (cairn ? pair.cairn() : pair.etcd()).add(sample);
@@ -52,7 +53,7 @@ final class Results {
     return lines;
   }
 
-  /** All samples by row and server, to be written as JSON. */
+  /** Returns all samples for JSON output, grouped by row and then by server. */
   Map<String, Object> samples() {
     Map<String, Object> rows = new LinkedHashMap<>();
     pairs.forEach((row, pair) -> {
@@ -104,7 +105,7 @@ final class Results {
     return median(ratios);
   }
 
-  /** One sample, to be written as JSON. */
+  /** Converts a sample to a map for JSON output. */
   static Map<String, Object> figures(Sample sample) {
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("value", sample.value());

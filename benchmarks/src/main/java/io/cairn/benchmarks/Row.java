@@ -11,21 +11,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A row of the comparison, written as in {@code range1000:16}: the kind, the size and the number of
- * requests in flight.
+ * One measurement in the comparison. Its name, such as {@code range1000:16}, consists of the kind,
+ * the size and the number of requests in flight.
  *
  * @param size the number of keys, watchers or puts; 0 if the kind has no size
  * @param inFlight the number of requests in flight; 0 if the kind has no load
  */
 record Row(Kind kind, int size, int inFlight) {
-  /** The default rows for a single member. */
+  /** The report rows that are measured by default on a single member. */
   static final String USUAL =
       "start,first20000:64,second1:16,second2:16,getsecond1:16,getsecond2:16,stop:256,"
           + "put:1,put:64,put:256,put:1000,txn:256,cas:256,watch100:16,"
           + "compacting:64,get:64,sget:256,range100:64,range1000:16,memory,disk,restart,"
           + "cold1000:16,page500:16,slowdisk:64,slowdisk:256";
 
-  /** The default rows for a cluster. */
+  /** The report rows that are measured by default on a cluster. */
   static final String OF_CLUSTERS =
       "put:64,put:256,put:1000,allput:256,get:64,get:256,allget:64,allget:256,getsecond9:64";
 
@@ -98,7 +98,7 @@ record Row(Kind kind, int size, int inFlight) {
     }
   }
 
-  /** The unit of a row. */
+  /** The unit in which a row's value is measured. */
   enum Unit {
     PER_SECOND("/s"),
     EVENTS_PER_SECOND("ev/s"),

@@ -27,7 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A contender's server, which is one member or a cluster. Its data directories are deleted when it
+ * A server being benchmarked, which is either a single member or a cluster. Its data directories
+ * are deleted when it
  * is closed. Resource usage is summed over its members.
  */
 final class ServerProcess implements AutoCloseable {
@@ -48,7 +49,7 @@ final class ServerProcess implements AutoCloseable {
   private static final int ADDED_MEMBER = 2;
   private static final int MEMBER_ID = 1;
 
-  /** A field number of AuthenticateResponse. */
+  /** The number of the token field in AuthenticateResponse. */
   private static final int TOKEN = 2;
 
   private final Contender contender;
@@ -178,7 +179,8 @@ final class ServerProcess implements AutoCloseable {
     return (System.nanoTime() - begun) / 1e9;
   }
 
-  /** Adds an administrator, who is also the load's user. The password equals the name. */
+  /** Creates the user {@code root} and the load generator's user, both as administrators. Each
+   * password equals the user name. */
   void addUser() throws IOException {
     String name = Operation.USER;
     for (String each : List.of("root", name)) {
@@ -187,7 +189,7 @@ final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Enables authentication. Later loads run as the user. */
+  /** Enables authentication. Later loads run as the user that {@link #addUser} created for them. */
   void turnUsersOn() throws IOException {
     ask("AuthEnable", new byte[0]);
     byte[] login = concatenated(Fields.of(1, Operation.USER), Fields.of(2, Operation.USER));
@@ -200,7 +202,8 @@ final class ServerProcess implements AutoCloseable {
     token = null;
   }
 
-  /** Logs in this many clients at once. The result counts the refused logins. */
+  /** Logs in the given number of clients concurrently. The result includes the number of refused
+   * logins. */
   LoadResult logIn(int clients) throws IOException {
     Workload logins = Workload.of(Operation.LOGIN, clients, 1);
     try (LoadGenerator generator = generator(List.of(leader().endpoint()), logins, pids())) {

@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Measures a warm server: writes first, and reads after a restart. etcd 3.4 reads more slowly after
+ * Measures writes on a warmed-up server, then restarts the server and measures reads. etcd 3.4
+ * reads more slowly after
  * a burst of writes, so the restart lets etcd read at its full speed.
  */
 final class ServingTrial implements Trial {

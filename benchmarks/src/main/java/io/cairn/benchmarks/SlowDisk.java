@@ -14,19 +14,19 @@ import java.util.concurrent.CompletionException;
  * cloud volume.
  */
 final class SlowDisk {
-  /** How soon the disk's thread notices that the process has exited. */
+  /** The longest time that the delaying thread takes to notice that the process has exited. */
   private static final long IDLE_NANOS = 100_000_000;
 
   private record Sync(long id, long dueNanos) {}
 
-  // Written by the benchmark, and read by the disk's thread.
+  // The time added to each sync. The benchmark writes this field, and the disk's thread reads it.
   private volatile Duration delay;
 
   SlowDisk(Duration delay) {
     this.delay = delay;
   }
 
-  /** Changes the delay of the syncs that begin from here on. */
+  /** Sets the delay for the syncs that begin after this call. */
   void delayBy(Duration changed) {
     delay = changed;
   }

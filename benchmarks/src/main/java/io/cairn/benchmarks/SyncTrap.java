@@ -35,7 +35,7 @@ final class SyncTrap implements AutoCloseable {
   private static final long FLAG_CONTINUE = 1;
   private static final int POLLIN = 1;
 
-  // The filter's instructions and verdicts.
+  // The BPF opcodes and seccomp return values that the filter uses.
   private static final int LOAD_WORD = 0x20;
   private static final int JUMP_IF_EQUAL = 0x15;
   private static final int RETURN = 0x06;
@@ -94,7 +94,8 @@ final class SyncTrap implements AutoCloseable {
     }
   }
 
-  /** Waits for a sync, and returns its id. The result is empty after the timeout or a signal. */
+  /** Waits until the filter blocks a sync call, and returns the call's ID. The result is empty if
+   * the wait times out or a signal interrupts it. */
   OptionalLong await(long timeoutNanos) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment descriptor = arena.allocateFrom(JAVA_INT, listener, POLLIN);
@@ -109,7 +110,8 @@ final class SyncTrap implements AutoCloseable {
     }
   }
 
-  /** Lets a sync run. This does nothing if its process has been killed. */
+  /** Lets a blocked sync call proceed. This method does nothing if the process that made the call
+   * has been killed. */
   void release(long id) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment response = arena.allocateFrom(JAVA_LONG, id, 0, FLAG_CONTINUE << Integer.SIZE);
@@ -117,13 +119,14 @@ final class SyncTrap implements AutoCloseable {
     }
   }
 
-  /** Makes the remaining syncs fail. */
+  /** Closes the filter's listener, which makes all remaining sync calls fail. */
   @Override
   public void close() {
     var _ = call(calls.close(), listener, 0, 0);
   }
 
-  /** Encodes a {@code sock_filter}. A comparison that holds skips {@code skipped} instructions. */
+  /** Encodes a {@code sock_filter} instruction. For a comparison, {@code skipped} is the number of
+   * instructions to skip if the result is true. */
   private static long instruction(int code, int skipped, int operand) {
     return code | (long) skipped << Short.SIZE | (long) operand << Integer.SIZE;
   }

@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * A group of rows that need the same preparation, and are therefore measured in one run of a
+ * A group of report rows that need the same preparation, and are therefore measured in one run of a
  * server.
  */
 interface Trial {
   /**
-   * The durations and sizes of a comparison.
+   * The settings for a comparison.
    *
    * @param seconds how long each load is measured
    * @param warmSeconds how long a started server is warmed up
    * @param keys how many keys the loads use
-   * @param manyKeys how many keys the rows with many keys use
+   * @param manyKeys the number of keys for measurements on a large store
    * @param members how many members each server has
    * @param roundTrip the time that is added to a round trip between members
    * @param folder the parent of the data directories

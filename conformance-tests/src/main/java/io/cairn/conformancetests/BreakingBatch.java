@@ -6,11 +6,11 @@ import java.util.AbstractList;
 import java.util.List;
 
 /**
- * A batch that throws or blocks while the engine reads it. This is the only way to fail or
- * interrupt a commit on any engine.
+ * A batch that throws or blocks while the engine reads it. No other way to fail or interrupt a
+ * commit works on every engine.
  */
 final class BreakingBatch extends AbstractList<Mutation> {
-  /** The exception that such a batch throws. */
+  /** The exception that a {@link BreakingBatch} throws to make a commit fail. */
   static final class Broken extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
@@ -23,7 +23,7 @@ final class BreakingBatch extends AbstractList<Mutation> {
     this.atLast = atLast;
   }
 
-  /** Throws {@link Broken} in place of its last mutation. */
+  /** Returns a batch that throws {@link Broken} when its last mutation is read. */
   static List<Mutation> thatThrows(Mutation... mutations) {
     return new BreakingBatch(
         List.of(mutations),

@@ -27,7 +27,7 @@ final class CommittingProcess {
    */
   private static final long MEMORY_BYTES_MAX = 1 << 20;
 
-  /** The exit code after the last barrier. */
+  /** The code with which the process exits after the requested number of durability barriers. */
   static final int HALTED = 42;
 
   /** The exit code if the directory is open in another engine. */
@@ -36,7 +36,8 @@ final class CommittingProcess {
   private CommittingProcess() {}
 
   /**
-   * Arguments: backend, directory, native directory, report, seed, the number of barriers before
+   * Runs the process. The arguments are the backend name, the data directory, the native library
+   * directory, the report file, the seed, the number of barriers before
    * the process exits (or 0), and the backend's jars. The jars are omitted if the backend is on the
    * class path.
    */

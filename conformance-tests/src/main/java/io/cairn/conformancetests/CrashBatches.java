@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Batches that depend only on a seed and their number, so that the writing process and the checking
- * process need not communicate.
+ * Generates each batch from only a seed and the batch number, so that the writing process and the
+ * checking process need not communicate.
  */
 final class CrashBatches {
   private static final Table META = new Table("meta", KeyOrder.ANY);
@@ -57,7 +57,7 @@ final class CrashBatches {
       batch.add(new Mutation.Put(LARGE, Bytes.utf8("only"), Bytes.of(value)));
     }
     if (number % 50 == 0) {
-      // Keeps the tables small however long the process runs.
+      // Delete old rows, so that the tables stay small no matter how long the process runs.
       batch.add(
           new Mutation.DeleteRange(
               ASCENDING, Bytes.EMPTY, ascending((number - 100) * ASCENDING_PER_BATCH)));
@@ -66,7 +66,8 @@ final class CrashBatches {
     return batch;
   }
 
-  /** Whether a batch fills the buffer of an engine with little memory. */
+  /** Whether this batch is large enough to fill an engine's buffer when the memory budget is small.
+   */
   static boolean isLarge(long number) {
     return number % LARGE_EVERY == 0;
   }
@@ -79,7 +80,7 @@ final class CrashBatches {
     }
   }
 
-  /** The content of an engine after the batches up to {@code last}. */
+  /** Returns the content that an engine should have after it commits batches 1 to {@code last}. */
   StoredTables after(long last) {
     StoredTables state = new StoredTables(TABLES);
     for (long number = 1; number <= last; number++) {

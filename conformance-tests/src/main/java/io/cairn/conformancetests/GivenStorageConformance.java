@@ -4,7 +4,7 @@ package io.cairn.conformancetests;
 import io.cairn.conformancetests.report.Given;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs the suite on a backend that was passed to the examination. */
+/** Runs the storage suite on a backend that is supplied at run time. */
 @ExtendWith(Given.class)
 final class GivenStorageConformance extends StorageConformance {
   private final StorageFixture fixture;

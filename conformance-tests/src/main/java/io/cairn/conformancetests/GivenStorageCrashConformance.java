@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs the suite on a backend in jars that were passed to the examination. */
+/** Runs the crash suite on a backend whose jars are supplied at run time. */
 @ExtendWith(Given.class)
 final class GivenStorageCrashConformance extends StorageCrashConformance {
   private final StorageFixture fixture;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs the suite on a backend in jars that were passed to the examination. */
+/** Runs the power cut suite on a backend whose jars are supplied at run time. */
 @ExtendWith(Given.class)
 final class GivenStoragePowerCutConformance extends StoragePowerCutConformance {
   private final StorageFixture fixture;

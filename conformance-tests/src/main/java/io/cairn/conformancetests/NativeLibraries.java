@@ -12,7 +12,7 @@ public final class NativeLibraries {
 
   private NativeLibraries() {}
 
-  /** The directory, which is deleted when the JVM exits. */
+  /** Returns the directory for native libraries. It is deleted when the JVM exits. */
   public static Path directory() {
     return DIRECTORY;
   }

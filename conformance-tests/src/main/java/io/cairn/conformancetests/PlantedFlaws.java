@@ -18,7 +18,7 @@ public final class PlantedFlaws {
   private PlantedFlaws() {}
 
   /**
-   * The flaws of this run.
+   * Returns the flaws to plant in this test run.
    *
    * @param flaws all flaws
    * @param drawn the number of flaws that a run tries by default

@@ -69,9 +69,9 @@ final class RandomHistory {
       engine.barrier();
       forgetBefore(states.size() - 1);
     } else if (die < 94) {
-      engine
-          .reclaim(); // Reclaim rarely, because an engine may wait briefly for the views that this
-      // test keeps open.
+      // Reclaim rarely, because an engine may wait briefly for the views that this test
+      // keeps open.
+      engine.reclaim();
     } else if (die < 96) {
       reopen();
     }

@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Random batches, and random reads that are compared with a model.
+ * Generates random batches, and performs random reads whose results are compared with a model.
  *
  * <p>Every batch writes its number to the table {@code meta}. After a reopen, that number therefore
  * shows which prefix of the batches survived. All other content must equal the model's state after
@@ -48,8 +48,8 @@ final class RandomWork {
   }
 
   /**
-   * Batch {@code number} of a history: mostly small, sometimes large, occasionally with a huge
-   * value.
+   * Generates a random batch with the given sequence number. Most batches are small, some are
+   * large, and a few contain a huge value.
    */
   List<Mutation> batch(long number) {
     List<Mutation> batch = new ArrayList<>();
@@ -124,7 +124,7 @@ final class RandomWork {
     }
   }
 
-  /** Returns a key that usually exists. */
+  /** Picks a random key, preferring keys that exist in the table. */
   private Bytes present(StoredTables state, Table table) {
     if (random.nextInt(3) > 0 && !state.table(table).isEmpty()) {
       Bytes near = state.table(table).ceilingKey(anyKey(table));
@@ -160,7 +160,7 @@ final class RandomWork {
     return Bytes.of(key);
   }
 
-  /** A slice from the middle of an array. */
+  /** Generates a random value, which is a slice from the middle of a larger array. */
   private static Bytes value(SplittableRandom random) {
     int die = random.nextInt(2000);
     int length =

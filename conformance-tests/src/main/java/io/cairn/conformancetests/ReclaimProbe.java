@@ -18,8 +18,8 @@ import java.util.concurrent.FutureTask;
  * Finds out whether {@code reclaim} blocks commits and reads for its whole duration (S10).
  *
  * <p>An engine may hold its commit lock for short steps, and a busy machine may stall any thread.
- * So a round counts as blocked only if one operation waited for nearly the whole reclaim, and an
- * engine fails only if most rounds are blocked.
+ * A reclaim therefore counts as blocking only if one operation waited for nearly its whole
+ * duration. The probe runs several reclaims, and an engine fails only if most of them block.
  */
 final class ReclaimProbe {
   private static final int ROUNDS_TO_DECIDE = 3;
@@ -39,7 +39,7 @@ final class ReclaimProbe {
    */
   private static final Duration STALL_MIN = Duration.ofMillis(500);
 
-  /** An interval of {@link System#nanoTime}. */
+  /** The interval between two {@link System#nanoTime} readings. */
   private record Span(long from, long to) {
     long overlap(Span other) {
       return Math.min(to, other.to) - Math.max(from, other.from);
@@ -128,7 +128,7 @@ final class ReclaimProbe {
     return new Span(from, System.nanoTime());
   }
 
-  /** How often this thread has waited or been blocked. */
+  /** The number of times that the current thread has waited or been blocked. */
   private static long waits() {
     ThreadInfo thread =
         Objects.requireNonNull(

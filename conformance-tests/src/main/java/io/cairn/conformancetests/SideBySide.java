@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Runs the same work on engines of several backends.
+ * Runs the same operations on several engines, one for each backend.
  *
  * <p>After a reopen, each engine may have lost a different number of its last batches. These
  * batches are committed again, as the consensus log would do.
@@ -37,7 +37,7 @@ final class SideBySide {
     private Path directory;
     private StorageEngine engine;
 
-    /** The number of batches at the last barrier. */
+    /** The number of batches that had been committed at the last durability barrier. */
     private int covered;
 
     Subject(StorageBackend backend, Path directory) {
@@ -55,7 +55,7 @@ final class SideBySide {
     }
   }
 
-  /** One view per engine, all of the same state. */
+  /** An open view on each engine, and the state that all these views must show. */
   private record Kept(List<StorageView> views, StoredTables state) {}
 
   private final SplittableRandom random;
@@ -152,7 +152,7 @@ final class SideBySide {
     }
   }
 
-  /** Determines the surviving prefix, and commits the missing batches again. */
+  /** Reopens the engine, determines which batches survived, and commits the lost batches again. */
   private void openAgain(Subject subject) {
     subject.engine = open(subject.backend, subject.directory);
     StoredTables found = StoredTables.of(subject.engine, RandomWork.TABLES);
@@ -198,8 +198,8 @@ final class SideBySide {
   }
 
   /**
-   * Copies the content of one engine into a new engine of another backend, as a snapshot does, and
-   * continues with the copy.
+   * Copies one engine's content into a new engine that uses another backend, as a snapshot transfer
+   * does. The test then continues with the copy.
    */
   private void stream() {
     Subject from = subjects.get(random.nextInt(subjects.size()));

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The contract of {@code io.cairn.spi.storage}, rule by rule.
+ * Tests each rule of the {@code io.cairn.spi.storage} contract.
  *
  * <p>A backend's test extends this class and names the backend; see {@link StorageFixture}. The
  * superclass has the rules on contents (S1, S2, S3, S5, S6). This class has the rules on crashes,
@@ -428,8 +428,8 @@ public abstract class StorageConformance extends StorageContentRules {
     }
 
     /**
-     * Tests closing during a reclaim. A reclaim takes a long time, so a server may be stopped
-     * during a reclaim.
+     * Closes the engine during a reclaim. This can happen when a server is stopped, because a
+     * reclaim takes a long time.
      */
     @Test
     void reclaimingIsRefusedOnceTheEngineCloses() throws Exception {

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The rules that need child processes. The tests kill most of these processes. The rules apply to
+ * Tests the storage rules that can be checked only with child processes. The tests kill most of
+ * these processes. The rules apply to
  * backends with the capability {@code durable}.
  *
  * <p>The child finds the backend by name through {@link java.util.ServiceLoader}, so the backend
@@ -109,7 +110,7 @@ public abstract class StorageCrashConformance extends StorageSuite {
     }
   }
 
-  /** Runs a process and kills it at an arbitrary point. */
+  /** Starts a committing process and kills it at an arbitrary point. */
   private void killAfter(int barriers, Path report, long seed) throws Exception {
     long reported = Files.size(report) / Long.BYTES;
     Process process = start(report, seed, 0);

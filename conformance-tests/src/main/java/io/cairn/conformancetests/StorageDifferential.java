@@ -28,7 +28,7 @@ public abstract class StorageDifferential {
 
   @TempDir Path temporary;
 
-  /** The backends to compare; each is asked to open several engines. */
+  /** Returns the backends to compare. The suite opens several engines with each backend. */
   protected abstract List<StorageBackend> backends();
 
   @ParameterizedTest(name = "-Dcairn.seed={0}")

@@ -28,7 +28,7 @@ public final class StorageJars {
   }
 
   /**
-   * Searches jars, and directories of jars or classes.
+   * Finds the backends at the given paths. Each path is a jar, or a directory of jars or classes.
    *
    * @throws CannotRunException if a jar or directory cannot be read, or has a backend that cannot
    *     be examined
@@ -60,7 +60,7 @@ public final class StorageJars {
     }
   }
 
-  /** Refuses the plugins that the server refuses. */
+  /** Validates a plugin as the server does, and returns its descriptor. */
   private static PluginDescriptor checked(ServiceLoader.Provider<StorageBackend> provider)
       throws CannotRunException {
     String type = provider.type().getName();

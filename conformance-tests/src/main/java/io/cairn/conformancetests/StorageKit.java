@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /** Tests a storage backend in a jar. The backend's author does not have to write any test code. */
 public final class StorageKit implements KitCommand {
-  /** Called by the runner. */
+  /** Creates the kit for the command-line runner. */
   public StorageKit() {}
 
   @Override
@@ -88,7 +88,8 @@ public final class StorageKit implements KitCommand {
     try {
       backend.open(StorageSuite.options(directory, StorageSuite.TABLES)).close();
     } catch (RuntimeException | LinkageError e) {
-      // The tests of the rules report every other failure.
+      // Look only for a missing class. Any other failure is reported later, when the rules are
+      // tested.
       for (Throwable cause : Throwables.getCausalChain(e)) {
         if (cause instanceof ClassNotFoundException) {
           throw new CannotRunException(

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Rule S4 under simulated power cuts, which lose the writes and the file names that were not
- * synced.
+ * Tests durability (rule S4) under simulated power cuts, which lose unsynced writes and directory
+ * entries.
  *
  * <p>The backend must be registered with {@link java.util.ServiceLoader}. The test needs Linux and
  * {@code strace}; without them it is skipped. See {@link io.cairn.conformancetests.powercut} for

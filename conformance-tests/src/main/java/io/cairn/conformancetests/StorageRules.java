@@ -28,8 +28,8 @@ final class StorageRules {
   static final String P5 = "P5";
 
   /**
-   * The ID under which random histories are reported. It is not a separate rule, because a random
-   * history can fail on any rule.
+   * The rule ID under which the random-history tests are reported. The ID covers all rules, because
+   * such a test can fail on any of them.
    */
   static final String ALL = "S1-S13";
 

@@ -101,8 +101,8 @@ abstract class StorageSuite {
     try {
       Files.createSymbolicLink(link, target);
     } catch (IOException | UnsupportedOperationException e) {
-      // Create a plain file to rule out other causes. This call succeeds only if the cause was
-      // missing support for links.
+      // Create a plain file to rule out other causes. If this call succeeds, the link failed only
+      // because the file system does not support links.
       Files.createFile(link);
       assumeThat(e).as("this file system supports symbolic links").isNull();
     }
@@ -140,7 +140,7 @@ abstract class StorageSuite {
     return Bytes.utf8(text);
   }
 
-  /** Keys that ascend with their number. */
+  /** Formats a number as a key, so that the keys sort in numeric order. */
   static Bytes numbered(int number) {
     return text(String.format("%08d", number));
   }

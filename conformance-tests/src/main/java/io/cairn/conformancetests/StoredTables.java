@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The simplest possible model of tables, with which engines are compared. */
+/** A minimal in-memory model of an engine's tables. Tests compare real engines with this model. */
 final class StoredTables {
   private final Map<Table, NavigableMap<Bytes, Bytes>> tables = new LinkedHashMap<>();
 
@@ -21,7 +21,7 @@ final class StoredTables {
     tables.forEach(table -> this.tables.put(table, new TreeMap<>()));
   }
 
-  /** The current content of an engine. */
+  /** Reads the current content of an engine into a new model. */
   static StoredTables of(StorageEngine engine, List<Table> tables) {
     StoredTables stored = new StoredTables(tables);
     try (StorageView view = engine.view()) {

@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 public final class TemporaryFolders {
   private TemporaryFolders() {}
 
-  /** Creates a directory below {@code java.io.tmpdir}. */
+  /** Creates a temporary directory inside {@code java.io.tmpdir}. */
   public static Path create(String prefix) {
     return createIn(Path.of(System.getProperty("java.io.tmpdir")), prefix);
   }
 
-  /** Creates a directory below {@code place}. */
+  /** Creates a temporary directory inside the directory {@code place}. */
   public static Path createIn(Path place, String prefix) {
     try {
       Path created = Files.createTempDirectory(place, prefix);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The suites that test whether a plugin keeps its contract.
+ * The suites that test whether a plugin satisfies its contract.
  *
  * <p>A plugin's tests extend a suite and implement one method, which creates an instance; they
  * override nothing else. Each rule of a contract is a nested class with the rule's number and text.
@@ -22,7 +22,7 @@
  *
  * <h2>Other contracts</h2>
  *
- * <p>The packages below have the suites for consensus engines, for transports, and for servers that
+ * <p>The subpackages have the suites for consensus engines, for transports, and for servers that
  * speak etcd's protocol.
  *
  * <p>Start reading at {@link io.cairn.conformancetests.StorageConformance}.

@@ -6,7 +6,7 @@ import dagger.Provides;
 import dagger.multibindings.IntoSet;
 import io.cairn.spi.plugin.Plugin;
 
-/** Adds consensus by PostgreSQL to a distribution. */
+/** Adds the PostgreSQL consensus plugin to a distribution. */
 @Module
 public interface PostgresConsensusModule {
   /** Adds the plugin to the distribution's set of plugins. */

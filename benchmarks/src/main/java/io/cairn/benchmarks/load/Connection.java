@@ -4,9 +4,10 @@ package io.cairn.benchmarks.load;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A connection that carries the requests of a load. Belongs to one thread. */
+/** A connection that carries the load generator's requests. Only one thread may use it. */
 interface Connection extends AutoCloseable {
-  /** The headers of a call to {@code path}. They include {@code token} unless it is null. */
+  /** Encodes the headers for a call to {@code path}. The headers include {@code token} if it is not
+   * null. */
   byte[] headers(String path, @Nullable String token);
 
   /** Starts a call, which is sent with the next flush. Returns its stream ID: 1, 3, 5 and so on. */
@@ -18,13 +19,13 @@ interface Connection extends AutoCloseable {
   /** Processes the data that has arrived. */
   void read() throws IOException;
 
-  /** Whether calls may begin. */
+  /** Whether the connection is ready to start calls. */
   boolean isReady();
 
   /** The maximum number of calls in flight; known once the connection is ready. */
   int callsMax();
 
-  /** The message of the last failed call, empty if there is none. */
+  /** The error message of the last failed call, or an empty string if no call has failed. */
   String lastFailure();
 
   @Override

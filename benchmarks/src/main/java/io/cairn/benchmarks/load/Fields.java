@@ -19,7 +19,7 @@ public final class Fields {
 
   private Fields() {}
 
-  /** Reads a message. */
+  /** Parses a protobuf message. */
   public static Fields parse(byte[] message) {
     Fields fields = new Fields();
     int[] at = {0};

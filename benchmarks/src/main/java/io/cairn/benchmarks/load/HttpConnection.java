@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It advertises large flow-control windows, and respects the server's windows. Output is
  * buffered until {@link #flush}, so that the requests caused by one read are sent in one write.
- * Belongs to one thread.
+ * Only one thread may use a connection.
  */
 final class HttpConnection implements Connection {
   /** Receives the data of a stream. */
@@ -59,7 +59,8 @@ final class HttpConnection implements Connection {
   private final String authority;
   private final ByteBuffer in = ByteBuffer.allocate(BUFFER_BYTES);
   private final ResponseHeaders responses = new ResponseHeaders();
-  // Bodies that do not fit into the peer's windows yet, by stream, in the order of the calls.
+  // Maps stream IDs to the request bodies that do not fit into the server's flow-control windows
+  // yet. The entries are in call order.
   private final Map<Integer, Body> waiting = new LinkedHashMap<>();
   private ByteBuffer out = ByteBuffer.allocate(BUFFER_BYTES);
   private int nextStream = 1;
@@ -86,7 +87,7 @@ final class HttpConnection implements Connection {
     }
   }
 
-  /** Connects. The first flush sends the HTTP/2 preface. */
+  /** Connects to the server. The first flush sends the HTTP/2 preface. */
   HttpConnection(InetSocketAddress address, Selector selector, Receiver receiver)
       throws IOException {
     this.receiver = receiver;
@@ -105,7 +106,8 @@ final class HttpConnection implements Connection {
     out.putInt(WINDOW);
   }
 
-  /** The headers of a call to the method at {@code path}, to be given to {@link #call}. */
+  /** Encodes the headers for a call to the method at {@code path}. Pass the result to {@link
+   * #call}. */
   byte[] headers(String path) {
     return headers(path, null);
   }

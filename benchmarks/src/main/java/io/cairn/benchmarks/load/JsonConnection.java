@@ -16,7 +16,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to etcd's JSON gateway, which carries a request at a time (HTTP/1.1, RFC 9112).
+ * An HTTP/1.1 connection (RFC 9112) to etcd's JSON gateway. The connection carries one request at a
+ * time.
  */
 final class JsonConnection implements Connection {
   private static final int BUFFER_BYTES = 1 << 14;
@@ -36,7 +37,7 @@ final class JsonConnection implements Connection {
   private boolean waiting;
   private String lastFailure = "";
 
-  /** Connects. */
+  /** Connects to the gateway at {@code address}. */
   JsonConnection(InetSocketAddress address, Selector selector, HttpConnection.Receiver receiver)
       throws IOException {
     this.receiver = receiver;
@@ -113,7 +114,8 @@ final class JsonConnection implements Connection {
     receiver.ended(nextStream - 2, succeeded);
   }
 
-  /** The end of the response in the buffer. */
+  /** Returns the buffer offset at which the response ends, or {@code INCOMPLETE} if more data is
+   * needed. */
   private int endOfResponse() throws IOException {
     int body = indexOf(END_OF_HEAD, 0);
     if (body == INCOMPLETE) {

@@ -30,7 +30,8 @@ final class Latencies {
     return nanosMax / 1_000.0;
   }
 
-  /** The quantile {@code share} of the latencies, in microseconds; 0 if there are none. */
+  /** Returns the latency at the quantile {@code share}, in microseconds, or 0 if no latency was
+   * recorded. */
   double micros(double share) {
     long wanted = (long) Math.ceil(total * share);
     long passed = 0;

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a fixed number of requests in flight against one or more endpoints and measures the
  * responses. The next request is sent when a response arrives (a closed loop), so a slow server
- * gets fewer requests, as it would from real clients. An instance serves one run, and belongs to
- * one thread.
+ * gets fewer requests, as it would from real clients. An instance can be run only once, and only
+ * one thread may use it.
  */
 public final class LoadGenerator implements AutoCloseable {
   private static final long SEED = 42;
@@ -36,7 +36,8 @@ public final class LoadGenerator implements AutoCloseable {
   private final @Nullable Compactor compactor;
   private final Latencies latencies = new Latencies();
 
-  /** The latencies for the next per-second progress line. */
+  /** The latencies recorded since the last progress line. A progress line is printed every second.
+   */
   private Latencies lately = new Latencies();
 
   private long asked;
@@ -57,7 +58,7 @@ public final class LoadGenerator implements AutoCloseable {
    * @param endpoints where the server listens; connections are spread over them
    * @param pids the server's processes, whose resource usage is measured; may be empty
    * @param progress receives a line per second
-   * @throws IOException when an endpoint cannot be reached or does not serve in time
+   * @throws IOException when an endpoint cannot be reached or is not ready in time
    */
   public LoadGenerator(
       List<InetSocketAddress> endpoints,

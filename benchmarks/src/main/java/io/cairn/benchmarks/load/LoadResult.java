@@ -54,7 +54,7 @@ public record LoadResult(
     return requests == 0 ? 0 : serverCpuSeconds / requests * 1e6;
   }
 
-  /** Generator CPU per request, in microseconds. */
+  /** The load generator's CPU time per request, in microseconds. */
   public double generatorCpuMicros() {
     return requests == 0 ? 0 : generatorCpuSeconds / requests * 1e6;
   }
@@ -102,7 +102,7 @@ public record LoadResult(
     return line.toString();
   }
 
-  /** All figures by name, to be written as JSON. */
+  /** Returns a map from each figure's name to its value, for JSON output. */
   public Map<String, Object> figures() {
     Map<String, Object> figures = new LinkedHashMap<>();
     figures.put("requests", requests);

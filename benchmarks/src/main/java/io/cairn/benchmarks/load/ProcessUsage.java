@@ -20,7 +20,8 @@ public final class ProcessUsage {
     double seconds = 0;
     for (long pid : pids) {
       String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-      // The name in parentheses may contain spaces. The fields after it are numbered from 3.
+      // The process name in parentheses may contain spaces. The fields after it are numbered from
+      // 3.
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       seconds += (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
     }

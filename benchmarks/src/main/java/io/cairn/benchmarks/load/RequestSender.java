@@ -27,8 +27,8 @@ final class RequestSender implements HttpConnection.Receiver, AutoCloseable {
   private final RequestWriter requests;
   private final Listener listener;
   private final byte[] headers;
-  // A ring buffer from 'oldest' to 'next' that holds each call's start time, or OVER once the call
-  // has completed. Calls complete roughly in the order in which they began.
+  // A ring buffer that holds each call's start time, or OVER once the call has completed. The slots
+  // from 'oldest' to 'next' are in use. Calls complete roughly in the order in which they began.
   private long[] begun = new long[1 << 10];
   private int oldest;
   private int next;
@@ -54,7 +54,7 @@ final class RequestSender implements HttpConnection.Receiver, AutoCloseable {
     return connection;
   }
 
-  /** Sends one more request, with the next flush. */
+  /** Queues one more request, which the next flush sends. */
   void send() {
     if (next - oldest == begun.length) {
       grow();

@@ -105,7 +105,7 @@ final class RequestWriter {
     at += bytes.length;
   }
 
-  /** Writes a request that creates a watcher of all keys. */
+  /** Writes a request to watch all keys. */
   int watch() {
     at = GRPC_PREFIX;
     length(0x0a, 6);
@@ -159,7 +159,7 @@ final class RequestWriter {
     at += workload.valueBytes();
   }
 
-  /** The offset at which the value of {@code key} begins. */
+  /** Returns the offset in {@code values} at which the value for {@code key} begins. */
   private static int valueAt(long key) {
     return (int) (key * 7919 % KINDS_OF_VALUES);
   }

@@ -36,7 +36,7 @@ final class ResponseHeaders {
     }
   }
 
-  /** Whether the block is the trailers of a successful call. */
+  /** Whether the header block contains the trailers of a successful call. */
   boolean isSuccess(byte[] bytes, int from, int length) throws IOException {
     for (int i = 0; i < known.size(); i++) {
       byte[] block = known.get(i).block;
@@ -49,7 +49,8 @@ final class ResponseHeaders {
     boolean success = status != null && status.toString().equals("0");
     if (status != null && !success) {
       CharSequence message = headers.get("grpc-message");
-      // Failures are not cached, so that each updates lastFailure.
+      // The header blocks of failed calls are not cached, so that every failure updates
+      // lastFailure.
       lastFailure = "status " + status + (message == null ? "" : ": " + message);
     } else if (known.size() < KNOWN_MAX) {
       known.add(new Known(Arrays.copyOfRange(bytes, from, from + length), success));

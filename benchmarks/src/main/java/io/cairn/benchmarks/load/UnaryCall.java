@@ -27,7 +27,8 @@ public final class UnaryCall {
     return ask(server, path, null, message, secondsMax);
   }
 
-  /** Makes the call with a user's token, unless that is null. */
+  /** Calls the method at {@code path} and waits for its response. The call carries {@code token} if
+   * it is not null. */
   public static byte[] ask(
       InetSocketAddress server,
       String path,

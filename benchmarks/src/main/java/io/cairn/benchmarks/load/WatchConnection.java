@@ -13,7 +13,7 @@ final class WatchConnection implements HttpConnection.Receiver, AutoCloseable {
   private final WatchCounter[] counters;
   private long ended;
 
-  /** Connects and requests {@code watchers}. */
+  /** Connects to the server and asks it to create the given number of watchers. */
   WatchConnection(
       InetSocketAddress address, Selector selector, RequestWriter requests, int watchers)
       throws IOException {

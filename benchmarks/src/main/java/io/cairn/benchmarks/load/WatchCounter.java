@@ -2,7 +2,7 @@
 package io.cairn.benchmarks.load;
 
 /**
- * Counts the events in a stream of watch responses, which arrives in pieces of any size. The
+ * Counts the events in a stream of watch responses, whose bytes arrive in chunks of any size. The
  * counter copies nothing: it reads tags and lengths and skips the rest.
  */
 final class WatchCounter {
@@ -31,7 +31,7 @@ final class WatchCounter {
     return created;
   }
 
-  /** Consumes the next piece of the stream. */
+  /** Parses the next chunk of bytes from the stream. */
   void add(byte[] bytes, int from, int length) {
     int at = from;
     int end = from + length;

@@ -14,7 +14,7 @@ import java.util.Locale;
  * @param valueBytes the size of a value
  * @param rangeKeys how many keys a range or page spans
  * @param sequential whether keys are used in order instead of at random; ranges are then adjacent
- * @param watchers the number of watchers of all keys
+ * @param watchers the number of watchers, each of which watches all keys
  * @param watchConnections the number of connections that the watchers share
  * @param compacting whether the server is kept compacting up to its current revision
  */
@@ -30,7 +30,7 @@ public record Workload(
     int watchers,
     int watchConnections,
     boolean compacting) {
-  /** Keys and the ends of ranges are below this number. */
+  /** The exclusive upper bound for key numbers, including those that end a range. */
   public static final int KEYS_MAX = 100_000_000;
 
   private static final int CONNECTIONS_USUAL = 8;
@@ -40,9 +40,9 @@ public record Workload(
   public enum Operation {
     /** Puts a value. */
     PUT("/etcdserverpb.KV/Put"),
-    /** Reads one key, linearizable. */
+    /** Performs a linearizable read of one key. */
     GET("/etcdserverpb.KV/Range"),
-    /** Reads one key, serializable. */
+    /** Performs a serializable read of one key. */
     SGET("/etcdserverpb.KV/Range"),
     /** Reads the keys of a short range. */
     RANGE("/etcdserverpb.KV/Range"),
@@ -50,16 +50,16 @@ public record Workload(
     PAGE("/etcdserverpb.KV/Range"),
     /** A transaction with one put. */
     TXN("/etcdserverpb.KV/Txn"),
-    /** A transaction that puts if the key exists and reads it otherwise. */
+    /** A transaction that updates the key if it exists, and otherwise reads the key. */
     CAS("/etcdserverpb.KV/Txn"),
     /** Exchanges the password of the user {@value #USER} for a token. */
     LOGIN("/etcdserverpb.Auth/Authenticate"),
     /** Puts a value through the JSON gateway. */
     JSONPUT("/v3/kv/put"),
-    /** Reads one key, linearizable, through the JSON gateway. */
+    /** Performs a linearizable read of one key through the JSON gateway. */
     JSONGET("/v3/kv/range");
 
-    /** The name of the user, and its password. */
+    /** The load generator's user name, which is also its password. */
     public static final String USER = "load";
 
     private final String path;
@@ -82,13 +82,13 @@ public record Workload(
       return isJson() ? inFlight : Math.min(CONNECTIONS_USUAL, inFlight);
     }
 
-    /** The name on the command line. */
+    /** The operation's name on the command line. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /** Checks that there are requests, clients and keys. */
+  /** Checks that the numbers of requests, connections and keys are valid. */
   public Workload {
     require(
         connections >= 1 && inFlight >= 1,
@@ -107,7 +107,8 @@ public record Workload(
         "the number of watch connections must be between 1 and the number of watchers");
   }
 
-  /** A load of {@code operation} with default values for everything else. */
+  /** Creates a workload that runs {@code operation}. The settings that are not given have their
+   * default values. */
   public static Workload of(Operation operation, int inFlight, int keys) {
     return new Workload(
         operation,
@@ -123,7 +124,7 @@ public record Workload(
         false);
   }
 
-  /** Returns this load with another range of keys. */
+  /** Returns a copy of this workload that uses {@code count} keys, starting at {@code first}. */
   public Workload withKeys(int first, int count) {
     return new Workload(
         operation,
@@ -139,7 +140,7 @@ public record Workload(
         compacting);
   }
 
-  /** Returns this load with values of another size. */
+  /** Returns a copy of this workload with the given value size. */
   public Workload withValues(int bytes) {
     return new Workload(
         operation,
@@ -155,7 +156,7 @@ public record Workload(
         compacting);
   }
 
-  /** Returns this load with ranges of another size. */
+  /** Returns a copy of this workload in which each range spans {@code span} keys. */
   public Workload withRange(int span) {
     return new Workload(
         operation,
@@ -171,7 +172,7 @@ public record Workload(
         compacting);
   }
 
-  /** Returns this load with keys used in order. */
+  /** Returns a copy of this workload that uses the keys in sequential order. */
   public Workload inSequence() {
     return new Workload(
         operation,
@@ -187,7 +188,8 @@ public record Workload(
         compacting);
   }
 
-  /** Returns this load on one connection, with watchers. */
+  /** Returns a copy of this workload that has {@code count} watchers and sends its requests on one
+   * connection. */
   public Workload watchedBy(int count, int onConnections) {
     return new Workload(
         operation,
@@ -203,7 +205,7 @@ public record Workload(
         compacting);
   }
 
-  /** Returns this load with concurrent compactions. */
+  /** Returns a copy of this workload that runs compactions concurrently with its requests. */
   public Workload whileCompacting() {
     return new Workload(
         operation,

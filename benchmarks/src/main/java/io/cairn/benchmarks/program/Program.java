@@ -11,12 +11,13 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
-/** Runs a program of this module, checks its options, and writes its figures. */
+/** Helper methods that run this module's programs, validate their options and write their results.
+ */
 public final class Program {
   /** The separator in options that take a list. */
   public static final String COMMA = "\\s*,\\s*";
 
-  /** JSON cannot represent NaN, which stands for a missing figure. */
+  /** Writes a missing figure (NaN) as null, because JSON cannot represent NaN. */
   private static final JsonSerializer<Double> FIGURE =
       (value, _, _) -> Double.isFinite(value) ? new JsonPrimitive(value) : JsonNull.INSTANCE;
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The parts that the module's programs share: option handling and JSON output. This package knows
+ * The code that the module's programs share: option handling and JSON output. This package knows
  * nothing about measuring. Start reading at {@link io.cairn.benchmarks.program.Program}.
  */
 @NullMarked

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The contract of {@code io.cairn.spi.archive}, rule by rule.
+ * Tests each rule of the {@code io.cairn.spi.archive} contract.
  *
  * <p>The tests of a store extend this class and provide the fixture. They override nothing else.
  */
@@ -39,7 +39,8 @@ public abstract class ArchiveConformance {
 
   private static final Bytes CONTENT = Bytes.utf8("content");
 
-  /** More objects than one listing page holds. S3 returns at most 1000 names per request. */
+  /** An object count that exceeds one page of a listing. S3 returns at most 1000 names per request.
+   */
   private static final int MORE_THAN_A_PAGE = 1010;
 
   private final String location = "kit-" + UUID.randomUUID();
@@ -78,7 +79,8 @@ public abstract class ArchiveConformance {
     return bytes;
   }
 
-  /** Compares without printing megabytes. */
+  /** Asserts that an object has the given content. The failure message omits the content, which may
+   * be megabytes long. */
   private static void assertHolds(ObjectStore store, String name, Bytes content)
       throws IOException {
     assertThat(store.get(name).map(content::equals))

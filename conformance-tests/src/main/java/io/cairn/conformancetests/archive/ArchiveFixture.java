@@ -8,7 +8,8 @@ import java.io.IOException;
 @FunctionalInterface
 public interface ArchiveFixture {
   /**
-   * Opens a store whose URL ends with {@code location}, a word of letters, digits and hyphens. The
+   * Opens a store whose URL ends with {@code location}, which consists of letters, digits and
+   * hyphens. The
    * store is empty when a location is used for the first time.
    */
   ObjectStore open(String location) throws IOException;

@@ -13,12 +13,12 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Examines an object store in a jar, with a fixture in the same jar. */
+/** Tests an object store that is packaged in a jar together with its test fixture. */
 public final class ArchiveKit implements KitCommand {
-  /** Called by the runner. */
+  /** Creates the kit for the command-line runner. */
   public ArchiveKit() {}
 
-  /** Runs the whole suite from a program, and reports each failure to {@code progress}. */
+  /** Runs the whole suite programmatically, and reports each failure to {@code progress}. */
   public static Report examine(String subject, ArchiveFixture fixture, Consumer<String> progress) {
     return new Examination(ArchiveRules.CATALOGUE, subject)
         .given(ArchiveFixture.class, fixture)

@@ -5,7 +5,7 @@ import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
 
-/** The rules of the archive contract, and the parts of them that the suite does not test. */
+/** Lists the rules of the archive contract, and notes what the suite does not test. */
 final class ArchiveRules {
   static final String B1 = "B1";
   static final String B2 = "B2";

@@ -4,7 +4,7 @@ package io.cairn.conformancetests.archive;
 import io.cairn.conformancetests.report.Given;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The suite on a fixture that was passed to the examination. */
+/** Runs the archive suite on a fixture that is supplied at run time. */
 @ExtendWith(Given.class)
 final class GivenArchiveConformance extends ArchiveConformance {
   private final ArchiveFixture fixture;

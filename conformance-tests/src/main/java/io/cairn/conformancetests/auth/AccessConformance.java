@@ -30,7 +30,7 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The contract of {@code io.cairn.spi.auth}, rule by rule.
+ * Tests each rule of the {@code io.cairn.spi.auth} contract.
  *
  * <p>An implementation's tests extend this class and provide a fixture; they override nothing else.
  */
@@ -41,7 +41,7 @@ public abstract class AccessConformance {
   /** Called by the test class of an access control implementation. */
   protected AccessConformance() {}
 
-  /** Provides the access control to test. */
+  /** Provides the access control implementation to test. */
   protected abstract AccessFixture fixture();
 
   private ExaminedAccess begin() {

@@ -6,15 +6,15 @@ import io.cairn.conformancetests.report.Examination;
 import io.cairn.conformancetests.report.Report;
 import java.util.function.Consumer;
 
-/** Runs the access control kit from a program. Not thread-safe. */
+/** Runs the access control kit programmatically. Not thread-safe. */
 public final class AccessExamination {
   private final String subject;
   private final AccessFixture fixture;
   private Consumer<String> progress = line -> {};
 
   /**
-   * Creates an examination of the fixture's access control. The report names the implementation
-   * {@code subject}.
+   * Creates an examination of the fixture's access control implementation. {@code subject} is the
+   * implementation's name in the report.
    */
   public AccessExamination(String subject, AccessFixture fixture) {
     this.subject = subject;
@@ -30,7 +30,7 @@ public final class AccessExamination {
     return this;
   }
 
-  /** All rules, in the order of the report. */
+  /** Returns all rules, in the order in which the report lists them. */
   public static Catalogue catalogue() {
     return AccessRules.CATALOGUE;
   }

@@ -5,18 +5,19 @@ import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.LoginAuthenticator;
 import java.util.Optional;
 
-/** Provides the access control to test. */
+/** Provides the access control implementation to test. */
 @FunctionalInterface
 public interface AccessFixture {
   /**
    * An access control instance and its authenticator.
    *
-   * @param access an instance that can be managed and has not been loaded
+   * @param access an instance that accepts management commands and has not loaded any state yet
    */
   record Pair(AccessControl access, LoginAuthenticator authenticator) {}
 
   /**
-   * A login that the authenticator verifies against its own source, such as a file.
+   * A user name and password that the authenticator verifies against an external source, such as a
+   * file.
    *
    * @param user any name but {@code root}
    */
@@ -29,7 +30,8 @@ public interface AccessFixture {
     }
   }
 
-  /** Creates a pair that shares no state with other pairs. */
+  /** Creates an access control instance and its authenticator. They share no state with those that
+   * other calls return. */
   Pair open();
 
   /**

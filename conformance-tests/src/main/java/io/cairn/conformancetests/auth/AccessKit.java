@@ -5,9 +5,9 @@ import io.cairn.conformancetests.report.FixtureKit;
 import io.cairn.conformancetests.report.Report;
 import java.util.function.Consumer;
 
-/** Examines access control in a jar, with a fixture in the same jar. */
+/** Tests an access control plugin that is packaged in a jar together with its test fixture. */
 public final class AccessKit extends FixtureKit<AccessFixture> {
-  /** Called by the runner. */
+  /** Creates the kit for the command-line runner. */
   public AccessKit() {
     super("auth", "access control", AccessFixture.class, AccessFixture::open);
   }

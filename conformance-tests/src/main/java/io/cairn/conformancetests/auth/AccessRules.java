@@ -5,7 +5,7 @@ import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
 
-/** The rules of the access control contract, with the parts that the suite does not cover. */
+/** Lists the rules of the access control contract, and notes what the suite does not test. */
 final class AccessRules {
   static final String A1 = "A1";
   static final String A2 = "A2";

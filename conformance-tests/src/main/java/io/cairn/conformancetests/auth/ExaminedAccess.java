@@ -24,7 +24,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Access control as a member uses it: commands are applied in order, and rows are stored. */
+/** Drives an access control implementation as a member does: applies commands in order, and stores
+ * the resulting rows. */
 final class ExaminedAccess {
   private static final long SECONDS_MAX = 60;
   private static final String STORED_PASSWORD = "the stored password";
@@ -41,7 +42,7 @@ final class ExaminedAccess {
     pair.access().load(rows);
   }
 
-  /** Applies a command; refusals are thrown. */
+  /** Applies a command, and throws if the command is refused. */
   AuthResult apply(AuthRequest command) {
     List<Mutation> batch = new ArrayList<>();
     try {
@@ -51,7 +52,7 @@ final class ExaminedAccess {
     }
   }
 
-  /** The reason why a command is refused, or null. */
+  /** Applies a command. Returns the reason if the command is refused, and otherwise null. */
   @Nullable Reason refusal(AuthRequest command) {
     try {
       var _ = apply(command);
@@ -87,17 +88,17 @@ final class ExaminedAccess {
     apply(new AuthRequest.RoleGrantPermission("r", new Permission(kind, range)));
   }
 
-  /** Whether ann may read a range now. */
+  /** Whether the test user {@code ann} may currently read the range. */
   boolean mayRead(KeyRange range) {
     return may("ann", new Access.Read(range));
   }
 
-  /** Whether ann may write a range now. */
+  /** Whether the test user {@code ann} may currently write to the range. */
   boolean mayWrite(KeyRange range) {
     return may("ann", new Access.Write(range));
   }
 
-  /** Whether a fresh login of {@code user} has the permission. */
+  /** Whether {@code user} would be granted the access after logging in now. */
   boolean may(String user, Access wanted) {
     AccessDirectory view = view();
     return view.check(new Identity(user, view.revision()), wanted) == null;
@@ -121,7 +122,7 @@ final class ExaminedAccess {
     };
   }
 
-  /** The identity that a token proves. A refusal is thrown. */
+  /** Returns the identity that a token represents, or throws if the token is refused. */
   Identity identify(String token) {
     Caller caller = new Caller(token, null, false, false, Caller.Call.ENDLESS);
     return done(pair.authenticator().identify(caller, view()));
@@ -137,7 +138,7 @@ final class ExaminedAccess {
     }
   }
 
-  /** Whether any row contains that text. */
+  /** Whether the key or value of any stored row contains {@code text}. */
   boolean stores(String text) {
     return rows.all().values().stream().anyMatch(row -> row.toUtf8().contains(text))
         || rows.all().keySet().stream().map(Bytes::toUtf8).anyMatch(key -> key.contains(text));

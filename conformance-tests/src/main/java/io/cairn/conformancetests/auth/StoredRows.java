@@ -32,7 +32,7 @@ final class StoredRows implements StorageView {
     }
   }
 
-  /** All rows by key. */
+  /** Returns a copy of all rows, sorted by key. */
   NavigableMap<Bytes, Bytes> all() {
     return new TreeMap<>(rows);
   }

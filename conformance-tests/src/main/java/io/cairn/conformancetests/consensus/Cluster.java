@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Members 1 to n of a new cluster, with their own virtual time, disks and network. */
+/** A simulated cluster whose members have the IDs 1 to n. Each cluster has its own virtual clock,
+ * disks and network. */
 final class Cluster {
   static final int HEARTBEAT_MILLIS = 100;
   static final int ELECTION_MILLIS = 1_000;
@@ -128,7 +129,7 @@ final class Cluster {
         PATIENCE_MILLIS);
   }
 
-  /** A running member that does not lead. */
+  /** Returns a running member other than the leader. */
   Member follower() {
     Member leader = leader();
     return running().stream().filter(member -> member != leader).findFirst().orElseThrow();
@@ -143,14 +144,14 @@ final class Cluster {
         PATIENCE_MILLIS);
   }
 
-  /** The configuration that a member has in effect. */
+  /** Returns the cluster configuration that the member currently uses. */
   static Configuration configurationOf(Member member) {
     return member.consensus().status().configuration();
   }
 
   /**
-   * The environment of a shared log. An isolated member cannot reach the log. The log also has
-   * faults while the network loses messages.
+   * The simulated environment for a log that all members share. An isolated member cannot reach the
+   * log. Faults are injected into the log whenever the network is set to lose messages.
    */
   private record Outside(VirtualTime world, VirtualNetwork network) implements SharedSurroundings {
     @Override

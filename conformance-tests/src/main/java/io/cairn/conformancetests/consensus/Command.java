@@ -16,7 +16,7 @@ final class Command implements Proposal {
   private final List<Long> returns = new ArrayList<>();
 
   /**
-   * A new proposal.
+   * Creates a proposal.
    *
    * @param text the bytes to replicate, different for each command
    */

@@ -22,10 +22,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The contract of {@code io.cairn.spi.consensus}, rule by rule, for one member and for three.
+ * Tests each rule of the {@code io.cairn.spi.consensus} contract on clusters of one and three
+ * members.
  *
  * <p>An engine's test class extends this class and overrides only the method that creates members.
- * Everything runs in virtual time, and a seed repeats a run exactly.
+ * Everything runs in virtual time, and the same seed reproduces a run exactly.
  */
 public abstract class ConsensusConformance extends ProposalRules {
   /** Called by the test class of a consensus engine. */

@@ -33,7 +33,8 @@ public interface ConsensusFixture {
   }
 
   /**
-   * The fixture for the members of one new cluster. An engine with a {@link #SHARED_LOG} creates
+   * Returns the fixture that creates the members of one new cluster. An engine with a {@link
+   * #SHARED_LOG} creates
    * that log here.
    */
   default ConsensusFixture forCluster(SharedSurroundings surroundings) {

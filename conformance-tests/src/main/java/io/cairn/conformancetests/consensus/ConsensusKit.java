@@ -5,9 +5,9 @@ import io.cairn.conformancetests.report.FixtureKit;
 import io.cairn.conformancetests.report.Report;
 import java.util.function.Consumer;
 
-/** Examines a consensus engine in a jar, with a fixture in the same jar. */
+/** Tests a consensus engine that is packaged in a jar together with its test fixture. */
 public final class ConsensusKit extends FixtureKit<ConsensusFixture> {
-  /** Called by the runner. */
+  /** Creates the kit for the command-line runner. */
   public ConsensusKit() {
     super("consensus", "consensus engine", ConsensusFixture.class, Cluster::createMember);
   }

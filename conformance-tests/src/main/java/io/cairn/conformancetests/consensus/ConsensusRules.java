@@ -5,7 +5,7 @@ import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
 
-/** The rules of the consensus contract, with the parts that the suite does not cover. */
+/** Lists the rules of the consensus contract, and notes what the suite does not test. */
 final class ConsensusRules {
   static final String C1 = "C1";
   static final String C2 = "C2";

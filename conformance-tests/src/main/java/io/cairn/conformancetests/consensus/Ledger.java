@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Records all proposals, applied entries and rule violations. */
 final class Ledger {
-  /** An entry, as applied by the first member that reached it. */
+  /** A log entry, recorded when the first member applies it. */
   private record Entry(long term, String text) {}
 
   /** A violation of a rule, with a description. */
@@ -94,7 +94,8 @@ final class Ledger {
         .forEach(unanswerable::add);
   }
 
-  /** All payloads in order, without the empty entries that begin terms. */
+  /** Returns all applied payloads in log order. The empty entry at the start of each term is
+   * omitted. */
   List<String> texts() {
     return history.values().stream().map(Entry::text).filter(text -> !text.isEmpty()).toList();
   }
@@ -113,7 +114,8 @@ final class Ledger {
     return texts().stream().filter(text -> !seen.add(text)).toList();
   }
 
-  /** Commands of running members that did not get exactly one outcome. */
+  /** Returns the commands that did not get exactly one outcome. A command is exempt if its proposer
+   * exited while the command was pending. */
   List<Command> notAnsweredOnce() {
     return commands.stream()
         .filter(command -> command.answers() != 1)
@@ -134,7 +136,7 @@ final class Ledger {
     return commands.stream().filter(Command::isApplied);
   }
 
-  /** Whether all commands of running members have an outcome. */
+  /** Whether every command has an outcome, except for commands whose proposer has exited. */
   boolean allAnswered() {
     return commands.stream()
         .allMatch(command -> command.isAnswered() || unanswerable.contains(command));

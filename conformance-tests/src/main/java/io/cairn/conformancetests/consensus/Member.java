@@ -30,7 +30,7 @@ final class Member {
         public void log(Level level, String message, Field... fields) {}
       };
 
-  /** The parts of a running process. */
+  /** The components that exist only while the member's process is running. */
   private record Running(
       VirtualTime.Life life,
       VirtualNetwork.Endpoint endpoint,
@@ -98,7 +98,7 @@ final class Member {
     cluster.network().connectAll();
   }
 
-  /** Creates the engine of a new process, and does not start it. */
+  /** Creates the consensus engine for a new simulated process, without starting the engine. */
   void create() {
     boot++;
     VirtualTime world = cluster.world();
@@ -167,7 +167,7 @@ final class Member {
     return consensus().readIndex().toCompletableFuture();
   }
 
-  /** Kills the process; the machine keeps running. */
+  /** Kills the member's process. The simulated host keeps running, so unsynced data is not lost. */
   void kill() {
     Running last = running;
     if (last != null) {
@@ -183,7 +183,7 @@ final class Member {
     disk = disk.afterPowerCut();
   }
 
-  /** Restarts from a disk, with an empty state machine. */
+  /** Restarts the member from the given disk image, with an empty state machine. */
   void startFrom(VirtualDisk image) {
     kill();
     disk = image;

@@ -24,14 +24,14 @@ abstract class ProposalRules {
   static final RuleExplainer EXPLAINER = new RuleExplainer(ConsensusRules.CATALOGUE);
 
   /**
-   * Determines the order in which lanes run and messages arrive; the random histories use other
-   * seeds.
+   * The seed that determines the order in which lanes run and messages arrive. The random-history
+   * tests use other seeds.
    */
   private static final long SEED = 7;
 
   private static final int MANY_CHARACTERS = 200;
 
-  /** Provides the members. */
+  /** Returns the fixture that creates the cluster's members. */
   protected abstract ConsensusFixture fixture();
 
   final Cluster clusterOf(int size) {
@@ -67,7 +67,8 @@ abstract class ProposalRules {
     return commands;
   }
 
-  /** Proposes enough data to fill several files of a log that is compacted file by file. */
+  /** Proposes enough data to fill several log files, because an engine may compact its log only in
+   * whole files. */
   static void proposeMuch(Member member, int count) {
     for (int i = 0; i < count; i++) {
       member.propose(MANY_CHARACTERS);
@@ -94,7 +95,7 @@ abstract class ProposalRules {
       assertThat(cluster.ledger().breaches(ConsensusRules.C1)).isEmpty();
     }
 
-    /** An acknowledged write survives everything that follows. */
+    /** An acknowledged write must survive any later failure. */
     @Test
     void appliedEntriesSurvivePowerFailure() {
       Cluster cluster = clusterOf(1);
@@ -445,7 +446,7 @@ abstract class ProposalRules {
     return cluster.running().stream().filter(each -> each != member).findFirst().orElseThrow();
   }
 
-  /** Whether a member knows of a leader other than {@code former}. */
+  /** Whether {@code member} knows of a leader other than {@code former}. */
   static boolean isFollowed(Member member, Member former) {
     long leader = member.consensus().status().leadership().leader();
     return leader != 0 && leader != former.id();

@@ -26,7 +26,8 @@ final class RandomFaults {
     this.world = cluster.world();
   }
 
-  /** Injects this many random events, repairs everything, and returns the violations. */
+  /** Injects the given number of random events, repairs all faults, and returns the rule violations
+   * found. */
   List<String> run(int events) {
     for (int i = 0; i < events; i++) {
       happen();

@@ -36,7 +36,7 @@ final class RecordingMachine implements StateMachine {
   private boolean resumesTransfers = true;
   private Consumer<CommittedEntry> whenApplied = entry -> {};
 
-  /** A state and its position in the log. */
+  /** The applied payloads, and the log position up to which they were applied. */
   record State(AppliedPoint point, List<String> applied) {
     static final State EMPTY = new State(AppliedPoint.ZERO, List.of());
 
@@ -78,14 +78,15 @@ final class RecordingMachine implements StateMachine {
     return installs;
   }
 
-  /** Runs an action after each entry has been applied, within the same call. */
+  /** Sets an action to run after each entry is applied, before control returns to the engine. */
   void whenApplied(Consumer<CommittedEntry> action) {
     whenApplied = action;
   }
 
   /**
-   * Makes each snapshot transfer start from scratch, without the parts of the previous attempt. The
-   * transfer of a stored snapshot cannot be resumed.
+   * Makes each snapshot transfer start from scratch, discarding the snapshot parts from the
+   * previous attempt. An engine with a shared log needs this, because it cannot resume loading a
+   * stored snapshot.
    */
   void allowRestartedTransfers() {
     resumesTransfers = false;
@@ -104,7 +105,7 @@ final class RecordingMachine implements StateMachine {
     started = true;
   }
 
-  /** Forbids all later calls (C12). */
+  /** Records that the engine has stopped. Any later call to the state machine violates C12. */
   void stopped() {
     stopped = true;
   }
@@ -179,7 +180,7 @@ final class RecordingMachine implements StateMachine {
     called("leadership", () -> known = leadership);
   }
 
-  /** The leadership that the engine reported last. */
+  /** The most recent leadership status that the engine reported. */
   Leadership known() {
     return known;
   }
@@ -217,8 +218,8 @@ final class RecordingMachine implements StateMachine {
   }
 
   /**
-   * Sends one part per payload, followed by a part with the applied point. Each part begins with
-   * its number.
+   * Produces a snapshot as numbered parts. There is one snapshot part for each payload, and a final
+   * part that holds the applied log position.
    */
   private final class Source implements SnapshotSource {
     private int next;

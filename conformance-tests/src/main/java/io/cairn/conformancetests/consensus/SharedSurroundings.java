@@ -8,7 +8,7 @@ public interface SharedSurroundings {
   /** Runs a task after a virtual delay, outside of any member's process. */
   void after(long delayNanos, Runnable task);
 
-  /** Random numbers for the service. */
+  /** Creates a random number generator for the simulated service. */
   Rng newRng();
 
   /** Whether a member can reach the service. */

@@ -10,7 +10,7 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.network.PeerNetwork;
 
 /**
- * The environment of one process of a member.
+ * The simulated environment in which a member's process runs.
  *
  * @param disk the member's files, which survive the process
  * @param scheduler the lanes and timers, which stop when the process exits

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tests whether a consensus engine keeps the contract {@code io.cairn.spi.consensus}.
+ * Tests whether a consensus engine satisfies the contract {@code io.cairn.spi.consensus}.
  *
  * <p>{@link io.cairn.conformancetests.consensus.ConsensusConformance} has a class per rule. Members
  * run in virtual time, with disks whose power can be cut and a network whose links can be cut. The

@@ -4,7 +4,7 @@ package io.cairn.conformancetests.forwarding;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.store.Bytes;
 
-/** A cursor that delegates all methods which it does not override. */
+/** A cursor that by default forwards every call to another cursor. */
 public interface ForwardingCursor extends Cursor {
   /** The cursor to delegate to; it never changes. */
   Cursor delegate();

@@ -7,7 +7,7 @@ import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.storage.StorageView;
 import java.util.List;
 
-/** An engine that delegates all methods which it does not override. */
+/** An engine that by default forwards every call to another engine. */
 public interface ForwardingEngine extends StorageEngine {
   /** The engine to delegate to; it never changes. */
   StorageEngine delegate();

@@ -7,7 +7,7 @@ import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
 
-/** A view that delegates all methods which it does not override. */
+/** A view that by default forwards every call to another view. */
 public interface ForwardingView extends StorageView {
   /**
    * The view to delegate to. A test may return different views in order to simulate an unstable

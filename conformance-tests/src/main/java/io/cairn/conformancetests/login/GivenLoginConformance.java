@@ -4,7 +4,7 @@ package io.cairn.conformancetests.login;
 import io.cairn.conformancetests.report.Given;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The suite on the fixture that was passed to the kit. */
+/** Runs the login suite on a fixture that is supplied at run time. */
 @ExtendWith(Given.class)
 final class GivenLoginConformance extends LoginConformance {
   private final LoginFixture fixture;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The contract of {@link io.cairn.spi.auth.PasswordCheck}, rule by rule.
+ * Tests each rule of the {@link io.cairn.spi.auth.PasswordCheck} contract.
  *
  * <p>The tests of a login plugin extend this class and override only {@link #fixture}. The kit
  * makes many failed login attempts, so the account must be exempt from lockout.
@@ -31,7 +31,7 @@ public abstract class LoginConformance {
   /** Called by the test class of a login plugin. */
   protected LoginConformance() {}
 
-  /** Creates the checks to test. */
+  /** Returns the fixture that creates the password checks to test. */
   protected abstract LoginFixture fixture();
 
   @Test

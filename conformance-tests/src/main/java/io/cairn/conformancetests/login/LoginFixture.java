@@ -14,6 +14,6 @@ public interface LoginFixture {
    */
   record Subject(PasswordCheck check, String name, String password) {}
 
-  /** Creates a check. The kit calls this once for each test. */
+  /** Creates the password check under test. The kit calls this method once for each test. */
   Subject open();
 }

@@ -11,9 +11,9 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Tests a login plugin in a jar, with a fixture in the same jar. */
+/** Tests a login plugin that is packaged in a jar together with its test fixture. */
 public final class LoginKit implements KitCommand {
-  /** Called by the runner. */
+  /** Creates the kit for the command-line runner. */
   public LoginKit() {}
 
   @Override

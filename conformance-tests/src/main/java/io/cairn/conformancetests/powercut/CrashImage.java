@@ -64,8 +64,8 @@ final class CrashImage {
   }
 
   /**
-   * Returns the surviving file names. Directory changes keep their order: the durable changes
-   * survive, and so does a prefix of the rest.
+   * Returns the surviving file names. Directory changes reach the disk in order. All synced changes
+   * survive, followed by a prefix of the unsynced changes.
    */
   private Map<String, Recording.RecordedFile> names(List<Recording.Naming> namings) {
     List<Recording.Naming> begun =

@@ -21,10 +21,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records one run of an engine and opens the disk images that power failures during that run could
- * leave.
+ * Records an engine's system calls, builds disk images that a power failure could have left behind,
+ * and opens each image.
  *
- * <p>Needs {@code strace} and the right to trace, and a backend that {@link
+ * <p>This class needs {@code strace}, permission to trace processes, and a backend that {@link
  * java.util.ServiceLoader} finds.
  */
 public final class PowerCuts {
@@ -38,10 +38,10 @@ public final class PowerCuts {
           + "copy_file_range";
 
   /**
-   * The results.
+   * The results of the power cut simulation.
    *
    * @param images the number of images opened
-   * @param moments the number of distinct moments among the images
+   * @param moments the number of distinct moments at which the power was cut
    * @param contents the number of distinct contents found
    * @param lossy the number of images that had lost commits, which is allowed
    * @param mappedFiles the files that were omitted from images or filled with garbage
@@ -59,7 +59,7 @@ public final class PowerCuts {
       Map<String, Long> recorded,
       List<String> failures,
       List<String> refusedZeros) {
-    /** Creates a report without any failures caused by zeros. */
+    /** Creates a report whose {@code refusedZeros} list is empty. */
     public Report(
         int images,
         int moments,
@@ -97,7 +97,7 @@ public final class PowerCuts {
   }
 
   /**
-   * The result for one image.
+   * The result of checking one crash image.
    *
    * @param last the last commit in the image; -1 if the image could not be opened
    * @param wrong the fault, or null
@@ -113,7 +113,7 @@ public final class PowerCuts {
   private final Path natives;
 
   /**
-   * Power cuts for {@code backend}.
+   * Creates a power cut simulation for {@code backend}.
    *
    * @param scratch an empty directory; the first images that fail are left there as {@code wrong-N}
    * @param seed determines the commits and the images. It does not control the engine's threads, so
@@ -124,7 +124,8 @@ public final class PowerCuts {
   }
 
   /**
-   * Creates power cuts for a backend that is loaded from {@code jars} instead of the class path.
+   * Creates a power cut simulation for a backend that is loaded from {@code jars} instead of the
+   * class path.
    * The backend unpacks its native libraries into {@code natives}.
    */
   public PowerCuts(
@@ -147,7 +148,7 @@ public final class PowerCuts {
   }
 
   /**
-   * Records once, and opens {@code images} images.
+   * Records the engine once, and then builds and checks the given number of crash images.
    *
    * @throws UnsupportedAccess if no images can be made for this backend
    */
@@ -201,7 +202,8 @@ public final class PowerCuts {
         List.copyOf(refusedZeros));
   }
 
-  /** Opens an image, continues to write to it, and deletes it. */
+  /** Opens a crash image, checks its content, and checks that the engine can still write to it. The
+   * image is then deleted. */
   private Finding examine(Path image, List<Workload.Content> expected, int covered, int begun)
       throws IOException {
     long last = -1;

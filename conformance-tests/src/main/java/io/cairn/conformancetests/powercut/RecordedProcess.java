@@ -17,7 +17,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The recorded process. It writes the number of each commit and barrier to a file, so that commits
+ * The child process whose system calls are recorded. It writes the number of each commit and
+ * barrier to a file, so that commits
  * and barriers appear in the recording.
  */
 final class RecordedProcess {
@@ -33,8 +34,9 @@ final class RecordedProcess {
   private RecordedProcess() {}
 
   /**
-   * Arguments: backend, directory, native directory, file for marks, seed, number of commits, and
-   * the backend's jars unless it is on the class path.
+   * Runs the workload. The arguments are the backend name, the data directory, the native library
+   * directory, the file for commit and barrier markers, the seed, the number of commits, and the
+   * backend's jars. The jars are omitted if the backend is on the class path.
    */
   public static void main(String[] arguments) throws IOException, CannotRunException {
     StorageOptions options =

@@ -17,17 +17,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that a recorded process made to the files of one directory, and the moment from which
- * each is durable.
+ * The changes that a recorded process made to the files of one directory, and the moment at which
+ * each change became durable.
  *
  * <p>Moments are line numbers in the strace output. A sync covers the changes that completed before
  * the sync began. A change becomes durable when the first sync that covers it completes.
  */
 final class Recording {
-  /** The prefix of the mark that precedes a commit. */
+  /** The prefix of the marker that the recorded process writes before each commit. */
   static final String COMMIT = "commit";
 
-  /** The prefix of the mark that follows a barrier. */
+  /** The prefix of the marker that the recorded process writes after each durability barrier. */
   static final String BARRIER = "barrier";
 
   private static final long NEVER = Long.MAX_VALUE;
@@ -35,7 +35,7 @@ final class Recording {
   private static final Set<String> WRITES =
       new TreeSet<>(List.of("write", "writev", "pwrite64", "pwritev", "pwritev2"));
 
-  /** A change of a file or of the directory. */
+  /** A change to a file or to the directory. */
   abstract static sealed class Change {
     final long begun;
     final long ended;
@@ -59,7 +59,7 @@ final class Recording {
     }
   }
 
-  /** A new size of a file; added bytes are zeros. */
+  /** A change to a file's size. If the file grows, the new bytes are zeros. */
   static final class Resize extends Change {
     final long size;
     final boolean mayShrink;
@@ -71,7 +71,7 @@ final class Recording {
     }
   }
 
-  /** Links a name to a file or unlinks it. A rename does both at once. */
+  /** A directory change that adds or removes a file name. A rename does both at once. */
   static final class Naming extends Change {
     final @Nullable String removed;
     final @Nullable String name;
@@ -101,7 +101,7 @@ final class Recording {
     }
   }
 
-  /** An open file, or the directory if {@code file} is null. */
+  /** An open file descriptor. It refers to the directory itself if {@code file} is null. */
   private static final class Descriptor {
     final @Nullable RecordedFile file;
     final boolean appends;
@@ -142,17 +142,18 @@ final class Recording {
     return recording;
   }
 
-  /** The moment of the first change. */
+  /** The line number of the first change in the strace output. */
   long firstMoment() {
     return firstChange;
   }
 
-  /** The last moment. */
+  /** The moment at which the recording ends, which is one past the last line of the strace output.
+   */
   long lastMoment() {
     return lines + 1;
   }
 
-  /** The highest number of a commit that had begun before {@code moment}. */
+  /** Returns the highest commit number among the commits that began before {@code moment}. */
   int begunCommits(long moment) {
     return lastBefore(commits, moment);
   }
@@ -179,7 +180,7 @@ final class Recording {
 
   private void take(SystemCall call) {
     if (call.name().equals("close")) {
-      // The descriptor is free from now on, whatever the result.
+      // The descriptor is released even if the close call fails.
       descriptors.remove(call.number(0));
       return;
     }
@@ -304,7 +305,7 @@ final class Recording {
         }
       }
       case "sync_file_range" -> {
-        // This call gives no guarantee after a power failure.
+        // Ignore sync_file_range, because it does not guarantee that data survives a power failure.
       }
       default -> throw new PowerCuts.UnsupportedAccess("the backend calls " + call.name());
     }
@@ -343,12 +344,13 @@ final class Recording {
   private void marked(SystemCall call) {
     String[] words = new String(call.data(), US_ASCII).strip().split(" ", 2);
     NavigableMap<Long, Integer> marks = words[0].equals(COMMIT) ? commits : barriers;
-    // Commits are repeated after a close without a barrier. Keep the highest commit number that has
-    // begun, so that the value never decreases.
+    // If the engine is closed without a barrier, the process repeats the lost commits. Keep the
+    // highest commit number so far, so that the recorded number never decreases.
     marks.put(call.begun(), Math.max(lastBefore(marks, NEVER), Integer.parseInt(words[1])));
   }
 
-  /** The name within the directory; null for files elsewhere. */
+  /** Returns a file's name within the recorded directory, or null if the file is outside that
+   * directory. */
   private @Nullable String nameOf(Path path) {
     if (path.startsWith(directory) && path.getNameCount() > directory.getNameCount() + 1) {
       throw new PowerCuts.UnsupportedAccess("the backend uses subdirectories");
@@ -356,7 +358,7 @@ final class Recording {
     return directory.equals(path.getParent()) ? path.getFileName().toString() : null;
   }
 
-  /** Counts what was recorded. */
+  /** Returns statistics about the recording. */
   Map<String, Long> figures() {
     Map<String, Long> figures = new LinkedHashMap<>();
     Set<RecordedFile> files = new LinkedHashSet<>();

@@ -105,7 +105,8 @@ record SystemCall(
         ended);
   }
 
-  /** All bytes are printed as {@code \x41}. */
+  /** Decodes a string in the strace output, where every byte is a hex escape such as {@code \x41}.
+   */
   private static byte[] bytes(String text, int from, int to) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream((to - from) / 4);
     for (int i = from; i < to; i += 4) {
@@ -115,7 +116,7 @@ record SystemCall(
     return bytes.toByteArray();
   }
 
-  /** A number among the plain arguments. */
+  /** Parses the unquoted argument at {@code position} as a number. */
   long number(int position) {
     return Long.decode(plain.get(position));
   }

@@ -17,7 +17,8 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/** Batches that depend only on a seed and their number, and the content that they produce. */
+/** Generates each batch from only a seed and the batch number, and computes the content that the
+ * batches should produce. */
 final class Workload {
   /** The content found in an engine: the number of the last batch, and a hash of all rows. */
   record Content(long last, int hash) {}
@@ -107,7 +108,7 @@ final class Workload {
     return (int) crc.getValue();
   }
 
-  /** The content of {@code engine}. */
+  /** Reads all rows in {@code engine}, and returns their hash and the number of the last batch. */
   static Content content(StorageEngine engine) {
     CRC32C crc = new CRC32C();
     long last = 0;

@@ -30,8 +30,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client of one test. It uses one member and its own part of the key space, and removes
- * everything that the test created. Only the test's thread uses the client.
+ * The client for one test. The client talks to one member and has a unique key prefix. Closing the
+ * client removes everything that the test created. Only the test's thread uses the client.
  */
 public final class Client implements AutoCloseable {
   private static final int AHEAD_MAX = 64;
@@ -67,12 +67,13 @@ public final class Client implements AutoCloseable {
     this.toClose = toClose;
   }
 
-  /** The member. */
+  /** Returns the connection to the member that this client uses. */
   Endpoint endpoint() {
     return endpoints.get(turn % endpoints.size());
   }
 
-  /** A client for the same keys through another member, if the run has several endpoints. */
+  /** Returns a client with the same key prefix. If several endpoints are being tested, that client
+   * talks to a different member. */
   public Client elsewhere() {
     return new Client(endpoints, authenticates, turn + 1, prefix, patience, toClose);
   }
@@ -82,12 +83,13 @@ public final class Client implements AutoCloseable {
     return authenticates;
   }
 
-  /** The number of endpoints of the run. */
+  /** The number of endpoints being tested. */
   public int members() {
     return endpoints.size();
   }
 
-  /** A key that no other test or client uses. */
+  /** Prepends this test's prefix to {@code name}, which gives a key that no other test or client
+   * uses. */
   public ByteString key(String name) {
     return prefix.concat(Requests.bytes(name));
   }
@@ -97,7 +99,7 @@ public final class Client implements AutoCloseable {
     return patience;
   }
 
-  /** The prefix of all keys of this test. */
+  /** The prefix that all of this test's keys share. */
   public ByteString prefix() {
     return prefix;
   }
@@ -167,14 +169,14 @@ public final class Client implements AutoCloseable {
     var _ = endpoint().lease().leaseRevoke(LeaseRevokeRequest.newBuilder().setID(id).build());
   }
 
-  /** The time to live of a lease, and its keys. */
+  /** Queries a lease's remaining time to live and the keys attached to the lease. */
   public LeaseTimeToLiveResponse timeToLive(long id) {
     return endpoint()
         .lease()
         .leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build());
   }
 
-  /** Opens a stream of watchers. */
+  /** Opens a watch stream. */
   public Watchers watchers() {
     Watchers watchers = new Watchers(endpoint(), patience);
     toClose.push(watchers::close);
@@ -193,7 +195,7 @@ public final class Client implements AutoCloseable {
     return watchers;
   }
 
-  /** Opens a stream of renewals. */
+  /** Opens a lease keep-alive stream. */
   StreamCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> renewals() {
     StreamCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> renewals =
         StreamCall.open(AHEAD_MAX, patience, endpoint().leaseStreams()::leaseKeepAlive);
@@ -201,7 +203,8 @@ public final class Client implements AutoCloseable {
     return renewals;
   }
 
-  /** Runs {@code cleanup} after the test, before the cleanups that were added earlier. */
+  /** Registers {@code cleanup} to run after the test. Cleanups run in reverse order of
+   * registration. */
   void afterwards(Runnable cleanup) {
     toClose.push(cleanup);
   }
@@ -241,7 +244,8 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Waits until every member has applied the writes of this test. A watcher of the next test starts
+   * Waits until every member has applied the writes of this test. A watcher created by the next
+   * test starts
    * at its member's current revision, and could otherwise receive the events of these writes.
    */
   private void awaitOtherMembers() {

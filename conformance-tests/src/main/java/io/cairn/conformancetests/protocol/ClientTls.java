@@ -110,7 +110,7 @@ public record ClientTls(
     return element(SEQUENCE, content.toByteArray());
   }
 
-  /** Encodes a DER element, whose length must have the shortest form. */
+  /** Encodes a DER element. DER requires the shortest possible encoding of the length. */
   private static byte[] element(int tag, byte[] content) {
     ByteBuffer out = ByteBuffer.allocate(content.length + 4).put((byte) tag);
     if (content.length > 0xff) {

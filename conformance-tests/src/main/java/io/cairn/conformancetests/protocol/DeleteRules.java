@@ -14,7 +14,8 @@ import io.grpc.Status.Code;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** DeleteRange: deleted keys, results and revisions. */
+/** The rules for DeleteRange: which keys it deletes, what it returns, and how it changes the
+ * revision. */
 @ProtocolRules
 final class DeleteRules {
   @Test

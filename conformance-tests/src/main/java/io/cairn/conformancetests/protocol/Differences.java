@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 /** The ways in which older versions of etcd differ from the rules, which describe etcd 3.7. */
 final class Differences {
   private enum Kind {
-    /** The rule fails. */
+    /** The older version fails the rule's test. */
     DIFFERS,
     /** The test would crash the server, so it is not run. */
     ENDS_THE_SERVER
@@ -34,7 +34,8 @@ final class Differences {
   private static final Pattern DIGITS = Pattern.compile("[0-9]+");
   private static final String NO_RANGE_STREAM = "RangeStream was added in 3.7";
 
-  /** The rows were tested with 3.4. Those for 3.5 and 3.6 come from etcd's documentation. */
+  /** These differences were tested against etcd 3.4. The differences for 3.5 and 3.6 come from
+   * etcd's documentation. */
   private static final List<Row> ROWS =
       List.of(
           differs("RANGE-8", "3.7", "keys_only keeps the lease"),
@@ -76,7 +77,7 @@ final class Differences {
     return new Row(rule, below, Kind.ENDS_THE_SERVER, why);
   }
 
-  /** The rules that fail on a server of this version, and why. */
+  /** Returns the rules that this etcd version is known to fail, each mapped to an explanation. */
   static Map<String, String> of(String version) {
     Map<String, String> explained = new TreeMap<>();
     for (Row row : ROWS) {
@@ -87,7 +88,8 @@ final class Differences {
     return explained;
   }
 
-  /** The reason why a rule must not be tested on a server of this version, if there is one. */
+  /** If the rule's test would crash a server of this version, returns an explanation. Such a test
+   * must be skipped. */
   static Optional<String> whatEndsTheServer(String rule, String version) {
     return ROWS.stream()
         .filter(row ->

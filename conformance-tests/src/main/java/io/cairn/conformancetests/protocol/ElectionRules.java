@@ -21,7 +21,7 @@ import io.grpc.Status.Code;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
-/** The Election service. */
+/** The rules for the Election service. */
 @ProtocolRules
 final class ElectionRules {
   @Test

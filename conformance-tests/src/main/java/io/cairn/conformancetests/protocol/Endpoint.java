@@ -29,7 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to one member of the cluster under test. Threads: any. */
+/** A connection to one member of the cluster under test. Any thread may use it. */
 final class Endpoint implements AutoCloseable {
   /** The deadline of a request: much longer than any request takes, even on a loaded machine. */
   private static final long CALL_SECONDS_MAX = 30;
@@ -96,7 +96,8 @@ final class Endpoint implements AutoCloseable {
         connector, connector.get().flowControlWindow(WINDOW_BYTES_MIN).build(), token);
   }
 
-  /** Returns this connection with another token, or without a token. */
+  /** Returns an endpoint that shares this connection but gets its token from {@code other}. No
+   * token is sent if {@code other} returns null. */
   Endpoint withToken(Supplier<@Nullable String> other) {
     return new Endpoint(connector, connection, other);
   }

@@ -9,7 +9,7 @@ import java.lang.annotation.Target;
 
 /**
  * Marks tests that need exclusive use of the store: they compact it, raise alarms, write outside
- * their part of the key space, or count revisions. They are skipped on a shared store.
+ * their own key prefix, or count revisions. They are skipped on a shared store.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Response headers. */
+/** The rules for response headers. */
 @ProtocolRules
 final class HeaderRules {
   /** Returns one response header for each response type that has a full header. */

@@ -26,13 +26,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Random histories, compared response by response with {@link NaiveStore}. */
+/** Sends random sequences of requests, and compares each response with the result from {@link
+ * NaiveStore}. */
 @ProtocolRules
 @ExclusiveStore
 final class HistoryRules {
   private static final int KEYS = 12;
 
-  /** Generates requests on few keys, so that they interact. */
+  /** Generates random requests. They use only a few keys, so that the requests affect each other.
+   */
   private record Draw(SplittableRandom random, Client client) {
     boolean chance(int percent) {
       return random.nextInt(100) < percent;
@@ -54,7 +56,7 @@ final class HistoryRules {
       return "v" + random.nextInt(4);
     }
 
-    /** A random request, which may be a transaction nested up to {@code depth}. */
+    /** Generates a random request. Transactions are nested at most {@code depth} levels deep. */
     RequestOp request(int depth, NaiveStore store) {
       int kind = random.nextInt(100);
       if (kind < 35) {
@@ -93,7 +95,8 @@ final class HistoryRules {
       return range;
     }
 
-    /** Half of the transactions delete and half put, so that no key is written twice. */
+    /** Generates a random transaction. Each branch may contain either puts or deletes, with equal
+     * probability, so that no key is written twice. */
     private TxnRequest.Builder txn(int depth, NaiveStore store) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
       for (int i = random.nextInt(3); i > 0; i--) {
@@ -177,7 +180,8 @@ final class HistoryRules {
     assertThat(received).isEqualTo(model.events());
   }
 
-  /** Sends a request, checks its revision, and returns the rest of the response. */
+  /** Sends a request, checks the response's revision against the model, and returns the rest of the
+   * response. */
   private static List<NaiveStore.Answer> send(Client client, RequestOp request, NaiveStore model) {
     List<NaiveStore.Answer> answers = new ArrayList<>();
     switch (request.getRequestCase()) {

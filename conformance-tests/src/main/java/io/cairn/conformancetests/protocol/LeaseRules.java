@@ -25,7 +25,7 @@ import io.grpc.Status.Code;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Leases: grant, revoke, keep-alive and queries. */
+/** The rules for granting, revoking, renewing and querying leases. */
 @ProtocolRules
 final class LeaseRules {
   private static final long UNKNOWN = 0x0bad_1ea5_e000L;

@@ -17,7 +17,8 @@ import io.grpc.stub.MetadataUtils;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Requests of unusual size or form. Sizes are those of a server with default options. */
+/** The rules for requests of unusual size or form. The tests assume that the server has the default
+ * size limits. */
 @ProtocolRules
 final class LimitRules {
   /** The size of the largest request that is accepted into the log, including its envelope. */
@@ -26,13 +27,15 @@ final class LimitRules {
   /** The largest message that a server reads. */
   private static final int MESSAGE_BYTES_MAX = REQUEST_BYTES_MAX + 524_288;
 
-  /** The envelope of a large put, without the request's id. */
+  /** The bytes that the log's envelope adds to a large put request, not counting the request ID. */
   private static final int ENVELOPE_BYTES = 8;
 
-  /** The request ID is a varint of nine or ten bytes for most members. */
+  /** The maximum encoded size of a request ID. On most members, the ID is a varint of nine or ten
+   * bytes. */
   private static final int ID_BYTES_MAX = 10;
 
-  /** With authentication, the envelope also holds the name of the user and a revision. */
+  /** The allowance for the user name and revision that a request's envelope holds when
+   * authentication is enabled. */
   private static final int IDENTITY_BYTES_MAX = 256;
 
   /**

@@ -16,7 +16,7 @@ import io.grpc.Status.Code;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
-/** The Lock service. */
+/** The rules for the Lock service. */
 @ProtocolRules
 final class LockRules {
   @Test
@@ -114,7 +114,7 @@ final class LockRules {
     return Waiting.enqueue(client, keyOf(name(client), lease), () -> lock(client, lease));
   }
 
-  /** Returns the revision of the release. */
+  /** Releases a lock, and returns the revision at which it was released. */
   private static long unlock(Client client, ByteString key) throws Exception {
     return responseOf(
             client,

@@ -24,7 +24,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Maintenance: status, hashes, backups, defragmentation. */
+/** The rules for the Maintenance service: status, hashes, backups and defragmentation. */
 @ProtocolRules
 final class MaintenanceRules {
   private static final int DIGEST_BYTES = 32;

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The endpoints of the cluster under test, and the restrictions of the run. Threads: one test at a
- * time.
+ * Holds the endpoints of the cluster under test, and the options that restrict the test run. Only
+ * one test at a time may use this object.
  */
 final class Members implements AutoCloseable {
   private final List<Endpoint> endpoints;
@@ -124,12 +124,12 @@ final class Members implements AutoCloseable {
     return version;
   }
 
-  /** The options of the run. */
+  /** The options for this test run. */
   RunContext circumstances() {
     return runContext;
   }
 
-  /** A client for one test; tests use the members in turn. */
+  /** Creates a client for one test. Clients are assigned to the members round-robin. */
   Client client() {
     int number = clients.getAndIncrement();
     return new Client(

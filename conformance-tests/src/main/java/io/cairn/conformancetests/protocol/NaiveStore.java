@@ -19,7 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The simplest possible model of a store: a sorted map per revision, for one part of the key space.
+ * A minimal model of a store, which keeps a sorted map of one test's keys for each revision.
  * The model is slow, but easy to verify.
  */
 final class NaiveStore {
@@ -39,7 +39,7 @@ final class NaiveStore {
   private long revision;
   private boolean changed;
 
-  /** An empty store at a revision. */
+  /** Creates an empty store that starts at {@code revision}. */
   NaiveStore(long revision) {
     this.revision = revision;
     history.put(revision, present);

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
 /**
- * Logins and permissions while authentication is enabled. The client of each test has the role
+ * The rules for logins and permissions while authentication is enabled. The client of each test has
+ * the role
  * root.
  */
 @ProtocolRules

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tests whether a cluster implements etcd's v3 API.
  *
- * <p>With endpoints of several members, tests start at each of them in turn, and rules about
- * several members are tested across them. Not thread-safe.
+ * <p>If several endpoints are given, the tests are assigned to them round-robin. A rule that
+ * involves several members is then tested on more than one endpoint. Not thread-safe.
  */
 public final class ProtocolExamination {
-  /** The rule classes, in the order of the report. The slow classes come last. */
+  /** The rule classes, in the order in which the report lists them. The slow classes come last. */
   private static final List<Class<?>> SUITES =
       List.of(
           PutRules.class,
@@ -52,7 +52,7 @@ public final class ProtocolExamination {
           LimitRules.class,
           HistoryRules.class);
 
-  /** Rules of the API that cannot be tested from outside within minutes. */
+  /** The API rules that a black-box test cannot check within a few minutes. */
   private static final List<Rule> UNTESTED =
       List.of(
           Rule.must("WATCH-90", "watchers with progress_notify get progress notifications")
@@ -88,13 +88,14 @@ public final class ProtocolExamination {
     return this;
   }
 
-  /** Connects with these TLS settings. */
+  /** Sets the TLS settings for connecting to the members. */
   public ProtocolExamination tls(ClientTls settings) {
     tls = settings;
     return this;
   }
 
-  /** Logs in if authentication is enabled. The user must have the role {@code root}. */
+  /** Sets the credentials to use if authentication is enabled. The user must have the role {@code
+   * root}. */
   public ProtocolExamination login(String user, String password) {
     login = new Login(user, password);
     return this;
@@ -106,7 +107,7 @@ public final class ProtocolExamination {
     return this;
   }
 
-  /** The time to wait for expected events; the default is 20 s. */
+  /** Sets the time to wait for expected events. The default is 20 s. */
   public ProtocolExamination patience(Duration wanted) {
     patience = wanted;
     return this;
@@ -151,7 +152,7 @@ public final class ProtocolExamination {
     }
   }
 
-  /** All rules, in the order of the report. */
+  /** Returns all rules, in the order in which the report lists them. */
   public static Catalogue catalogue() {
     List<Rule> rules = new ArrayList<>();
     for (Class<?> suite : SUITES) {

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** The protocol kit as a command: {@code protocol --endpoint http://127.0.0.1:2379}. */
 public final class ProtocolKit implements KitCommand {
-  /** Called by the program. */
+  /** Creates the kit for the command-line runner. */
   public ProtocolKit() {}
 
   @Override

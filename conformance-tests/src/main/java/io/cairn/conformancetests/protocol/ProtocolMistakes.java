@@ -79,7 +79,8 @@ final class ProtocolMistakes {
 
   private ProtocolMistakes() {}
 
-  /** The likely cause for a rule such as {@code PUT-3}; empty if there is none. */
+  /** Returns the likely cause of violating a rule such as {@code PUT-3}, or an empty string if no
+   * cause is known. */
   static String of(String rule) {
     return BY_SUBJECT.getOrDefault(rule.replaceAll("-\\d+$", ""), "");
   }

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Put: stored key-values, revisions and refusals. */
+/** The rules for Put: what it stores, how it changes the revision, and when it is refused. */
 @ProtocolRules
 final class PutRules {
   private static final int IN_FLIGHT = 300;

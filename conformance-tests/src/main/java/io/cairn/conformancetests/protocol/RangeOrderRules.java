@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Range: order and filters. */
+/** The rules for sorting and filtering the results of Range. */
 @ProtocolRules
 final class RangeOrderRules {
   private static final Comparator<ByteString> UNSIGNED =
@@ -28,7 +28,8 @@ final class RangeOrderRules {
 
   private static final String INVALID_SORT = "etcdserver: invalid sort option";
 
-  /** Each comparator gives the keys of {@link #scatter} a different order, without ties. */
+  /** The comparator for each sort target. Each one sorts the keys that {@link #scatter} writes into
+   * a different order, without ties. */
   private static final Map<SortTarget, Comparator<KeyValue>> ORDERS =
       Map.of(
           SortTarget.KEY, Comparator.comparing(KeyValue::getKey, UNSIGNED),

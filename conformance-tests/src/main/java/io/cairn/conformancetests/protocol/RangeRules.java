@@ -261,7 +261,7 @@ final class RangeRules {
               Requests.range(from, Requests.endOf(client.prefix()))
                   .setLimit(333)
                   .setRevision(whole.getHeader().getRevision()));
-      // A server that always sets 'more' must not keep the kit busy forever.
+      // Fail on an empty page. Otherwise this loop would never end if a server always set 'more'.
       assertThat(page.getKvsList()).as("a page after %d keys", read.size()).isNotEmpty();
       read.addAll(keysIn(page));
       assertThat(read).hasSizeLessThanOrEqualTo(MANY);

@@ -29,12 +29,13 @@ public final class RawMessages {
 
   private RawMessages() {}
 
-  /** The unary method of this path, such as {@code etcdserverpb.KV/Put}. */
+  /** Returns a descriptor for the unary gRPC method at {@code path}, such as {@code
+   * etcdserverpb.KV/Put}. */
   public static MethodDescriptor<byte[], byte[]> unary(String path) {
     return method(path, MethodDescriptor.MethodType.UNARY);
   }
 
-  /** The method of this path and type. */
+  /** Returns a descriptor for the gRPC method with the given path and type. */
   public static MethodDescriptor<byte[], byte[]> method(
       String path, MethodDescriptor.MethodType type) {
     return MethodDescriptor.newBuilder(AS_THEY_ARE, AS_THEY_ARE)

@@ -35,7 +35,7 @@ final class Requests {
     return range(key).setRangeEnd(end);
   }
 
-  /** All keys that begin with a prefix. */
+  /** Builds a range request for all keys that begin with {@code prefix}. */
   static RangeRequest.Builder rangeOf(ByteString prefix) {
     return range(prefix, endOf(prefix));
   }
@@ -94,7 +94,7 @@ final class Requests {
     return FROM_KEY;
   }
 
-  /** {@code count} keys that begin with {@code prefix}, in order. */
+  /** Returns {@code count} keys that begin with {@code prefix}, in ascending order. */
   static List<ByteString> keys(ByteString prefix, int count) {
     List<ByteString> keys = new ArrayList<>();
     for (int i = 0; i < count; i++) {

@@ -6,11 +6,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of a run.
+ * The options for a test run.
  *
  * @param shared whether other clients use the store
  * @param patience the time to wait for expected events
- * @param only the rules to test, all if empty
+ * @param only the rules to test; an empty list selects all rules
  * @param tls the settings for endpoints with TLS
  * @param login the user with the role root, or null
  */

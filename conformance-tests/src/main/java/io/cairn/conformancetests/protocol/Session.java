@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Holds the kit's authentication token for one member. The token is renewed before it expires. It
  * is also renewed after the kit has changed users or roles, because such a change invalidates
- * signed tokens. Threads: any.
+ * signed tokens. Any thread may use a session.
  */
 final class Session implements Supplier<@Nullable String> {
   private static final Duration AGE_MAX = Duration.ofSeconds(30);

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A streaming call, read step by step by the thread of a test.
+ * A streaming call whose responses the test's thread reads one at a time.
  *
  * @param <Q> the requests
  * @param <R> the responses
@@ -92,7 +92,8 @@ public final class StreamCall<Q, R> implements AutoCloseable {
     };
   }
 
-  /** The status with which the stream ends; fails if a message arrives instead, or on a timeout. */
+  /** Waits for the stream to end, and returns its status. The test fails on a timeout, or if a
+   * message arrives instead. */
   public Status end() {
     Step<R> step = step(patience);
     return switch (step) {

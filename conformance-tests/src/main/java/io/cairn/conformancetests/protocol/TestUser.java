@@ -16,7 +16,8 @@ import io.grpc.StatusRuntimeException;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** A user with one role of the same name. Both are removed after the test. */
+/** A temporary user who has a single role, which is named after the user. The user and the role are
+ * removed after the test. */
 final class TestUser {
   private final Client root;
   private final String name = "cairn-conformance-" + UUID.randomUUID();
@@ -51,7 +52,8 @@ final class TestUser {
     return name;
   }
 
-  /** Permits the test's keys from {@code from} up to {@code to}. */
+  /** Grants this user a permission on the range from {@code from} up to {@code to}, within the
+   * test's key prefix. */
   TestUser grant(Permission.Type type, String from, String to) {
     Permission.Builder permission =
         Permission.newBuilder().setPermType(type).setKey(root.key(from)).setRangeEnd(root.key(to));
@@ -81,7 +83,7 @@ final class TestUser {
                 .build()));
   }
 
-  /** A client with a new token of this user. */
+  /** Logs in as this user, and returns a client that sends the new token. */
   Client logIn() {
     return root.withToken(root.endpoint().authenticate(new Login(name, password)));
   }
@@ -92,7 +94,8 @@ final class TestUser {
         || "etcdserver: revision of auth store is old".equals(status.getDescription());
   }
 
-  /** Logs in again if the previous change has outdated the token, as etcd's clients do. */
+  /** Makes a change as the administrator. If an earlier change has invalidated the token, this
+   * method logs in again, as etcd's clients do. */
   private void administer(Consumer<AuthGrpc.AuthBlockingStub> change) {
     try {
       change.accept(root.endpoint().auth());

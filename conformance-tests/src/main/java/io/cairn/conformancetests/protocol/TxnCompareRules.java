@@ -19,14 +19,15 @@ import io.cairn.conformancetests.report.TestsRule;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Txn: comparisons. */
+/** The rules for comparisons in a transaction. */
 @ProtocolRules
 final class TxnCompareRules {
   private static final List<CompareResult> RESULTS =
       List.of(
           CompareResult.EQUAL, CompareResult.GREATER, CompareResult.LESS, CompareResult.NOT_EQUAL);
 
-  /** Whether a comparison with this sign gives the result. */
+  /** Whether the operator {@code result} is true for two values whose comparison returned {@code
+   * sign}. */
   private static boolean holds(int sign, CompareResult result) {
     return switch (result) {
       case EQUAL -> sign == 0;

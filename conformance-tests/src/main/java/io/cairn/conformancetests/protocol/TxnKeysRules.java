@@ -17,7 +17,7 @@ import io.grpc.Status.Code;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Txn: how often keys may be written. */
+/** The rules for writing the same key more than once in a transaction. */
 @ProtocolRules
 final class TxnKeysRules {
   private static RequestOp put(ByteString key) {

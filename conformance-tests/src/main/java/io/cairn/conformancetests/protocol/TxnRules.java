@@ -34,10 +34,10 @@ import java.util.Deque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Txn: effects, revisions and refusals. */
+/** The rules for Txn: its effects, how it changes the revision, and when it is refused. */
 @ProtocolRules
 final class TxnRules {
-  /** The default limit of servers. */
+  /** A server's default limit on the number of operations in a transaction. */
   private static final int OPERATIONS_MAX = 128;
 
   private static final Compare.Builder NEVER =

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/** Calls that wait in the queue of a lock or an election. */
+/** Helper methods for calls that block while they are queued for a lock or an election. */
 final class Waiting {
   /**
    * The TTL of the leases. It is longer than any test, so that a lease never expires before it is
@@ -30,7 +30,8 @@ final class Waiting {
     return name.concat(Requests.bytes("/" + Long.toHexString(lease)));
   }
 
-  /** Starts a call, and returns once its key is queued and the call is observed to wait. */
+  /** Starts a lock or election call. Returns after checking that the call's key is in the queue and
+   * that the call is blocked. */
   static <R> Future<R> enqueue(Client client, ByteString key, Supplier<Future<R>> call) {
     Watchers watchers = client.watchers();
     var _ = watchers.begin(Requests.watch(key));

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Watch: creating and cancelling watchers, and the progress of a stream. */
+/** The rules for creating and cancelling watchers, and for progress notifications. */
 @ProtocolRules
 final class WatchRules {
   private static final int MANY = 100;
@@ -218,8 +218,8 @@ final class WatchRules {
       watchers.send(request);
     }
     long promised = eventsAfterNotices(watchers, puts, 0);
-    // The check above needs an event that follows a notification, which may not have occurred.
-    // Force that order now.
+    // The check above is effective only if an event arrived after a progress notification. That may
+    // not have happened, so force this order now.
     promised = Math.max(promised, watchers.progress().getHeader().getRevision());
     var _ = client.put(client.key("last"), "1");
     var _ = eventsAfterNotices(watchers, 1, promised);
@@ -278,8 +278,8 @@ final class WatchRules {
         assertThat(response.getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
       }
     }
-    // The check above needs a notification that follows an event, which may not have occurred.
-    // Force that order now.
+    // The check above is effective only if a progress notification arrived after an event. That may
+    // not have happened, so force this order now.
     assertThat(watchers.progress().getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
   }
 

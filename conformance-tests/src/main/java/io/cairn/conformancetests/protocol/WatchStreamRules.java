@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Watch: no event is lost or repeated, whenever a watcher begins. */
+/** Tests that no watch event is lost or repeated, no matter when the watcher starts. */
 @ProtocolRules
 final class WatchStreamRules {
   /** The size above which a response is split into fragments, if its watcher allows that. */
@@ -33,12 +33,12 @@ final class WatchStreamRules {
   private static final int LARGE_VALUE_BYTES = 1_000_000;
 
   /**
-   * The size of a small value. A hundred such values exceed what a server may send to a client that
-   * does not read.
+   * The size of a small value. A hundred such values exceed the flow-control window of a client
+   * that has stopped reading.
    */
   private static final int SMALL_VALUE_BYTES = 1_000;
 
-  /** Identifies a change. */
+  /** The fields that identify a watch event. */
   private record Seen(ByteString key, long revision, boolean deleted) {
     static Seen of(Event event) {
       return new Seen(
@@ -90,7 +90,7 @@ final class WatchStreamRules {
     }
   }
 
-  /** A put, a transaction of two puts, or a deletion that may find nothing. */
+  /** Sends a put, a transaction with two puts, or a deletion of a key that may not exist. */
   private static ListenableFuture<? extends Message> write(
       Client client, int number, List<ByteString> keys) {
     ByteString key = keys.get(number * 7 % keys.size());
@@ -167,8 +167,8 @@ final class WatchStreamRules {
     for (int i = 0; i < count; i++) {
       var _ = watchers.begin(Requests.watchOf(client.prefix()).setFragment(true).setPrevKv(true));
     }
-    // Three such values fit into a request. Together with their previous values, they do not fit
-    // into a response.
+    // Three values of this size fit into one request. Their events do not fit into one response if
+    // the previous values are included.
     ByteString large = ByteString.copyFrom(new byte[480_000]);
     for (int i = 0; i < rounds; i++) {
       TxnRequest.Builder revision =

@@ -14,12 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A stream of watchers. */
+/** A watch stream, which can carry several watchers. */
 public final class Watchers implements AutoCloseable {
   private static final int AHEAD_MAX = 1024;
 
   /**
-   * The retry interval for progress requests. A server ignores such a request until it is ready.
+   * The retry interval for progress requests. A server ignores these requests while it cannot
+   * report progress yet.
    */
   private static final Duration ASK_AGAIN = Duration.ofMillis(100);
 
@@ -39,13 +40,13 @@ public final class Watchers implements AutoCloseable {
     this.stream = StreamCall.open(aheadMax, patience, endpoint.watch()::watch);
   }
 
-  /** Requests a watcher, and returns the next response. */
+  /** Sends a request to create a watcher, and returns the next response. */
   public WatchResponse create(WatchCreateRequest.Builder request) {
     send(request);
     return next();
   }
 
-  /** Requests a watcher. */
+  /** Sends a request to create a watcher, without waiting for the response. */
   public void send(WatchCreateRequest.Builder request) {
     stream.send(WatchRequest.newBuilder().setCreateRequest(request).build());
   }
@@ -66,7 +67,7 @@ public final class Watchers implements AutoCloseable {
             .build());
   }
 
-  /** Sends any request. */
+  /** Sends an arbitrary request on the watch stream. */
   public void send(WatchRequest request) {
     stream.send(request);
   }
@@ -76,7 +77,7 @@ public final class Watchers implements AutoCloseable {
     stream.halfClose();
   }
 
-  /** The next response. */
+  /** Waits for the next response and returns it. */
   public WatchResponse next() {
     return stream.next();
   }
@@ -93,7 +94,7 @@ public final class Watchers implements AutoCloseable {
     return events;
   }
 
-  /** Requests the progress of the stream repeatedly, until a notification arrives. */
+  /** Sends progress requests until a progress notification arrives. */
   public WatchResponse progress() {
     WatchRequest request =
         WatchRequest.newBuilder()

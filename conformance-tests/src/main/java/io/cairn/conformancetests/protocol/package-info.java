@@ -2,7 +2,7 @@
 /**
  * The protocol kit: black-box tests of etcd's v3 API against any endpoint.
  *
- * <p>A rule is a test method of one of the classes {@code *Rules}. Each test gets a {@link
+ * <p>Each rule is a test method in a class named {@code *Rules}. Each test gets a {@link
  * io.cairn.conformancetests.protocol.Client} with its own keys, and removes everything that it
  * created. The rules are those of etcd 3.7; {@link io.cairn.conformancetests.protocol.Differences}
  * lists the differences of older versions in one table.

@@ -10,12 +10,13 @@ import org.jspecify.annotations.Nullable;
 public final class CannotRunException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** The message says what is wrong and what to do. */
+  /** Creates the exception. The message should say what is wrong and what to do. */
   public CannotRunException(String message) {
     this(message, null);
   }
 
-  /** The message says what is wrong and what to do; {@code cause} is the underlying failure. */
+  /** Creates the exception with its underlying cause. The message should say what is wrong and what
+   * to do. */
   public CannotRunException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

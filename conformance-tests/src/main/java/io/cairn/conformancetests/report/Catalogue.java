@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * All rules of a kit, tested or not, in the order of the report.
+ * All rules of a kit, tested or not, in the order in which the report lists them.
  *
  * @param kit the name of the kit, such as {@code storage}
  * @param rules the rules, with distinct IDs

@@ -12,7 +12,8 @@ import java.util.ServiceLoader;
 public final class ChildJvm {
   private ChildJvm() {}
 
-  /** The command that runs {@code main} with the class path and the native access of this JVM. */
+  /** Builds the command line that runs {@code main} with the same class path and native access
+   * setting as this JVM. */
   public static List<String> command(Class<?> main) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -27,7 +28,7 @@ public final class ChildJvm {
     return command;
   }
 
-  /** Finds a backend in {@code jars}, or on the class path if there are none. */
+  /** Finds a backend in {@code jars}, or on the class path if {@code jars} is empty. */
   public static StorageBackend backend(String name, List<String> jars) throws CannotRunException {
     ClassLoader classes =
         jars.isEmpty() ? ChildJvm.class.getClassLoader() : SubjectJars.of(jars).pluginLoader();

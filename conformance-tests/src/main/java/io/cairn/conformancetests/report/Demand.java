@@ -3,10 +3,11 @@ package io.cairn.conformancetests.report;
 
 /** How strictly a contract requires a rule, in the sense of RFC 2119. */
 public enum Demand {
-  /** A subject that breaks the rule does not conform. */
+  /** An implementation that breaks the rule does not conform. */
   MUST,
   /**
-   * A subject may break the rule only for a good reason. The report names the broken rule, but the
+   * An implementation may break the rule only for a good reason. The report names the broken rule,
+   * but the
    * verdict does not depend on it.
    */
   SHOULD,

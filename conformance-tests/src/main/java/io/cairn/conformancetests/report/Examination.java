@@ -19,7 +19,7 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
- * Runs the suites of a kit on one subject, and reports the outcome of each rule.
+ * Runs a kit's suites on one implementation (the subject), and reports the outcome of each rule.
  *
  * <p>The suites get the {@link #given} values as constructor parameters; see {@link Given}. Not
  * thread-safe.
@@ -34,7 +34,8 @@ public final class Examination {
   private Consumer<String> steps = line -> {};
 
   /**
-   * Creates an examination. {@code subject} describes the subject in the report, for example {@code
+   * Creates an examination. {@code subject} describes the tested implementation in the report, for
+   * example {@code
    * backend 'toy' in toy.jar}.
    */
   public Examination(Catalogue catalogue, String subject) {
@@ -66,13 +67,14 @@ public final class Examination {
     return this;
   }
 
-  /** States the capabilities of the subject in the report. */
+  /** Adds the tested implementation's capabilities to the report. */
   public Examination capabilities(List<String> names) {
     return parameter(Report.CAPABILITIES, names.isEmpty() ? "none" : String.join(", ", names));
   }
 
   /**
-   * Declares that the subject is known to deviate from a rule. A failure of that rule then does not
+   * Declares that the tested implementation is known to deviate from a rule. A failure of that rule
+   * then does not
    * affect the verdict.
    *
    * @throws IllegalArgumentException if the catalogue does not have the rule

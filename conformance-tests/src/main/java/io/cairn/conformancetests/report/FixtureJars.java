@@ -55,7 +55,8 @@ public final class FixtureJars {
   }
 
   /**
-   * Loads the fixture specified in the options, and examines its subject. The report includes the
+   * Loads the fixture specified in the options, and tests the implementation that the fixture
+   * creates (the subject). The report includes the
    * checksums of the fixture's jars.
    *
    * @param create creates a subject once before the tests

@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A kit whose subject is created by a fixture. The options {@code --jar} and {@code --fixture}
+ * A kit that uses a fixture to create the implementation under test. The options {@code --jar} and
+ * {@code --fixture}
  * specify the fixture.
  *
  * @param <T> the interface of the fixture
@@ -18,7 +19,7 @@ public abstract class FixtureKit<T> implements KitCommand {
   private final Consumer<T> create;
 
   /**
-   * Describes a kit.
+   * Creates a kit.
    *
    * @param name the command, which is also the contract's package in {@code io.cairn.spi}
    * @param subject the kind of plugin, such as {@code TLS provider}
@@ -31,7 +32,7 @@ public abstract class FixtureKit<T> implements KitCommand {
     this.create = create;
   }
 
-  /** Runs the kit's suites. {@code title} is the subject's name in the report. */
+  /** Runs the kit's suites. {@code title} is the tested implementation's name in the report. */
   protected abstract Report examine(String title, T fixture, Consumer<String> progress);
 
   @Override

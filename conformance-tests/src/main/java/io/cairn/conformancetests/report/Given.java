@@ -34,7 +34,8 @@ public final class Given implements ParameterResolver {
     return value(parameter, context);
   }
 
-  /** The value of this type that was passed to the examination, for other extensions of a suite. */
+  /** Returns the value of this type that was passed to {@link Examination#given}. Other JUnit
+   * extensions call this method. */
   public static <T> Optional<T> find(ExtensionContext context, Class<T> type) {
     return Optional.ofNullable(
         context

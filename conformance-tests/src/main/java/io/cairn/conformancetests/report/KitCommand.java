@@ -5,11 +5,12 @@ import java.io.PrintStream;
 import java.util.List;
 
 /**
- * A kit as a command of the runner. The runner handles {@code --level}, {@code --seed}, {@code
+ * A subcommand that runs one conformance kit. The runner handles {@code --level}, {@code --seed},
+ * {@code
  * --json} and {@code --html}, prints the report, and sets the exit code.
  */
 public interface KitCommand {
-  /** The word after the program's name, as in {@code storage}. */
+  /** The subcommand's name on the command line, such as {@code storage}. */
   String name();
 
   /** A one-line description of the kit. */
@@ -21,7 +22,8 @@ public interface KitCommand {
   List<String> optionLines();
 
   /**
-   * Examines the subject specified in the options. The level of the run is already set.
+   * Tests the implementation specified in the options. The runner has already set the {@link
+   * Level}.
    *
    * @param progress receives progress messages
    * @throws CannotRunException if the examination cannot start, with the reason in one line

@@ -6,19 +6,20 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * The thoroughness of a kit's run. The level changes only sizes and numbers of repetitions: every
+ * How thoroughly a kit tests an implementation. The level changes only sizes and numbers of
+ * repetitions: every
  * test runs at every level.
  */
 public enum Level {
-  /** Takes at most half a minute, and suits every build. */
+  /** A quick run for every build, which takes at most half a minute. */
   SMOKE,
-  /** Takes at most five minutes, and suits a release. */
+  /** A thorough run for a release, which takes at most five minutes. */
   FULL;
 
   /** The system property that sets the level, {@code cairn.level}. */
   public static final String PROPERTY = "cairn.level";
 
-  /** The level of this process; smoke by default. */
+  /** Returns the test level configured for this process. The default is {@link #SMOKE}. */
   public static Level ofThisRun() {
     String asked = System.getProperty(PROPERTY, SMOKE.words());
     return parse(asked)
@@ -32,12 +33,12 @@ public enum Level {
     return Arrays.stream(values()).filter(level -> level.words().equals(words)).findAny();
   }
 
-  /** The name of the level in options. */
+  /** The level's name as it is written on the command line. */
   public String words() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the size for this level. */
+  /** Returns {@code smoke} or {@code full}, whichever matches this level. */
   public int pick(int smoke, int full) {
     return switch (this) {
       case SMOKE -> smoke;

@@ -70,7 +70,7 @@ public final class Options {
     return List.copyOf(values.getOrDefault(name, List.of()));
   }
 
-  /** The value of an option that may be given once. */
+  /** Returns the value of an option that may be given at most once. */
   public Optional<String> find(String name) throws CannotRunException {
     List<String> all = list(name);
     if (all.size() > 1) {

@@ -6,17 +6,19 @@ public enum Outcome {
   /** Every test of the rule passed. */
   PASSED("passed"),
   /**
-   * The subject declares that it lacks the capability, and it behaves as the contract requires in
+   * The implementation declares that it lacks the capability, and it behaves as the contract
+   * requires in
    * that case.
    */
   DECLINED("refused by declaration"),
-  /** Tests failed, as declared by {@link Examination#explain}. */
+  /** Tests of the rule failed, but {@link Examination#explain} had declared this as a known
+   * deviation. */
   EXPLAINED("differs as explained"),
   /** A test of the rule failed. */
   FAILED("failed"),
   /** No test of the rule completed. */
   NOT_TESTED("not tested"),
-  /** The rule does not apply to a subject with these capabilities. */
+  /** The rule does not apply, given the implementation's capabilities. */
   NOT_APPLICABLE("not applicable");
 
   private final String words;
@@ -25,7 +27,7 @@ public enum Outcome {
     this.words = words;
   }
 
-  /** The text for reports. */
+  /** The label that reports show for this outcome. */
   public String words() {
     return words;
   }

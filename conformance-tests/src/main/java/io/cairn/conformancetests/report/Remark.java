@@ -8,22 +8,24 @@ import org.junit.jupiter.api.TestReporter;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A remark with which a test qualifies its result. The report shows the remark as a note on the
+ * A remark that a test attaches to its result. The report shows the remark as a note on the
  * test's rules.
  */
 public enum Remark {
   /**
-   * The subject lacks a capability, so the test checked the behavior that the contract requires in
+   * The implementation lacks a capability, so the test checked the behavior that the contract
+   * requires in
    * that case.
    */
   DECLINED("declined"),
   /**
-   * The test does not apply to a subject with these capabilities. The test does not count as
+   * The test does not apply, given the implementation's capabilities. The test does not count as
    * passed.
    */
   NOT_APPLICABLE("not applicable"),
   /**
-   * The test could not examine its subject. The test does not count as passed, and the verdict
+   * The test could not examine the implementation. The test does not count as passed, and the
+   * verdict
    * mentions this remark.
    */
   NOT_TRIED("not tried"),
@@ -41,7 +43,7 @@ public enum Remark {
     this.key = key;
   }
 
-  /** Makes this remark about the running test. */
+  /** Attaches a remark of this kind to the running test. */
   public void publish(TestReporter reporter, String text) {
     reporter.publishEntry(key, text);
   }
@@ -62,7 +64,7 @@ public enum Remark {
     return key + ": " + text;
   }
 
-  /** The texts of the remarks of this kind, without duplicates. */
+  /** Returns the distinct messages that {@code results} contain for this kind of remark. */
   List<String> textsIn(List<RuleResult> results) {
     String prefix = note("");
     return results.stream()

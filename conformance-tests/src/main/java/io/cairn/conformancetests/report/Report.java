@@ -15,7 +15,7 @@ import java.util.Map;
  * The results of an examination.
  *
  * @param kit the name of the kit
- * @param subject describes the subject
+ * @param subject describes the tested implementation
  * @param level the thoroughness of the run
  * @param parameters the other parameters of the run, in order
  * @param began the start time of the run
@@ -45,7 +45,8 @@ public record Report(
   }
 
   /**
-   * Whether the subject meets the contract as far as it was tested: at least one rule was tested,
+   * Whether the implementation meets the contract as far as it was tested: at least one rule was
+   * tested,
    * no MUST rule failed, and no other failure occurred.
    */
   public boolean conformant() {
@@ -53,7 +54,7 @@ public record Report(
     return tested && strays.isEmpty() && broken(Demand.MUST).isEmpty();
   }
 
-  /** 0 if the subject conforms, otherwise 1. */
+  /** Returns the exit code: 0 if the implementation conforms, and otherwise 1. */
   public int exitCode() {
     return conformant() ? 0 : 1;
   }
@@ -63,14 +64,14 @@ public record Report(
     return results.stream().filter(result -> result.outcome() == outcome).toList();
   }
 
-  /** This report with more parameters. */
+  /** Returns a copy of this report with the given parameters added. */
   public Report withParameters(Map<String, String> more) {
     Map<String, String> all = new LinkedHashMap<>(parameters);
     all.putAll(more);
     return new Report(kit, subject, level, all, began, took, results, strays);
   }
 
-  /** The parameters of the run for the head of a report, in order. */
+  /** Returns the run's parameters, in the order in which the report's header shows them. */
   Map<String, String> circumstances() {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put("kit", kit);
@@ -156,7 +157,8 @@ public record Report(
     return ReportPage.of(this);
   }
 
-  /** The report for a terminal: a line per rule with its failures, and the verdict last. */
+  /** Formats the report for a terminal. Each rule has one line, followed by its failures. The
+   * verdict comes last. */
   public String toText() {
     return ReportText.of(this);
   }

@@ -3,7 +3,7 @@ package io.cairn.conformancetests.report;
 
 import java.util.Locale;
 
-/** A report as lines for a terminal. */
+/** Formats a report as plain text for a terminal. */
 final class ReportText {
   private ReportText() {}
 

@@ -11,39 +11,39 @@ package io.cairn.conformancetests.report;
  * @param mistake the most likely cause of a violation; empty if there is none
  */
 public record Rule(String id, Demand demand, String sentence, String untested, String mistake) {
-  /** Checks that the sentence is not empty. */
+  /** Checks that neither the rule's ID nor its text is blank. */
   public Rule {
     if (id.isBlank() || sentence.isBlank()) {
       throw new IllegalArgumentException("a rule needs an ID and a sentence, not '" + id + "'");
     }
   }
 
-  /** A rule without a typical cause of violations. */
+  /** Creates a rule that has no hint about the likely cause of a violation. */
   public Rule(String id, Demand demand, String sentence, String untested) {
     this(id, demand, sentence, untested, "");
   }
 
-  /** A MUST that is completely tested. */
+  /** Creates a MUST rule that the kit tests completely. */
   public static Rule must(String id, String sentence) {
     return new Rule(id, Demand.MUST, sentence, "");
   }
 
-  /** A SHOULD that is completely tested. */
+  /** Creates a SHOULD rule that the kit tests completely. */
   public static Rule should(String id, String sentence) {
     return new Rule(id, Demand.SHOULD, sentence, "");
   }
 
-  /** A MAY that is completely tested. */
+  /** Creates a MAY rule that the kit tests completely. */
   public static Rule may(String id, String sentence) {
     return new Rule(id, Demand.MAY, sentence, "");
   }
 
-  /** This rule with a part that is not tested. */
+  /** Returns a copy of this rule with a note on what the kit does not test. */
   public Rule withUntested(String part) {
     return new Rule(id, demand, sentence, part, mistake);
   }
 
-  /** Returns this rule with the most likely cause of a violation. */
+  /** Returns a copy of this rule with a hint about the most likely cause of a violation. */
   public Rule withMistake(String likely) {
     return new Rule(id, demand, sentence, untested, likely);
   }

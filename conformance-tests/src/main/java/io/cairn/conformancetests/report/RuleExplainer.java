@@ -17,7 +17,7 @@ import org.opentest4j.TestAbortedException;
 public final class RuleExplainer implements TestExecutionExceptionHandler {
   private final Catalogue catalogue;
 
-  /** Creates an explainer for the tests of a kit with these rules. */
+  /** Creates an explainer that looks up rules in {@code catalogue}. */
   public RuleExplainer(Catalogue catalogue) {
     this.catalogue = catalogue;
   }
@@ -44,7 +44,7 @@ public final class RuleExplainer implements TestExecutionExceptionHandler {
         : new AssertionFailedError(message.toString(), thrown);
   }
 
-  /** The rules that the nearest {@link TestsRule} names. */
+  /** Returns the rules listed in the nearest enclosing {@link TestsRule} annotation. */
   private List<Rule> rules(ExtensionContext test) {
     Optional<ExtensionContext> at = Optional.of(test);
     while (at.isPresent()) {

@@ -28,7 +28,7 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Combines the results of tests into outcomes of rules.
+ * Combines test results into one outcome per rule.
  *
  * <p>A test belongs to the rules named by the nearest enclosing {@link TestsRule}. A test can
  * qualify its result with a {@link Remark}.
@@ -160,7 +160,8 @@ final class RuleListener implements TestExecutionListener {
     tallies(test).forEach(tally -> tally.notes.add(note));
   }
 
-  /** The tallies of the test's rules. Rules that are not in the catalogue are omitted. */
+  /** Returns the tally for each rule that the test covers. Rules that are not in the catalogue are
+   * omitted. */
   private List<Tally> tallies(TestIdentifier test) {
     List<Tally> found = new ArrayList<>();
     for (String id : rules(test)) {
@@ -201,7 +202,7 @@ final class RuleListener implements TestExecutionListener {
     return present == null ? null : present.getParent(child).orElse(null);
   }
 
-  /** The path of a test from its suite down, without the JUnit engine. */
+  /** Returns a test's hierarchical name, which starts at its suite and omits the JUnit engine. */
   private String path(TestIdentifier test) {
     Deque<String> names = new ArrayDeque<>();
     for (TestIdentifier each = test; each != null; each = parent(each)) {

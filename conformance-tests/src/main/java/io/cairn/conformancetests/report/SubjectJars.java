@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * @param paths jars and directories of classes, in order
  */
 public record SubjectJars(List<Path> paths) {
-  /** The description of the option for the help of a kit. */
+  /** The help line that describes the {@code --jar} option. */
   public static final String OPTION_LINE =
       "--jar PATH       a jar, or a directory of jars or classes; repeat it for each library";
 
@@ -77,7 +77,8 @@ public record SubjectJars(List<Path> paths) {
   }
 
   /**
-   * The SHA-256 checksum of each path, as parameters of a report. The checksum of a directory
+   * Computes the SHA-256 checksum of each path, for inclusion in a report. The checksum of a
+   * directory
    * covers the relative names and the contents of its files.
    */
   public Map<String, String> checksums() throws CannotRunException {
@@ -146,7 +147,8 @@ public record SubjectJars(List<Path> paths) {
     }
   }
 
-  /** Takes the SPI from the kit and everything else from the jars or the JDK. */
+  /** Loads SPI classes from the kit's class loader, and all other classes from the jars or the JDK.
+   */
   private static final class PluginClasses extends URLClassLoader {
     PluginClasses(URL[] jars) {
       super("plugins", jars, ClassLoader.getPlatformClassLoader());

@@ -28,7 +28,8 @@ public final class Main {
 
   private Main() {}
 
-  /** Exits with 0 if the subject conforms, 1 if it does not, 2 if nothing could be examined. */
+  /** Runs a kit. The exit code is 0 if the implementation conforms, 1 if it does not, and 2 if the
+   * tests could not be run. */
   public static void main(String[] arguments) {
     System.exit(new Runner(COMMANDS, System.out, System.err).run(List.of(arguments)));
   }

@@ -9,15 +9,16 @@ import javax.net.ssl.SSLEngineResult;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
-/** Two engines that communicate in memory. Not thread-safe. */
+/** A client and a server {@link SSLEngine} that communicate in memory. Not thread-safe. */
 public final class EnginePair {
-  /** More rounds than any handshake needs, so that a stuck handshake terminates. */
+  /** The iteration limit that ends a stuck handshake. It is higher than any working handshake
+   * needs. */
   private static final int ROUNDS_MAX = 1000;
 
   private final Side client;
   private final Side listener;
 
-  /** An engine and its received bytes. */
+  /** One side of the connection: a TLS engine and the bytes that it has received. */
   private static final class Side {
     private final SSLEngine engine;
     private final ByteBuffer received = ByteBuffer.allocate(1 << 17);
@@ -61,14 +62,14 @@ public final class EnginePair {
     }
   }
 
-  /** Two engines whose handshake has not begun. */
+  /** Connects two TLS engines that have not begun their handshake. */
   public EnginePair(SSLEngine client, SSLEngine listener) {
     this.client = new Side(client);
     this.listener = new Side(listener);
   }
 
   /**
-   * Sends {@code text} from the client to the listener; the handshake comes first.
+   * Sends {@code text} from the client to the listener, after completing the handshake.
    *
    * @return the received text
    * @throws SSLException if either side refuses the other
@@ -81,13 +82,13 @@ public final class EnginePair {
     boolean isSent = false;
     for (int i = 0; i < ROUNDS_MAX && come.position() == 0; i++) {
       while (client.step(listener, ignored)) {
-        // The engine continues until it needs a response.
+        // Keep running the engine until it needs data from the other side.
       }
       if (!isSent && client.engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
         isSent = client.write(ByteBuffer.wrap(text.getBytes(US_ASCII)), listener);
       }
       while (listener.step(client, come)) {
-        // The engine continues until it needs a response.
+        // Keep running the engine until it needs data from the other side.
       }
     }
     return new String(come.array(), 0, come.position(), US_ASCII);

@@ -4,7 +4,7 @@ package io.cairn.conformancetests.tls;
 import io.cairn.conformancetests.report.Given;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs the suite on a provider that was passed to the examination. */
+/** Runs the suite on a TLS provider that is supplied at run time. */
 @ExtendWith(Given.class)
 final class GivenTlsConformance extends TlsConformance {
   private final TlsFixture fixture;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The contract of {@code io.cairn.spi.tls}, rule by rule.
+ * Tests each rule of the {@code io.cairn.spi.tls} contract.
  *
  * <p>A provider's tests extend this class and create providers; they override nothing else.
  */

@@ -6,7 +6,7 @@ import io.cairn.conformancetests.report.Examination;
 import io.cairn.conformancetests.report.Report;
 import java.util.function.Consumer;
 
-/** Runs the TLS kit from a program. Not thread-safe. */
+/** Runs the TLS kit programmatically. Not thread-safe. */
 public final class TlsExamination {
   private final String subject;
   private final TlsFixture fixture;
@@ -27,7 +27,7 @@ public final class TlsExamination {
     return this;
   }
 
-  /** All rules, in the order of the report. */
+  /** Returns all rules, in the order in which the report lists them. */
   public static Catalogue catalogue() {
     return TlsRules.CATALOGUE;
   }

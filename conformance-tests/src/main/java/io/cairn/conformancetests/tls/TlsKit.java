@@ -5,9 +5,9 @@ import io.cairn.conformancetests.report.FixtureKit;
 import io.cairn.conformancetests.report.Report;
 import java.util.function.Consumer;
 
-/** Examines a TLS provider in a jar, with a fixture in the same jar. */
+/** Tests a TLS provider that is packaged in a jar together with its test fixture. */
 public final class TlsKit extends FixtureKit<TlsFixture> {
-  /** Called by the runner. */
+  /** Creates the kit for the command-line runner. */
   public TlsKit() {
     super("tls", "TLS provider", TlsFixture.class, TlsFixture::provider);
   }

@@ -5,7 +5,7 @@ import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
 
-/** The rules of the TLS contract, with the parts that the suite does not cover. */
+/** Lists the rules of the TLS contract, and notes what the suite does not test. */
 final class TlsRules {
   static final String K1 = "K1";
   static final String K2 = "K2";

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tests whether a TLS provider keeps the contract {@code io.cairn.spi.tls}.
+ * Tests whether a TLS provider satisfies the contract {@code io.cairn.spi.tls}.
  *
  * <p>{@link io.cairn.conformancetests.tls.TlsConformance} has a class per rule. It connects two
  * engines in memory; no socket is opened.

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 public abstract class ClientTransportConformance extends TransportSuite {
   private final List<ClientTransportFixture.Client> clients = new ArrayList<>();
 
-  /** Called by the suites of transports. */
+  /** Called by a transport's test class. */
   protected ClientTransportConformance() {
     this(PATIENCE);
   }

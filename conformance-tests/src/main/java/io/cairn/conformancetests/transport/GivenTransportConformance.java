@@ -5,7 +5,7 @@ import io.cairn.conformancetests.report.Given;
 import java.time.Duration;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Runs the suite on a transport that was passed to the examination. */
+/** Runs the suite on a transport that is supplied at run time. */
 @ExtendWith(Given.class)
 final class GivenTransportConformance extends TransportConformance {
   private final TransportFixture fixture;

@@ -20,7 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** A client of etcd's API over gRPC, with its own connection. Threads: any. */
+/** A client for etcd's gRPC API, with its own connection. Any thread may use it. */
 final class StoreClient implements AutoCloseable {
   private static final long CALL_SECONDS_MAX = 30;
 
@@ -49,7 +49,7 @@ final class StoreClient implements AutoCloseable {
         .put(request);
   }
 
-  /** Opens a stream of watchers. */
+  /** Opens a watch stream. */
   Watching watch() {
     return new Watching(channel);
   }
@@ -87,7 +87,7 @@ final class StoreClient implements AutoCloseable {
       return next;
     }
 
-    /** Whether the stream ends, with any status. */
+    /** Waits for the stream to end with any status. Returns false on a timeout. */
     boolean awaitEnd(Duration patience) throws InterruptedException {
       return ended.await(patience.toMillis(), TimeUnit.MILLISECONDS);
     }

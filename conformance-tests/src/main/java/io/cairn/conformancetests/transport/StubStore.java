@@ -40,7 +40,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A store with scripted responses that records its requests. Threads: any. */
+/** A stub store that records the requests it receives and returns scripted responses. Any thread
+ * may use it. */
 final class StubStore implements StoreService {
   static final ResponseHeader HEADER = new ResponseHeader(7, 8, 9, 2);
 
@@ -51,14 +52,14 @@ final class StubStore implements StoreService {
   private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
   private final BlockingQueue<StubWatch> watches = new LinkedBlockingQueue<>();
 
-  // Written by the test before its request, read by the thread on which the transport calls the
-  // store.
+  // The scripted responses. The test sets them before it sends a request, and the transport's
+  // thread reads them.
   private volatile Function<RangeRequest, CompletionStage<RangeResult>> range =
       request -> done(new RangeResult(HEADER, List.of(), false, 0));
   private volatile Function<PutRequest, CompletionStage<PutResult>> put =
       request -> done(new PutResult(HEADER, null));
 
-  /** Waits {@code patience} for expected requests. */
+  /** Creates the stub. {@code patience} is the timeout for waiting for an expected request. */
   StubStore(Duration patience) {
     this.patience = patience;
   }
@@ -75,12 +76,12 @@ final class StubStore implements StoreService {
     put = answer;
   }
 
-  /** The next request that reaches the store. */
+  /** Waits for the next request to reach the store, and returns that request. */
   Asked nextAsked() throws InterruptedException {
     return taken(asked, patience, "no request reached the store");
   }
 
-  /** The next watch stream that is opened. */
+  /** Waits for the transport to open the next watch stream, and returns that stream. */
   StubWatch nextWatch() throws InterruptedException {
     return taken(watches, patience, "no watch reached the store");
   }
@@ -94,7 +95,7 @@ final class StubStore implements StoreService {
     return next;
   }
 
-  /** Whether there are no unexpected requests. */
+  /** Whether the test has consumed every request that the store received. */
   boolean isUndisturbed() {
     return asked.isEmpty();
   }
@@ -197,7 +198,7 @@ final class StubStore implements StoreService {
       wake.run();
     }
 
-    /** The request of the next watcher. */
+    /** Waits for the next request to create a watcher, and returns that request. */
     WatchRequest nextCreated() throws InterruptedException {
       return taken(created, patience, "no watcher reached the store");
     }
@@ -228,7 +229,7 @@ final class StubStore implements StoreService {
     }
   }
 
-  /** A key-value in the encoding of the store. */
+  /** Encodes a key-value pair in the store's format. */
   static Bytes encoded(String key, String value) {
     return KeyValueFormat.encode(new KeyValue(Bytes.utf8(key), 2, 3, 1, Bytes.utf8(value), 0));
   }

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The contract of {@code io.cairn.spi.transport}, rule by rule, for transports that speak etcd's
+ * Tests each rule of the {@code io.cairn.spi.transport} contract on transports that speak etcd's
  * gRPC API.
  *
  * <p>A transport's tests extend this class and create transports; they override nothing else. The
@@ -57,7 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 public abstract class TransportConformance extends TransportSuite {
   private final List<StoreClient> clients = new ArrayList<>();
 
-  /** Called by the suites of transports. */
+  /** Called by a transport's test class. */
   protected TransportConformance() {
     this(PATIENCE);
   }
@@ -81,7 +81,8 @@ public abstract class TransportConformance extends TransportSuite {
     return client;
   }
 
-  /** A client of a transport that serves the store on one port. */
+  /** Starts a transport that serves the stub store on one port, and returns a client connected to
+   * that port. */
   private StoreClient served() throws IOException {
     return clientOf(start(transport(), TransportOptions.DEFAULT));
   }

@@ -7,7 +7,7 @@ import io.cairn.conformancetests.report.Report;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Runs the transport kit from a program. Not thread-safe. */
+/** Runs the transport kit programmatically. Not thread-safe. */
 public final class TransportExamination {
   private final String subject;
   private final TransportFixture fixture;
@@ -23,7 +23,7 @@ public final class TransportExamination {
     this.fixture = fixture;
   }
 
-  /** The time to wait for expected events; the default is 20 s. */
+  /** Sets the time to wait for expected events. The default is 20 s. */
   public TransportExamination patience(Duration wanted) {
     patience = wanted;
     return this;
@@ -35,7 +35,7 @@ public final class TransportExamination {
     return this;
   }
 
-  /** All rules, in the order of the report. */
+  /** Returns all rules, in the order in which the report lists them. */
   public static Catalogue catalogue() {
     return TransportRules.CATALOGUE;
   }

@@ -5,9 +5,9 @@ import io.cairn.conformancetests.report.FixtureKit;
 import io.cairn.conformancetests.report.Report;
 import java.util.function.Consumer;
 
-/** Examines a transport in a jar, with a fixture in the same jar. */
+/** Tests a transport that is packaged in a jar together with its test fixture. */
 public final class TransportKit extends FixtureKit<TransportFixture> {
-  /** Called by the runner. */
+  /** Creates the kit for the command-line runner. */
   public TransportKit() {
     super("transport", "transport", TransportFixture.class, TransportFixture::transport);
   }

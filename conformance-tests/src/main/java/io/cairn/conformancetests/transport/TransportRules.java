@@ -5,7 +5,7 @@ import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Rule;
 import java.util.List;
 
-/** The rules of the transport contract, with the parts that the suite does not cover. */
+/** Lists the rules of the transport contract, and notes what the suite does not test. */
 final class TransportRules {
   static final String T1 = "T1";
   static final String T2 = "T2";

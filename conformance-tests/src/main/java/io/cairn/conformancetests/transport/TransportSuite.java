@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The helpers of the transport suites, and the tests that need no client. */
+/** The base class for the transport suites. It contains their helper methods and the tests that
+ * need no client. */
 abstract class TransportSuite {
   @RegisterExtension
   static final RuleExplainer EXPLAINER = new RuleExplainer(TransportRules.CATALOGUE);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tests whether a transport keeps the contract {@code io.cairn.spi.transport}.
+ * Tests whether a transport satisfies the contract {@code io.cairn.spi.transport}.
  *
  * <p>{@link io.cairn.conformancetests.transport.TransportConformance} has a class per rule. In that
  * suite, the transport serves a scripted store to clients of etcd's gRPC API. The suite therefore

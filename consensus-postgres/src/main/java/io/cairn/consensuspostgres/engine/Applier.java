@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Applier {
   private static final long QUEUED_BYTES_MAX = 4 << 20;
 
-  /** The approximate memory of a queued entry in addition to its payload. */
+  /** The approximate memory overhead per queued entry, not counting the payload. */
   private static final int ENTRY_BYTES = 96;
 
   private final StateMachine machine;
@@ -33,15 +33,17 @@ final class Applier {
   private final Runnable wake;
   private final long queuedBytesMax = Scale.bytes(QUEUED_BYTES_MAX);
 
-  // The bytes of queued entries. The journal lane increases the value, and the apply lane decreases
-  // it.
+  // The total size of the queued entries, in bytes. The journal lane increases the value, and the
+  // apply lane decreases it.
   private final AtomicLong queuedBytes = new AtomicLong();
 
-  // Written by the apply lane. The value is immutable, so any thread may read it.
+  // The last applied log position, which the apply lane updates. The value is immutable, so any
+  // thread may read it.
   private volatile AppliedPoint point;
 
   /**
-   * Calls {@code wake} when the queue can accept entries again, or when the term or the membership
+   * Creates the applier. It calls {@code wake} when the queue can accept entries again, or when the
+   * term or the membership
    * has changed.
    */
   Applier(StateMachine machine, Lane lane, Runnable wake) {
@@ -59,7 +61,8 @@ final class Applier {
     return queuedBytes.get() < queuedBytesMax;
   }
 
-  /** Queues entries. {@code changes} holds the membership changes among the entries, by index. */
+  /** Queues entries to be applied. For entries that change the membership, {@code changes} maps the
+   * log index to the change. */
   void submit(List<CommittedEntry> entries, Map<Long, ConfigurationChange> changes) {
     long sum = 0;
     for (CommittedEntry entry : entries) {
@@ -90,7 +93,7 @@ final class Applier {
     });
   }
 
-  /** Runs {@code task} on the apply lane after everything that is queued. */
+  /** Runs {@code task} on the apply lane after all queued work has finished. */
   void afterQueued(Runnable task) {
     lane.execute(task);
   }

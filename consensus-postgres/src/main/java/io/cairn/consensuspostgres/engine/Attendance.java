@@ -22,7 +22,8 @@ final class Attendance {
 
   private final long gapNanos;
 
-  // Written by the journal lane. Any thread may read; a stale value only delays a decision.
+  // Maps each member ID to that member's last observed activity. The journal lane writes the map.
+  // Any thread may read it, because a stale value only delays a decision.
   private final Map<Long, Sighting> members = new ConcurrentHashMap<>();
   private volatile long observedNanos;
 
@@ -61,7 +62,7 @@ final class Attendance {
     return last == null ? 0 : Math.max(0, observed - last.sinceNanos);
   }
 
-  /** The index up to which a member holds the log; 0 if that is unknown. */
+  /** Returns the last log index that the member has received, or 0 if that index is unknown. */
   @OnLane("any")
   long held(long member) {
     Sighting last = members.get(member);

@@ -13,8 +13,8 @@ import java.util.zip.CRC32C;
  * The encoding of a batch: its entries, followed by their CRC-32C.
  *
  * <p>An entry has a kind (1 byte), a member (8 bytes, only for a membership change), a length (4
- * bytes) and a payload. Numbers are big endian. The chunks of a snapshot are batches whose payloads
- * are snapshot parts.
+ * bytes) and a payload. Numbers are big endian. A snapshot chunk uses the same encoding, with one
+ * snapshot part as each payload.
  */
 final class BatchFormat {
   private static final byte COMMAND = 0;

@@ -36,15 +36,17 @@ final class Election {
   private final long timeoutNanos;
 
   /**
-   * This process may lead only in terms above this one. Up to this term, leases may already have
-   * been expired by an earlier process, or by this process before it lost contact with the journal.
+   * This process may lead only in terms above this one. In this term and earlier terms, this member
+   * may already have expired leases, either before a restart or before it lost contact with the
+   * journal.
    */
   private long spentTerm = -1;
 
   private @Nullable Transfer transfer;
 
   /**
-   * The head's index when the journal first showed the transfer's target as leader; 0 until then.
+   * The journal's last index at the time when the journal first showed the transfer target as
+   * leader. The value is 0 before that happens.
    */
   private long transferIndex;
 
@@ -55,7 +57,7 @@ final class Election {
     this.timeoutNanos = electionNanos + electionNanos / 100 * rng.below(50);
   }
 
-  /** Returns the leadership according to a head that the journal has confirmed. */
+  /** Determines the current term and leader from {@code head}, which the journal has confirmed. */
   Leadership observe(Head head, Configuration configuration) {
     if (spentTerm < 0) {
       spentTerm = head.term();
@@ -67,7 +69,8 @@ final class Election {
     return new Leadership(head.term(), leads ? self : 0, leads);
   }
 
-  /** The leadership of a member that has lost contact with the journal. */
+  /** Gives up leadership after this member has lost contact with the journal. Returns a status with
+   * no known leader. */
   Leadership resign(long term) {
     spentTerm = spentTerm < 0 ? spentTerm : term;
     return new Leadership(term, 0, false);

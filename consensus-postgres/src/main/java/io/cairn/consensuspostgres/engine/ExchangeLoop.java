@@ -70,8 +70,8 @@ final class ExchangeLoop {
   private long hintedIndex;
   private long confirmedNanos;
 
-  // Written by the journal lane. The values are immutable, so any thread may read them. The
-  // leadership is updated before a response completes any reads (C16).
+  // The journal lane writes these two fields. Their values are immutable, so any thread may read
+  // them. The leadership is updated before a response completes any reads (C16).
   private volatile @Nullable Head head;
   private volatile Leadership leadership;
 
@@ -150,7 +150,8 @@ final class ExchangeLoop {
     Head known = head;
     if (known != null) {
       election.followTransfer(known, now);
-      // The other members may have elected a leader by now.
+      // Give up leadership after two election timeouts without contact, because the other members
+      // may have elected a new leader.
       if (now - confirmedNanos > 2 * electionNanos) {
         announce(election.resign(leadership.term()));
       }
@@ -187,7 +188,7 @@ final class ExchangeLoop {
     advance();
   }
 
-  /** Begins an exchange if one is needed and none is in flight. */
+  /** Begins an exchange with the journal if one is needed and none is in flight. */
   void advance() {
     if (stopped || inFlight || outage.isPausing()) {
       return;
@@ -242,8 +243,8 @@ final class ExchangeLoop {
   }
 
   /**
-   * Creates the journal with a log that begins after this member's state. {@link Housekeeping} then
-   * stores that state as a snapshot.
+   * Creates the journal with a log that begins after this member's applied index. {@link
+   * Housekeeping} then stores the member's state as a snapshot.
    */
   private void seed() {
     AppliedPoint point = applier.point();

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * the log no longer holds.
  *
  * <p>The leader repeats three steps. It closes the current segment when the segment is large
- * enough, stores a snapshot that covers the segment, and drops the segment. The head shows which
+ * enough, stores a snapshot that covers the segment, and drops the segment. The journal's head
+ * shows which
  * step is next, so a new leader can continue the sequence.
  */
 @OnLane("journal")
@@ -32,7 +33,8 @@ final class Housekeeping {
   private final Lane lane;
   private final long segmentBytesMin;
 
-  /** The pause between steps. It also lets the state machine flush the closed segment. */
+  /** The pause between housekeeping steps. The pause also gives the state machine time to flush the
+   * entries from the closed segment. */
   private final long pauseNanos;
 
   private boolean busy;
@@ -69,9 +71,9 @@ final class Housekeeping {
   }
 
   /**
-   * Begins the next step, if one is due.
+   * Begins the next housekeeping step, if one is due.
    *
-   * @param head the head of the response that has just been delivered
+   * @param head the journal's state, from the response that has just been delivered
    */
   void step(Head head, boolean leads, long applied) {
     if (busy || environment.time().nanos() - nextStepNanos < 0) {

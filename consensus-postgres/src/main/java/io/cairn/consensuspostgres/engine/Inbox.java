@@ -16,31 +16,33 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class Inbox {
-  /** One part in RESERVE of each limit is reserved for clients that are not busy. */
+  /** A fraction 1/RESERVE of each limit is reserved for clients that have few proposals in flight.
+   */
   private static final int RESERVE = 8;
 
-  /** A read that waits for its index. */
+  /** A linearizable read that is waiting for its read index. */
   record Read(CompletableFuture<Long> index, long deadlineNanos) {}
 
   private final int countMax;
   private final long bytesMax;
   private final Runnable wake;
 
-  // Guarded by this.
+  // Guarded by this object's lock.
   private final List<PendingProposal> proposals = new ArrayList<>();
   private final List<Read> reads = new ArrayList<>();
   private int count;
   private long bytes;
   private boolean closed;
 
-  /** Calls {@code wake}, without the lock, whenever an empty inbox receives an item. */
+  /** Creates the inbox. Whenever it becomes non-empty, it calls {@code wake} without holding its
+   * lock. */
   Inbox(ConsensusOptions options, Runnable wake) {
     this.countMax = options.waitingProposalsMax();
     this.bytesMax = options.waitingBytesMax();
     this.wake = wake;
   }
 
-  /** Queues a proposal, or returns the reason to drop it. */
+  /** Queues a proposal and returns null. If the proposal cannot be queued, returns the reason. */
   @Nullable DropReason offer(PendingProposal proposal, boolean busy) {
     int length = proposal.entry.payload().length();
     boolean first;

@@ -34,10 +34,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Consensus by a journal that all members share (C1-C16). */
+/** A consensus engine whose log is a journal that all members share. It implements rules C1 to C16.
+ */
 @ThreadSafe
 public final class JournalConsensus implements Consensus, MetricSource, HealthCheck {
-  /** The minimum segment size at which a server stores a snapshot. */
+  /** The minimum size that a log segment must reach before the server stores a snapshot. */
   public static final long SEGMENT_BYTES_MIN = 16 << 20;
 
   /** The environment in which the engine runs. The disk is the member's data directory. */
@@ -59,10 +60,11 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
   private final JournalMetrics metrics = new JournalMetrics();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  // The highest hint that is waiting for the journal lane; 0 if no task is queued to process hints.
+  // The highest log index that peers have announced and the journal lane has not processed yet. The
+  // value is 0 if no task is queued to process these hints.
   private final AtomicLong hint = new AtomicLong();
 
-  // Written once by start; any thread reads it.
+  // The start method sets this field once. Any thread may read it.
   private volatile @Nullable ExchangeLoop loop;
 
   /** Creates an engine that owns {@code journal}. */

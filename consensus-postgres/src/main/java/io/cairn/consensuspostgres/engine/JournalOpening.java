@@ -27,7 +27,8 @@ public final class JournalOpening {
   private final long epochIfNew;
   private final CompletableFuture<Long> cluster = new CompletableFuture<>();
 
-  /** Generates random ids, for use if the journal does not exist yet. */
+  /** Prepares to open the journal. Generates a random cluster ID and epoch, which are used if the
+   * journal does not exist yet. */
   public JournalOpening(Journal journal, Scheduler scheduler, EventLog log, Rng rng) {
     this.journal = journal;
     this.scheduler = scheduler;

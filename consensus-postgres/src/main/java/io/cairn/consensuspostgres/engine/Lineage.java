@@ -8,8 +8,8 @@ import io.cairn.spi.environment.OnLane;
 import java.io.IOException;
 
 /**
- * Tracks which history of the journal this member depends on, and stops the member if the journal
- * shows a different history (J5).
+ * Stops the member if the journal's history diverges from the history that this member has already
+ * seen (J5).
  */
 @OnLane("journal")
 final class Lineage {
@@ -20,7 +20,7 @@ final class Lineage {
   private long seen;
 
   /**
-   * Reads the member's file.
+   * Reads the member's {@link EpochFile}.
    *
    * @param seeds whether the member may create a journal from its state
    * @throws ConsensusException if the file cannot be read
@@ -54,7 +54,8 @@ final class Lineage {
     return seen;
   }
 
-  /** Records an accepted head. Call this before using anything else in the response. */
+  /** Records the journal's head from an accepted response. Call this method before using anything
+   * else in that response. */
   void follow(Head head) {
     if (head.epoch() != epoch) {
       record(new EpochFile(head.epoch(), 0));

@@ -13,7 +13,8 @@ import java.util.Set;
 final class Outage {
   private static final int PAUSE_TICKS_MAX = 5;
 
-  /** Several hosts may fail in turn, each with its own message. */
+  /** The maximum number of distinct causes to log. One outage can have several causes, because each
+   * database host may fail with a different message. */
   private static final int CAUSES_MAX = 16;
 
   private final EventLog log;
@@ -23,7 +24,8 @@ final class Outage {
   private int failures;
   private int pauseTicks;
 
-  // Written by the journal lane, and read by health checks on any thread.
+  // Whether the journal is available. The journal lane writes this field, and health checks read it
+  // on any thread.
   private volatile boolean available;
 
   Outage(EventLog log, String location) {

@@ -5,7 +5,8 @@ import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.environment.OnLane;
 import org.jspecify.annotations.Nullable;
 
-/** A proposal of this process, from its admission until it is returned or dropped. */
+/** Tracks a local proposal from its admission until it is passed to the state machine or dropped.
+ */
 @OnLane("journal")
 final class PendingProposal {
   final Entry entry;

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the proposals of this process.
+ * Tracks the proposals that this process has made.
  *
  * <table>
  *   <caption>The states of a proposal</caption>
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class Proposals {
   private static final int BATCH_BYTES = 1 << 20;
 
-  /** A batch of this process in the log. */
+  /** A batch that this process has appended to the log. */
   record Appended(long first, long term, List<PendingProposal> proposals) {}
 
   private final Inbox inbox;
@@ -62,7 +62,8 @@ final class Proposals {
     return !inDoubt.isEmpty();
   }
 
-  /** Makes the next batch of waiting proposals, for the exchange {@code sequence}. */
+  /** Builds the next batch from the waiting proposals. {@code sequence} identifies the exchange
+   * that will carry the batch. */
   Request.Append send(long sequence) {
     InvariantViolation.check(!isInDoubt(), "at most one batch has an unknown outcome");
     inDoubt = new ArrayList<>();
@@ -77,7 +78,8 @@ final class Proposals {
     return new Request.Append(entries.size(), BatchFormat.encode(entries), false, 0, 0);
   }
 
-  /** Uses the receipt in an accepted response to decide whether the batch in doubt was appended. */
+  /** Determines whether the last batch sent was appended, using the receipt from an accepted
+   * response. */
   void settle(Response.Receipt receipt) {
     if (isInDoubt() && receipt.sequence() == doubtfulSequence) {
       appended.add(new Appended(receipt.first(), receipt.term(), inDoubt));
@@ -100,7 +102,8 @@ final class Proposals {
   }
 
   /**
-   * Resolves a batch, and returns the proposers' {@code Proposal} objects. The list has null for
+   * Marks the proposals in a batch as resolved, and returns their {@code Proposal} objects. The
+   * list has null for
    * each proposal that timed out.
    */
   List<@Nullable Proposal> resolve(Appended batch) {
@@ -140,7 +143,8 @@ final class Proposals {
     }
   }
 
-  /** Returns whether the whole batch has expired. */
+  /** Drops the expired proposals in a batch, and returns whether all of its proposals have expired.
+   */
   private boolean expire(List<PendingProposal> batch, long nowNanos) {
     for (PendingProposal pending : batch) {
       if (nowNanos - pending.deadlineNanos < 0) {

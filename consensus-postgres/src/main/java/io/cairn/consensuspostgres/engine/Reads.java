@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  */
 @OnLane("journal")
 final class Reads {
-  /** Reads that arrived after the newest exchange began. */
+  /** The reads that arrived after the latest exchange with the journal began. */
   final Deque<Inbox.Read> arrived = new ArrayDeque<>();
 
   private final Deque<Inbox.Read> covered = new ArrayDeque<>();

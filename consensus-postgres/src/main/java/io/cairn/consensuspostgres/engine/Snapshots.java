@@ -58,7 +58,8 @@ final class Snapshots {
     this.bytesPerSecondMax = bytesPerSecondMax;
   }
 
-  /** Stores the member's state, which belongs to the history of {@code epoch}. */
+  /** Uploads a snapshot of the member's state to the journal. {@code epoch} is the journal epoch on
+   * which that state is based. */
   @OnLane("any")
   CompletionStage<StoredSnapshot> store(long id, long epoch) {
     Upload upload = new Upload(id, epoch);
@@ -66,7 +67,8 @@ final class Snapshots {
     return upload.done;
   }
 
-  /** Replaces the member's state. The stage completes on the apply lane. */
+  /** Replaces the member's state with a snapshot from the journal. The returned stage completes on
+   * the apply lane. */
   @OnLane("any")
   CompletionStage<AppliedPoint> load(StoredSnapshot snapshot) {
     CompletableFuture<AppliedPoint> done = new CompletableFuture<>();
@@ -82,7 +84,7 @@ final class Snapshots {
     return done;
   }
 
-  /** Aborts the transfer, and then runs {@code next} on the snapshot lane. */
+  /** Aborts the snapshot transfer, and then runs {@code next} on the snapshot lane. */
   @OnLane("any")
   void stop(Runnable next) {
     lane.execute(() -> {
@@ -115,7 +117,8 @@ final class Snapshots {
   }
 
   /**
-   * Continues a transfer on the lane. A failure aborts the transfer but does not stop the member.
+   * Runs {@code step} on the snapshot lane once {@code stage} succeeds. A failure aborts the
+   * snapshot transfer but does not stop the member.
    */
   private <T> void then(CompletionStage<T> stage, CompletableFuture<?> done, Consumer<T> step) {
     var _ =

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.Properties;
 
 /**
- * Where a journal is, and how to log in.
+ * The connection settings for the database that holds a journal.
  *
  * @param passwordFile the file that holds the password. It is read for each new connection, so that
  *     the password can be changed
@@ -37,7 +37,7 @@ public record Database(
     }
   }
 
-  /** The qualified name of an object of the journal. */
+  /** Qualifies the name of a database object with the journal's schema. */
   String qualify(String name) {
     return '"' + schema + "\"." + name;
   }
@@ -83,7 +83,7 @@ public record Database(
     }
   }
 
-  /** The location, without a password. */
+  /** Returns the schema name and the database address, without the password. */
   @Override
   public String toString() {
     return "schema '" + schema + "' of " + url;

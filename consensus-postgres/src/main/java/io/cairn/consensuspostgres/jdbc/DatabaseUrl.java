@@ -29,7 +29,7 @@ public final class DatabaseUrl {
   private static final Pattern HOST =
       Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[\\w.-]+)(?::(\\d{1,5}))?");
 
-  /** The driver's names for parameters of libpq. */
+  /** Maps libpq parameter names to their equivalents in the JDBC driver. */
   private static final Map<String, String> RENAMED =
       Map.of(
           "application_name", "ApplicationName",
@@ -192,12 +192,12 @@ public final class DatabaseUrl {
     return hosts;
   }
 
-  /** The driver's URL for one host. */
+  /** Returns the JDBC URL for connecting to one host. */
   String jdbcUrl(String host) {
     return "jdbc:postgresql://" + host + "/" + URLEncoder.encode(database, StandardCharsets.UTF_8);
   }
 
-  /** The parameters, under the driver's names. */
+  /** Returns the connection parameters, with the names that the JDBC driver expects. */
   Map<String, String> properties() {
     return Collections.unmodifiableMap(properties);
   }

@@ -37,7 +37,7 @@ public final class PostgresJournal implements Journal {
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final Request.Append NO_APPEND = new Request.Append(0, Bytes.EMPTY, false, 0, 0);
 
-  /** The verdicts by their numbers in {@code schema.sql}. */
+  /** The verdicts, indexed by the numeric codes that {@code schema.sql} returns. */
   private static final List<Response.Verdict> VERDICTS =
       List.of(
           Response.Verdict.ACCEPTED,
@@ -58,10 +58,10 @@ public final class PostgresJournal implements Journal {
   private final Session housekeeping;
   private final String exchangeQuery;
 
-  // Written by close, and read by the watchdog.
+  // The close method sets this flag, and the watchdog reads it.
   private volatile boolean closed;
 
-  /** Creates lanes. The first call connects. */
+  /** Creates the journal client and its lanes. The database connections are opened on first use. */
   public PostgresJournal(Database database, Scheduler scheduler, TimeSource time, EventLog log) {
     this.database = database;
     this.scheduler = scheduler;

@@ -13,7 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Objects;
 
-/** Creates the objects of a journal, and checks their version. */
+/** Creates a journal's tables and functions, and checks the schema version. */
 final class Schema {
   /** The result of {@code cairn_schema_version} in {@code schema.sql}. */
   private static final int VERSION = 1;
@@ -50,7 +50,7 @@ final class Schema {
       throws SQLException {
     connection.setAutoCommit(false);
     try (Statement statement = connection.createStatement()) {
-      // Serialize members that start at the same time.
+      // Take a lock, so that members that start at the same time run this code one after another.
       statement.execute("SET LOCAL lock_timeout = '4s'");
       statement.execute(
           "SELECT pg_advisory_xact_lock(" + ("cairn " + database.schema()).hashCode() + ")");

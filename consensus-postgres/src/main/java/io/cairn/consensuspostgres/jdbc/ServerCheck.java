@@ -18,7 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 @ThreadSafe
 final class ServerCheck {
-  /** A role without privileges sees the names of replication clients, but not their state. */
+  /** The query identifies standbys by name, because an unprivileged role can see the names of
+   * replication clients but not their state. */
   private static final String QUERY =
       """
       SELECT pg_is_in_recovery(), current_setting('transaction_isolation'), current_setting('fsync'),
@@ -32,7 +33,7 @@ final class ServerCheck {
   private final EventLog log;
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
-  // Set by the first successful check, which may run on any lane.
+  // Whether any check has passed so far. Checks may run on any lane.
   private volatile boolean passed;
 
   ServerCheck(Database database, EventLog log) {

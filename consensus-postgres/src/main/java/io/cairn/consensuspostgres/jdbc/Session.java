@@ -34,7 +34,7 @@ import org.postgresql.PGConnection;
 final class Session {
   private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /** Statements on the connection. */
+  /** A task that runs SQL statements on the session's connection. */
   @FunctionalInterface
   interface Work<T> {
     T run(Connection connection) throws SQLException;
@@ -49,16 +49,17 @@ final class Session {
   /** The index of the host to try first. All sessions of a journal share it. */
   private final AtomicInteger preferred;
 
-  // Owned by the lane.
+  // Only the session's lane accesses these two fields.
   private @Nullable Connection connection;
   private int host;
 
-  // Written by the lane and read by the watchdog. At worst, a race closes a connection needlessly.
+  // The session's lane writes these three fields, and the watchdog reads them. At worst, a race
+  // closes a connection needlessly.
   private volatile @Nullable Socket socket;
   private volatile long deadlineNanos;
   private volatile boolean working;
 
-  // Written by the watchdog and by close, and read by the lane.
+  // The watchdog and the close method set these flags, and the session's lane reads them.
   private volatile boolean timedOut;
   private volatile boolean closed;
 
@@ -166,7 +167,8 @@ final class Session {
 
   private void track(Socket opened) {
     socket = opened;
-    // The driver may retry on a new socket, with or without TLS, so close that socket too.
+    // After an abort, the driver may retry on a new socket, with or without TLS. Close that socket
+    // too.
     if (closed || timedOut) {
       closeSocket();
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The journal in a PostgreSQL database, through its JDBC driver.
+ * Implements the journal on a PostgreSQL database, using the JDBC driver.
  *
  * <p>The logic of the journal is in the functions of {@code schema.sql}, so that each call is one
  * statement, one transaction and one round trip. Nothing is kept in the session, so a connection

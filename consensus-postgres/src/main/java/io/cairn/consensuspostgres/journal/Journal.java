@@ -30,25 +30,28 @@ public interface Journal extends AutoCloseable {
    */
   CompletionStage<Response> exchange(Request request);
 
-  /** Closes the current segment of the log at the head, unless a closed segment exists. */
+  /** Closes the current log segment after the last entry. Does nothing if a closed segment already
+   * exists. */
   CompletionStage<Void> rotate();
 
-  /** Drops the closed segment and all older snapshots, if the snapshot covers the segment (J6). */
+  /** Drops the closed segment and the superseded snapshots, provided that the current snapshot
+   * covers that segment (J6). */
   CompletionStage<Void> trim();
 
   /** Begins to store a snapshot under a new random id, and aborts any other upload. */
   CompletionStage<Void> beginSnapshot(long id);
 
-  /** Stores a chunk. The numbers begin at 0. */
+  /** Stores one chunk of a snapshot. Chunks are numbered from 0. */
   CompletionStage<Void> writeChunk(long id, int number, Bytes data);
 
   /**
-   * Makes an upload the current snapshot of the journal. This fails if the upload was aborted, a
+   * Completes an upload, which becomes the journal's current snapshot. This fails if the upload was
+   * aborted, a
    * chunk is missing, a later snapshot exists, or {@code epoch} is not the current epoch.
    */
   CompletionStage<Void> completeSnapshot(StoredSnapshot snapshot, long epoch);
 
-  /** Reads a chunk. This fails if the snapshot has been dropped. */
+  /** Reads one chunk of a snapshot. This fails if the snapshot has been dropped. */
   CompletionStage<Bytes> readChunk(long id, int number);
 
   /** Closes the connections. Calls in flight fail. */

@@ -7,17 +7,18 @@ import java.util.concurrent.CompletionException;
 public final class JournalException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /** The message tells an operator what happened and what to do. */
+  /** Creates the exception. The message should tell an operator what happened and what to do. */
   public JournalException(String message) {
     super(message);
   }
 
-  /** Creates a failure with a cause. */
+  /** Creates the exception with its underlying cause. */
   public JournalException(String message, Throwable cause) {
     super(message, cause);
   }
 
-  /** Returns the message of a stage's failure, unwrapping the exception if necessary. */
+  /** Returns the error message from a failed {@code CompletionStage}, unwrapping the exception if
+   * necessary. */
   public static String describe(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param epoch the newest epoch that the member has seen, 0 for none
  * @param seen the highest index that the member knows to be committed
  * @param held the index after which the member wants batches
- * @param bytesMax the size limit of the response, which ends with the batch that reaches this size;
- *     0 for no batches
+ * @param bytesMax a soft limit on the response size. The batch that reaches the limit is the last
+ * one returned; 0 requests no batches
  */
 public record Request(
     Sender sender,
@@ -23,7 +23,7 @@ public record Request(
     int bytesMax,
     @Nullable Append append) {
   /**
-   * One process of a member.
+   * Identifies the member process that sends a request.
    *
    * @param boot how many times the member has been started
    * @param run a random number that distinguishes processes on copies of one data directory

@@ -19,7 +19,8 @@ public record Response(
   public enum Verdict {
     /** The request took effect. Its batch was appended only if the batch's condition held. */
     ACCEPTED,
-    /** The journal has recorded a later exchange or another process of the member (J4). */
+    /** The request was refused, because the journal has already seen a later exchange from this
+     * member, or another process running as this member (J4). */
     FENCED,
     /** The journal lacks entries that the member has seen (J5). */
     LOST,
@@ -27,20 +28,21 @@ public record Response(
     OTHER_CLUSTER
   }
 
-  /** The batch of exchange {@code sequence} begins at index {@code first}, in {@code term}. */
+  /** Confirms that the batch sent in exchange {@code sequence} was appended in {@code term},
+   * starting at index {@code first}. */
   public record Receipt(long sequence, long first, long term) {
-    /** The process has appended nothing. */
+    /** The receipt for a process that has not appended any batch. */
     public static final Receipt NONE = new Receipt(0, 0, 0);
   }
 
   /**
-   * The presence of a member.
+   * A member's latest activity, as recorded in the journal.
    *
    * @param beat a value that changes with each of the member's exchanges
    * @param held the index up to which the member holds the log
    */
   public record Presence(long member, long beat, long held) {}
 
-  /** The encoded entries from index {@code first} on. */
+  /** A batch of encoded log entries, starting at index {@code first}. */
   public record Batch(long first, long term, Bytes data) {}
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The membership: voters and learners, ascending by id. */
+/** The cluster's voters and learners, sorted by member ID. */
 public final class Configuration {
 
   /** The empty configuration, which a member has until its cluster is founded. */
@@ -22,12 +22,12 @@ public final class Configuration {
   }
 
   /**
-   * A member.
+   * One member of the cluster.
    *
    * @param id its id, not 0
    * @param learner whether it replicates the log without voting
    * @param incarnation the ID of the data directory to which the cluster has bound the member, or 0
-   *     while unbound; messages of another incarnation are ignored
+   *     while unbound; messages from another incarnation are ignored
    */
   public record Member(long id, boolean learner, long incarnation) {}
 
@@ -42,17 +42,17 @@ public final class Configuration {
     return new Configuration(List.copyOf(result));
   }
 
-  /** This configuration without the member of that id, if there is one. */
+  /** Returns a copy of this configuration that omits the member with the given ID. */
   public Configuration without(long id) {
     return new Configuration(members.stream().filter(m -> m.id != id).toList());
   }
 
-  /** All members, ascending by id. */
+  /** Returns all members, in ascending order of ID. */
   public List<Member> members() {
     return members;
   }
 
-  /** The member of that id. */
+  /** Returns the member with the given ID, or null if there is none. */
   public @Nullable Member find(long id) {
     for (Member member : members) {
       if (member.id == id) {
@@ -102,7 +102,8 @@ public final class Configuration {
     return (isVoter(one) ? 1 : 0) + (isVoter(other) ? 1 : 0) >= quorum();
   }
 
-  /** The id of the voter at a position from 0 to {@link #voterCount}. */
+  /** Returns the ID of the voter at a zero-based position, which must be less than {@link
+   * #voterCount}. */
   public long voter(int position) {
     return voters[position];
   }

@@ -5,7 +5,8 @@ import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Rng;
 
 /**
- * The state of one member, shared by the parts of a core. Indexes: applied <= handedOut <= commit.
+ * The Raft state of one member, which the core's components share. The indexes always satisfy
+ * {@code applied <= handedOut <= commit}.
  */
 final class CoreState {
   final long self;
@@ -27,7 +28,7 @@ final class CoreState {
   /** The index of the last entry that was passed to the state machine. */
   long handedOut;
 
-  /** The last entry that the state machine has applied. */
+  /** The index of the last entry that the state machine has applied. */
   long applied;
 
   /** The size in bytes of the entries after {@code applied}, up to {@code handedOut}. */
@@ -39,7 +40,7 @@ final class CoreState {
    */
   long unloggedBytes;
 
-  /** See {@link Input.UnloggedLimit}. */
+  /** The limit on {@code unloggedBytes}; see {@link Input.UnloggedLimit}. */
   int unloggedBytesMax;
 
   /** Whether entry payloads are being read back from disk in order to be applied. */
@@ -116,7 +117,7 @@ final class CoreState {
     return new Message.Header(self, to, termOfMessage, incarnation);
   }
 
-  /** Restarts the election timer with another random timeout. */
+  /** Restarts the election timer with a new random timeout. */
   void resetTimer() {
     electionElapsed = 0;
     electionTimeout = settings.electionTicks() + rng.below(settings.electionTicks());

@@ -8,7 +8,8 @@ import java.util.Deque;
  * Tracks which entries are durable on this member's disk, and which of them are recorded there as
  * committed.
  *
- * <p>Persists are numbered by tokens and complete in order. When the log is truncated while
+ * <p>A persist is a request to write and sync the log. Each persist has a sequence number, called
+ * its token, and persists complete in order. When the log is truncated while
  * persists are in flight, the entries that those persists write after the truncation point are
  * invalid. When those persists complete, the replacement entries are not yet durable, because they
  * belong to a later token.
@@ -52,17 +53,17 @@ final class Durability {
     return new Durability(this);
   }
 
-  /** The token of the next persist. */
+  /** Returns the token that will identify the next log write. */
   long nextToken() {
     return lastToken + 1;
   }
 
-  /** The newest token issued, 0 before the first. */
+  /** Returns the token of the latest log write, or 0 if no token has been issued. */
   long lastToken() {
     return lastToken;
   }
 
-  /** The last index up to which the log is durable here. */
+  /** The index up to which this member's log is durable. */
   long durable() {
     return durable;
   }
@@ -72,14 +73,14 @@ final class Durability {
     return index <= commit;
   }
 
-  /** Whether a persist in flight records that the entry at {@code index} is committed. */
+  /** Whether a log write that is still in flight marks the entry at {@code index} as committed. */
   boolean isCommitBeingRecorded(long index) {
     return !pending.isEmpty() && index <= pending.getLast().commit;
   }
 
   /**
-   * Issues the next token, for a persist that makes the log durable up to {@code last} and records
-   * the commit index.
+   * Registers a log write and returns its token. The write makes the log durable up to {@code last}
+   * and records the commit index.
    */
   long issue(long last, long commitIndex) {
     lastToken++;

@@ -5,7 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work that a step of the core asks for. The work must be done in the order of the record's
+ * The work that the caller must do after a step of the Raft core. The work must be done in the
+ * order of the record's
  * components. The receiver owns the lists.
  *
  * @param persist entries and hard state to make durable, or null for none
@@ -28,7 +29,8 @@ public record Effects(
     List<Long> snapshots) {
 
   /**
-   * Data to write, in this order, and then to sync.
+   * A request to write data to the log and then sync it. The data must be written in the order of
+   * the record's components.
    *
    * @param token identifies this persist, and is returned to the core in {@link Input.Persisted}
    * @param hardState the state as of this step
@@ -46,22 +48,24 @@ public record Effects(
   /**
    * A message to send.
    *
-   * @param after the token that must be durable before the message is sent; 0 for none
+   * @param after the token of the log write that must be durable before the message is sent; 0 for
+   * none
    */
   public record Outgoing(Message message, long after) {}
 
-  /** The reader may read once {@code index} is applied. */
+  /** Reports that a linearizable read may proceed once the entry at {@code index} has been applied.
+   */
   public record ReadReady(Object origin, long index) {}
 
   /**
-   * A proposal, change or read was abandoned.
+   * Reports that a proposal, a membership change or a read was abandoned.
    *
    * @param index the index that its entry had, or 0 if nothing was appended
    * @param term the term of that entry, or 0
    */
   public record Dropped(Object origin, DropReason reason, long index, long term) {}
 
-  /** Why a proposal, change or read was abandoned. */
+  /** The reason why a proposal, a membership change or a read was abandoned. */
   public enum DropReason {
     /**
      * This member is not the leader, or its term is not the expected term. Nothing was appended.
@@ -92,13 +96,13 @@ public record Effects(
 
   /** The roles of a member. */
   public enum RoleKind {
-    /** Follows, or waits for a leader. */
+    /** The member follows a leader, or is waiting for one to be elected. */
     FOLLOWER,
-    /** Asks whether a campaign would succeed. */
+    /** The member is collecting pre-votes to find out whether it could win an election. */
     PRE_CANDIDATE,
-    /** Campaigns. */
+    /** The member is collecting votes in an election. */
     CANDIDATE,
-    /** Leads. */
+    /** The member is the leader. */
     LEADER
   }
 

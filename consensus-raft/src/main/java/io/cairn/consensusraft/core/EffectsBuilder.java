@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects the effects of one step. */
+/** Collects the effects that the Raft core produces during one step. */
 final class EffectsBuilder {
-  // A placeholder token for messages that must wait for this step's persist. The real token is
+  // A placeholder token for messages that must wait for this step's log write. The real token is
   // known only at the end of the step.
   private static final long AFTER_THIS_STEP = -1;
 

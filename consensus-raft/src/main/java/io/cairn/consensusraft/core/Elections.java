@@ -131,7 +131,8 @@ final class Elections {
     }
   }
 
-  /** Only voters campaign, and not while a committed membership change is unapplied. */
+  /** Whether this member may campaign. It must be a voter other than the leader, and must have
+   * applied all committed membership changes. */
   private boolean mayCampaign() {
     return state.configuration.isVoter(state.self)
         && !(state.role instanceof Leader)

@@ -39,22 +39,24 @@ public record Entry(
    */
   private static final Bytes STORED = Bytes.utf8("in the log");
 
-  /** An entry in the current format without an origin. */
+  /** Creates an entry that uses the current payload format and has a null {@code origin}. */
   public static Entry of(long index, long term, EntryKind kind, Bytes payload) {
     return new Entry(index, term, kind, CURRENT_FORMAT, (byte) 0, payload, null);
   }
 
-  /** The size of the entry for memory and message size limits. */
+  /** Returns the number of bytes that this entry counts toward memory and message size limits. */
   public int weight() {
     return payload.length() + OVERHEAD_BYTES;
   }
 
-  /** A copy of this entry without its content, which is in stable storage. */
+  /** Returns a copy of this entry with a placeholder instead of the payload, which remains on disk.
+   */
   public Entry asStored() {
     return new Entry(index, term, kind, format, flags, STORED, origin);
   }
 
-  /** Whether only term, kind and origin of the entry are known. */
+  /** Whether the payload is only on disk. In that case only the entry's term, kind and origin are
+   * valid. */
   @SuppressWarnings("ReferenceEquality") // See STORED.
   public boolean isStored() {
     return payload == STORED;
@@ -65,7 +67,8 @@ public record Entry(
     return new Entry(other, term, kind, format, flags, payload, origin);
   }
 
-  /** This entry as seen by a member that did not propose it. */
+  /** Returns this entry without its reference to the local proposal, as other members see it. A
+   * {@link Forwarded} origin is kept. */
   public Entry withoutOrigin() {
     return origin == null || origin instanceof Forwarded
         ? this

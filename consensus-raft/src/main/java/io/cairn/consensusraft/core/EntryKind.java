@@ -10,11 +10,12 @@ public enum EntryKind {
    * terms.
    */
   NOOP(0),
-  /** A command of the state machine. */
+  /** A command for the state machine. */
   COMMAND(1),
   /** A change of membership, whose payload only the state machine understands. */
   CONFIGURATION(2),
-  /** Binds a member to an incarnation of its data directory. Handled by consensus alone. */
+  /** Binds a member to an incarnation of its data directory. The consensus layer handles this entry
+   * itself. */
   BINDING(3);
 
   private final int code;
@@ -23,7 +24,7 @@ public enum EntryKind {
     this.code = code;
   }
 
-  /** The code on disk and on the wire. */
+  /** The numeric code that represents this kind on disk and on the wire. */
   public int code() {
     return code;
   }

@@ -19,8 +19,8 @@ final class Following {
     follow(leader);
     long prev = request.prevIndex();
     if (prev < state.commit) {
-      // This append was delayed. Committed entries are the same on every leader and need no
-      // comparison.
+      // This append starts before the commit index, so it was delayed. Acknowledge the committed
+      // entries without comparing them, because they are the same on every leader.
       accept(leader, state.commit);
       return;
     }

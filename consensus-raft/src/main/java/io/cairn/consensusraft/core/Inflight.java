@@ -2,8 +2,8 @@
 package io.cairn.consensusraft.core;
 
 /**
- * The unacknowledged appends of a pipeline: a ring of (last index, bytes), bounded by count and by
- * bytes.
+ * Tracks the appends that a follower has not acknowledged yet. A ring buffer holds the last index
+ * and the size of each append. Both the number of appends and their total size are limited.
  */
 final class Inflight {
   private final int countMax;

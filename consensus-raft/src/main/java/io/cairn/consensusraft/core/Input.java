@@ -4,7 +4,7 @@ package io.cairn.consensusraft.core;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
 
-/** An input of the core. Inputs that arrive together are processed in one step. */
+/** An input to the Raft core. Inputs that arrive together are processed in one step. */
 public sealed interface Input {
 
   /** The clock has advanced by one tick. */
@@ -50,7 +50,7 @@ public sealed interface Input {
   /** Requests a transfer of leadership to a voter. */
   record Transfer(long to) implements Input {}
 
-  /** The persist with this token and all earlier persists are durable. */
+  /** Reports that the log write with this token and all earlier log writes are durable. */
   record Persisted(long token) implements Input {}
 
   /**
@@ -70,7 +70,8 @@ public sealed interface Input {
    */
   record ConfigurationApplied(long index, Configuration configuration) implements Input {}
 
-  /** The receiver has installed a snapshot at this index; 0 if the transfer failed. */
+  /** Reports that member {@code to} has installed a snapshot at {@code index}. The index is 0 if
+   * the transfer failed. */
   record SnapshotDone(long to, long index) implements Input {}
 
   /** The connection to {@code peer} was lost, or messages to that peer were lost. */
@@ -85,8 +86,8 @@ public sealed interface Input {
   record Paged(long to, long prevIndex, long prevTerm, List<Entry> entries) implements Input {}
 
   /**
-   * Reports that the log on disk has been compacted up to this index. The log still knows that
-   * entry's term.
+   * Reports that the log on disk has been compacted up to this index. The log still knows the term
+   * of the entry at this index.
    */
   record LogCut(long index) implements Input {}
 }

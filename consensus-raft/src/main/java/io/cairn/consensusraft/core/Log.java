@@ -20,8 +20,7 @@ final class Log {
   private @Nullable Entry[] ring;
 
   /**
-   * The size in bytes of each entry in the ring, including stored entries, whose payload is not in
-   * memory.
+   * The size in bytes of each entry in the ring, including entries whose payload is only on disk.
    */
   private int[] weights;
 
@@ -34,7 +33,7 @@ final class Log {
   /** The index of the last entry that was passed to the log writer. */
   private long persisted;
 
-  /** See {@link #acknowledge}. */
+  /** The last index that this member may acknowledge to the leader; see {@link #acknowledge}. */
   private long acknowledged;
 
   /**
@@ -43,12 +42,12 @@ final class Log {
    */
   private long acknowledgedBytes;
 
-  /** The last durable index that {@link #store} has examined. */
+  /** The last durable index that {@link #store} has considered for payload eviction. */
   private long considered;
 
   /**
-   * The newest payload-free copy of an entry that was not forwarded. Stored entries with the same
-   * term and origin share this object.
+   * The latest placeholder created for a non-forwarded entry whose payload was evicted. To save
+   * memory, evicted entries with the same term and origin share this object.
    */
   private @Nullable Entry shared;
 
@@ -113,12 +112,13 @@ final class Log {
     return index > base && index <= last ? find(index).term() : -1;
   }
 
-  /** The type of the entry at an index that is in memory. */
+  /** Returns the kind of the entry at {@code index}. The entry must be in memory. */
   EntryKind kind(long index) {
     return find(index).kind();
   }
 
-  /** The entry at an index that is in memory; a stored entry has no payload. */
+  /** Returns the entry at {@code index}, which must be in memory. The result has no payload if the
+   * payload was evicted. */
   Entry entry(long index) {
     Entry entry = find(index);
     return entry.isStored() ? entry.at(index) : entry;
@@ -273,7 +273,8 @@ final class Log {
   }
 
   /**
-   * Returns the entries from {@code from} on, stopping before the first stored entry. The result is
+   * Returns the entries from {@code from} on, stopping before the first entry whose payload was
+   * evicted. The result is
    * limited to {@code bytesMax}, but includes at least one entry if any is available.
    */
   List<Entry> slice(long from, long bytesMax) {
@@ -294,7 +295,7 @@ final class Log {
     return entries;
   }
 
-  /** All entries after {@code base}; stored ones have no payload. */
+  /** Returns all entries after {@code base}. Evicted payloads are not read back from disk. */
   List<Entry> all() {
     List<Entry> entries = new ArrayList<>();
     for (long index = base + 1; index <= last; index++) {

@@ -6,11 +6,11 @@ import java.util.List;
 /** A message between the cores of two members. */
 public sealed interface Message {
 
-  /** Sender, receiver and term. */
+  /** Returns the header, which identifies the sender, the receiver and the term. */
   Header header();
 
   /**
-   * The part that all messages have.
+   * The fields common to all messages.
    *
    * @param from the sender
    * @param to the receiver

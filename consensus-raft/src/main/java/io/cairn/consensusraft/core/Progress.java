@@ -28,19 +28,20 @@ final class Progress {
   final Inflight inflight;
   State state = State.PROBE;
 
-  /** The last index up to which the follower's durable log is known to match. */
+  /** The last index up to which the follower's durable log is known to match the leader's log. */
   long match;
 
-  /** The index of the next entry to send; greater than match. */
+  /** The index of the next entry to send. It is always greater than {@code match}. */
   long next;
 
   /**
-   * In PROBE: whether to wait for the follower's next message, because an append is unacknowledged
-   * or the follower does not respond.
+   * Whether the leader must wait for the follower's next message before it probes again. The leader
+   * waits if an append is unacknowledged or the follower does not respond. Only the PROBE state
+   * uses this flag.
    */
   boolean paused;
 
-  /** Whether the follower's entries are being read back from stable storage. */
+  /** Whether entries for this follower are being read back from the leader's disk. */
   boolean paging;
 
   /**
@@ -62,7 +63,7 @@ final class Progress {
   /** The commit index that the last append or commit notice carried. */
   long sentCommit;
 
-  /** The follower's own clients are waiting for entries up to this index to be committed. */
+  /** The highest index that the follower's own clients are waiting to see committed. */
   long awaited;
 
   /** The newest read-index round that the follower has confirmed. */

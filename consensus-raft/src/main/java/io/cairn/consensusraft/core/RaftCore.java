@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("raft")
 public final class RaftCore {
-  /** The bytes of entries that are kept in memory even after every follower has received them. */
+  /** The total size of the recent entries that are kept in memory even after every follower has
+   * received them. */
   private static final int SPARE_BYTES = 512 << 10;
 
   private final CoreState state;
@@ -49,7 +50,8 @@ public final class RaftCore {
     return new RaftCore(new CoreState(recovered, log, settings, rng));
   }
 
-  /** An independent copy of this member. Its timeouts come from {@code rng}. */
+  /** Returns an independent copy of this core. The copy draws its election timeouts from {@code
+   * rng}. */
   public RaftCore copy(Rng rng) {
     return new RaftCore(state.copy(rng));
   }
@@ -234,7 +236,8 @@ public final class RaftCore {
   }
 
   private void persisted(long token) {
-    // Entries up to the base were replaced by a snapshot, and are not counted.
+    // Skip the entries up to the log's base. A snapshot has replaced them, so unloggedBytes does
+    // not include them.
     long before = Math.max(loggedIndex(), state.log.base());
     state.durability.persisted(token);
     for (long index = before + 1; index <= loggedIndex(); index++) {
@@ -257,7 +260,8 @@ public final class RaftCore {
     for (long i = state.applied + 1; i <= index; i++) {
       state.applyingBytes -= state.log.entry(i).weight();
     }
-    // A report from before a snapshot was installed may have an older index.
+    // Never lower the applied index. A report that was sent before a snapshot was installed may
+    // carry an older index.
     state.applied = Math.max(state.applied, index);
     forgetApplied();
     following.onApplied();
@@ -306,8 +310,9 @@ public final class RaftCore {
       }
       state.out.apply(entry);
       if (keepsWindow && entry.origin() != null) {
-        // The origin now belongs to the state machine, and the entries in memory must not keep it
-        // alive. A forwarded origin stays, because followers need it.
+        // Drop the log's reference to the local proposal, which now belongs to the state machine,
+        // so that the proposal can be garbage collected. A Forwarded origin is kept, because
+        // followers need it.
         state.log.replace(entry.withoutOrigin());
       }
     }
@@ -394,7 +399,8 @@ public final class RaftCore {
   }
 
   /**
-   * Finishes the current read-index round if it is confirmed, and starts the next if reads wait.
+   * Finishes the current read-index round if it is confirmed, and starts another round if reads are
+   * waiting.
    */
   private void advanceReads() {
     if (state.role instanceof Leader leader) {
@@ -444,7 +450,7 @@ public final class RaftCore {
     return state.electionElapsed;
   }
 
-  /** The last entry reported as applied. */
+  /** The index of the last entry that was reported as applied. */
   public long applied() {
     return state.applied;
   }
@@ -455,7 +461,8 @@ public final class RaftCore {
   }
 
   /**
-   * The origin that this process supplied when it proposed the unapplied entry at {@code index}.
+   * Returns the object that identifies the local proposal for the unapplied entry at {@code index},
+   * if there is one.
    */
   public @Nullable Object originAt(long index) {
     return index > state.handedOut && index <= state.log.last()
@@ -463,12 +470,12 @@ public final class RaftCore {
         : null;
   }
 
-  /** The last entry of the log. */
+  /** The index of the last entry in the log. */
   public long lastIndex() {
     return state.log.last();
   }
 
-  /** The last entry that is durable here. */
+  /** The index of the last entry that is durable on this member. */
   public long durableIndex() {
     return state.durability.durable();
   }
@@ -481,7 +488,8 @@ public final class RaftCore {
     return Math.min(state.handedOut, state.durability.durable());
   }
 
-  /** Whether committed entries are held back until others have been applied. */
+  /** Whether committed entries are being held back until the state machine has applied earlier
+   * entries. */
   public boolean awaitsApplied() {
     return isNextReady();
   }
@@ -491,7 +499,7 @@ public final class RaftCore {
     return state.reads.isOpen();
   }
 
-  /** The membership as applied. */
+  /** The cluster membership as of the last applied entry. */
   public Configuration configuration() {
     return state.configuration;
   }
@@ -502,7 +510,8 @@ public final class RaftCore {
     return best == null ? 0 : best.id;
   }
 
-  /** The entries in memory, some perhaps without their content; for tests and diagnostics. */
+  /** Returns the entries in memory, for tests and diagnostics. Some entries may lack their payload.
+   */
   public List<Entry> window() {
     return state.log.all();
   }

@@ -13,7 +13,7 @@ import java.util.List;
  */
 final class ReadIndexQueue {
 
-  /** A read-index request of a follower, on behalf of its own readers. */
+  /** A read-index request that a follower sent on behalf of its own clients. */
   record Remote(long member, long request) {}
 
   private List<Object> waiting = new ArrayList<>();
@@ -82,12 +82,12 @@ final class ReadIndexQueue {
     return open;
   }
 
-  /** The number of the newest round. */
+  /** The sequence number of the latest read-index round. */
   long round() {
     return round;
   }
 
-  /** Starts a round for all waiting reads. */
+  /** Starts a read-index round that serves all waiting reads. */
   void begin(long index) {
     round++;
     roundIndex = index;
@@ -101,7 +101,8 @@ final class ReadIndexQueue {
   }
 
   /**
-   * Called when the round is confirmed. The round's reads may then proceed at the confirmed index.
+   * Called when the current read-index round is confirmed. The round's reads may then proceed at
+   * the confirmed index.
    */
   void finish(CoreState state) {
     finish(state, roundIndex);

@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's part: appends proposals, replicates its log, and advances the commit index.
+ * The leader's side of Raft. This class appends proposals, replicates the log, and advances the
+ * commit index.
  *
  * <p>Messages are built only after all inputs of a step, so that entries that arrived together are
  * sent as one append per follower.
@@ -34,7 +35,8 @@ final class Replication {
     state.role = leader;
     state.learnLeader(state.self);
     state.electionElapsed = 0;
-    // Any unapplied entry may be a membership change (dissertation 4.1).
+    // Accept no membership change until the existing log is applied, because any unapplied entry
+    // may itself be a membership change (Raft dissertation, 4.1).
     leader.lastChange = state.log.last();
     for (long index = state.applied + 1; index <= state.log.last(); index++) {
       if (state.log.kind(index) == EntryKind.CONFIGURATION) {
@@ -111,7 +113,8 @@ final class Replication {
       }
     }
     if (leader.transferTo != 0 && ++leader.transferElapsed >= state.settings.electionTicks()) {
-      // The transfer has timed out; clients need a leader that accepts proposals.
+      // The leadership transfer has timed out. Cancel it, so that this leader accepts proposals
+      // again.
       leader.transferTo = 0;
       if (!state.configuration.isVoter(state.self)) {
         chooseSuccessor(leader);
@@ -160,8 +163,8 @@ final class Replication {
         progress.mayRepeat = false;
         progress.paused = false;
         progress.due |= progress.match < state.log.last();
-        // A TimeoutNow message may also have been lost, or may have arrived before the follower
-        // applied a membership change.
+        // Retry any leadership transfer to this follower. The TimeoutNow message may have been
+        // lost, or may have arrived before the follower applied a membership change.
         transferIfCaughtUp(leader, progress);
       }
     }
@@ -241,7 +244,7 @@ final class Replication {
     }
   }
 
-  /** Sends each follower its missing entries, as far as the follower's window allows. */
+  /** Sends each follower its missing entries, up to the limit on unacknowledged appends. */
   void sendAll(Leader leader) {
     for (Progress progress : leader.followers) {
       while (progress.ready() && sendNext(leader, progress)) {}
@@ -332,7 +335,8 @@ final class Replication {
         state.out.sendSnapshot(progress.id);
       } else {
         progress.paging = true;
-        // If the window is full, send a single entry to find out whether earlier appends were lost.
+        // If the limit on unacknowledged appends is reached, send a single entry to find out
+        // whether earlier appends were lost.
         int bytesMax = progress.inflight.full() ? 1 : state.settings.appendBytesMax();
         state.out.page(progress.id, progress.next, bytesMax);
       }

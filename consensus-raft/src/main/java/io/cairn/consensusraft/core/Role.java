@@ -26,17 +26,18 @@ sealed interface Role {
     }
   }
 
-  /** Collects votes, or pre-votes if {@code pre}. */
+  /** The role of a member that is collecting votes, or pre-votes if {@code pre} is true. */
   final class Candidate implements Role {
     final boolean pre;
 
     /**
-     * The token of the persist that makes the candidate's own vote durable. The vote counts only
-     * after that persist.
+     * The token of the log write that makes the candidate's own vote durable. The vote counts only
+     * after that write completes.
      */
     final long voteToken;
 
-    // The map is sorted because it is part of the fingerprint.
+    // Maps each responding member to whether it granted its vote. The map is sorted so that the
+    // state's fingerprint is deterministic.
     final TreeMap<Long, Boolean> votes = new TreeMap<>();
 
     Candidate(boolean pre, long voteToken) {
@@ -69,7 +70,7 @@ sealed interface Role {
 
   /** Appends proposals and replicates its log. */
   final class Leader implements Role {
-    /** The other members, ascending by id. */
+    /** The replication progress of every other member, in ascending order of member ID. */
     final List<Progress> followers = new ArrayList<>();
 
     /** No membership change is accepted before this index is applied. */
@@ -82,7 +83,7 @@ sealed interface Role {
      */
     long quietUntil;
 
-    /** The voter that leadership is transferred to, or 0. */
+    /** The target of the leadership transfer in progress, or 0 if there is no transfer. */
     long transferTo;
 
     /**
@@ -91,7 +92,7 @@ sealed interface Role {
      */
     long triedLast;
 
-    /** The ticks since the transfer began. */
+    /** The number of ticks since the leadership transfer began. */
     int transferElapsed;
 
     int heartbeatElapsed;
@@ -100,7 +101,8 @@ sealed interface Role {
     long pendingBytes;
 
     /**
-     * The applied index at the latest check, if it was below the commit index then; otherwise -1.
+     * The applied index at the last check for a stalled leader, or -1 if all committed entries had
+     * been applied at that time.
      */
     long appliedAtLastCheck = -1;
 

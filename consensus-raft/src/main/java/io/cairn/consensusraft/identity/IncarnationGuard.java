@@ -57,14 +57,14 @@ public final class IncarnationGuard {
 
   private long ticks;
 
-  // Set by the raft lane when a write of the records begins, and cleared by the writing lane when
-  // the write is complete.
+  // Whether the peer records are being written. The raft lane sets this flag, and the writing lane
+  // clears it when the write is complete.
   private final AtomicBoolean isSaving = new AtomicBoolean();
 
-  /** The number of ticks for which the last write has been in progress. */
+  /** The number of ticks for which the latest write of the peer records has been in progress. */
   private int slowTicks;
 
-  /** The tick until which writes of the records are paused. */
+  /** The tick until which writes of the peer records are paused. */
   private long pausedUntil;
 
   /** The members that refuse connections from this member. */
@@ -73,7 +73,7 @@ public final class IncarnationGuard {
   private boolean isRefused;
 
   /**
-   * Creates the guard of {@code core}.
+   * Creates the guard for {@code core}.
    *
    * @param onRefusal called once when this member is refused. It may return only if this member
    *     will send no further messages
@@ -92,7 +92,8 @@ public final class IncarnationGuard {
     records.know(core.configuration());
   }
 
-  /** Checks for changes and adds the bindings to propose to {@code inputs}. */
+  /** Updates the peer records on each tick. On the leader, this method also adds proposals to
+   * {@code inputs} that bind unbound members to their data directories. */
   public void tick(List<Input> inputs) {
     ticks++;
     Configuration members = core.configuration();
@@ -200,7 +201,8 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Whether the directory has been refused. If so, the caller must stop passing messages to the
+   * Whether this member's data directory has been refused. If so, the caller must stop passing
+   * messages to the
    * core.
    */
   public boolean isRefused() {

@@ -70,14 +70,17 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   // Written by the raft lane, read by any thread.
   private volatile Configuration members = Configuration.EMPTY;
 
-  // Guarded by this, like all fields below. The map holds only a few unknown members, because any
-  // process can claim to be a member.
+  // Maps each member ID to that member's last known state. The number of unknown members in the map
+  // is limited, because any process can claim to be a member. This object's lock guards this field
+  // and all fields below.
   private final TreeMap<Long, Seen> seen;
 
-  /** The random numbers of this member's latest {@code RUNS_MAX} runs, by restart count. */
+  /** Maps each of this member's last {@code RUNS_MAX} restart counts to the random number that
+   * identifies that run of the process. */
   private final TreeMap<Long, Long> runs;
 
-  /** Runs of members in {@link #seen} that were found to have lost data. */
+  /** The peer processes that were found to have lost data, keyed by member ID. Only members in
+   * {@link #seen} are included. */
   private final TreeMap<Long, Sender> runsWithLoss = new TreeMap<>();
 
   /** For each member, the restart count in its last accepted message. */
@@ -88,7 +91,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
 
   private boolean changed;
 
-  // Taken before this object's lock, and held while the file is written.
+  // The lock that is held while the file is written. It must be acquired before this object's lock.
   private final Object writing = new Object();
 
   /** Whether the last write failed. The failure has been logged. Guarded by {@link #writing}. */
@@ -143,7 +146,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return committed;
   }
 
-  /** Sets the applied members, with the incarnations that they are bound to. */
+  /** Sets the applied configuration, which lists the members and the incarnation to which each is
+   * bound. */
   public void know(Configuration configuration) {
     members = configuration;
   }
@@ -154,8 +158,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Checks the directory history in a peer's handshake. If the peer is accepted, its current run is
-   * recorded, so that no other run can replace it.
+   * Checks the directory history in a peer's handshake. If the peer is accepted, the random number
+   * that identifies its process is recorded, so that no other process can pass for that one.
    */
   @Override
   public @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence) {
@@ -210,7 +214,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return null;
   }
 
-  /** Called when a connection with this run of a member has been established. */
+  /** Called when a connection to a member has been established. The incarnation and the restart
+   * count identify the member's process. */
   public void met(long member, long incarnation, long boot) {
     met(member, incarnation, boot, 0);
   }
@@ -256,12 +261,13 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     }
   }
 
-  /** Turns this member into a single-member cluster and removes the records of its former peers. */
+  /** Undoes {@link #disown}, so that this member's directory is no longer marked as outdated.
+   * Called when the member is forced to start a new cluster. */
   public synchronized void own(long self) {
     changed |= seen.remove(self) != null;
   }
 
-  /** Whether messages of this run of a member are accepted. */
+  /** Whether messages from the member process that {@code sender} identifies are accepted. */
   public boolean admits(Sender sender) {
     if (refuses(sender.id(), sender.incarnation(), sender.boot()) != null) {
       return false;
@@ -282,7 +288,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     }
   }
 
-  /** The latest known run of a member, if any. */
+  /** Returns the last known state of a member, if any. */
   public synchronized Optional<Seen> find(long member) {
     return Optional.ofNullable(seen.get(member));
   }

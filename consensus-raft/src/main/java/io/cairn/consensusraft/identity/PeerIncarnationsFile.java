@@ -35,7 +35,7 @@ public final class PeerIncarnationsFile {
    * The content of the file.
    *
    * @param seen the other members, as last seen
-   * @param runs the numbers of this member's own runs, by boot
+   * @param runs maps this member's restart counts to the random numbers that identify those runs
    * @param committed this member's commit index at its last start
    */
   record Content(Map<Long, Seen> seen, SortedMap<Long, Long> runs, long committed) {}
@@ -54,7 +54,8 @@ public final class PeerIncarnationsFile {
   }
 
   /**
-   * Whether this member may have met another member. Every start writes the file, so a missing file
+   * Whether this member may ever have been connected to another member. Every start writes the
+   * file, so a missing file
    * must have been lost. The result is then true, because the lost file may have listed peers.
    */
   public boolean mayKnowOthers() throws IOException {

@@ -5,7 +5,7 @@ import io.cairn.consensusraft.core.Input;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.PeerNetwork;
 
-/** Forwards connection events of the network to the raft lane. */
+/** Forwards the peer network's connection events to the raft lane. */
 @ThreadSafe
 public final class ConnectionObserver implements PeerNetwork.Watcher {
   private final Inbox inbox;

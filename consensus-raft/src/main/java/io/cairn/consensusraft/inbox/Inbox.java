@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class Inbox {
   /**
-   * Queued proposals of this total size form a batch immediately, even if earlier batches are
-   * uncommitted.
+   * Once the queued proposals reach this total size, they form a batch immediately, even if earlier
+   * batches are uncommitted.
    */
   public static final int BATCH_BYTES_ENOUGH = 64 << 10;
 
@@ -50,7 +50,7 @@ public final class Inbox {
    * @param reads requests for a read index
    */
   public record WakeUpPolicy(boolean reports, boolean proposals, boolean reads) {
-    /** Everything wakes the lane. */
+    /** The policy under which every event wakes the lane. */
     public static final WakeUpPolicy NONE = new WakeUpPolicy(false, false, false);
 
     private boolean defers(Kind kind) {
@@ -86,7 +86,7 @@ public final class Inbox {
   private boolean scheduled = true;
   private boolean closed;
   private WakeUpPolicy wakeUpPolicy = WakeUpPolicy.NONE;
-  // The kinds of items in the queue, and the bytes of proposals.
+  // The kinds of items that are in the queue, and the total size of the queued proposals.
   private final EnumSet<Kind> present = EnumSet.noneOf(Kind.class);
   private long gatheredBytes;
   private long bytes;
@@ -103,7 +103,8 @@ public final class Inbox {
     this.countMax = countMax;
   }
 
-  /** Adds a proposal, or an item that contains {@code proposal}. */
+  /** Queues {@code item}, which is either {@code proposal} itself or an object that contains the
+   * proposal. */
   public Admission offer(Object item, Proposal proposal) {
     int length = proposal.payload().length();
     boolean wake;
@@ -126,7 +127,8 @@ public final class Inbox {
     return Admission.TAKEN;
   }
 
-  /** Adds any other item; false if the inbox is closed. */
+  /** Queues an item that does not count toward the proposal limits. Returns false if the inbox is
+   * closed. */
   public boolean offer(Object item) {
     boolean wake;
     synchronized (lock) {
@@ -188,7 +190,7 @@ public final class Inbox {
     }
   }
 
-  /** An array for {@link #take}. */
+  /** Creates an empty array to pass to {@link #take}. */
   public static @Nullable Object[] spare() {
     return new Object[INITIAL];
   }
