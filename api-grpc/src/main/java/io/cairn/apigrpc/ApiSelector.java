@@ -27,7 +27,7 @@ final class ApiSelector implements Endpoint.Server {
   private static final HeaderBlock UNAVAILABLE =
       HeaderBlock.of(List.of(new HeaderField(":status", "503")));
 
-  /** The APIs that an address serves. There is always at least one. */
+  /** The APIs that are served on a listen address. At least one API is always present. */
   record Apis(boolean hasGrpc, HttpFrontend.@Nullable Requests frontend) {}
 
   private final Channel channel;
@@ -35,7 +35,8 @@ final class ApiSelector implements Endpoint.Server {
   private final Startup startup;
   private final CallEnvironment environment;
 
-  /** Created by the first gRPC request after the member has started. */
+  /** The gRPC side of the connection. It is created for the first gRPC request after the member has
+   * started. */
   private @Nullable GrpcConnection grpc;
 
   ApiSelector(Channel channel, Apis apis, Startup startup, CallEnvironment environment) {
@@ -71,8 +72,8 @@ final class ApiSelector implements Endpoint.Server {
   }
 
   /**
-   * Returns the frontend for a request, or null if the request goes to gRPC. gRPC refuses any
-   * content type other than its own.
+   * Returns the HTTP frontend that serves a request, or null if the request goes to the gRPC
+   * server. The gRPC server rejects requests that do not have a gRPC content type.
    */
   private HttpFrontend.@Nullable Requests frontendFor(List<HeaderField> headers) {
     String type = HeaderField.find(headers, "content-type");

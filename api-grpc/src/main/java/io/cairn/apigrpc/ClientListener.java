@@ -28,7 +28,8 @@ import java.util.function.Function;
 final class ClientListener {
   static final int BACKLOG = 1024;
 
-  /** The heap that an idle connection takes: channel, handlers and a full header table. */
+  /** The heap memory of an idle plaintext connection, including its channel, its handlers and a
+   * full header table. */
   private static final int PLAIN_BYTES = 4 << 10;
 
   /** The heap memory of an idle connection that uses TLS. */
@@ -57,7 +58,7 @@ final class ClientListener {
   /**
    * Binds {@code address}.
    *
-   * @param protocol makes the handlers of a connection that has passed the {@link TlsGate}
+   * @param protocol creates the handlers for a connection once it has passed the {@link TlsGate}
    * @return the bound address, including its port
    * @throws IOException if the address cannot be bound; the message names the address
    */
@@ -78,9 +79,9 @@ final class ClientListener {
   }
 
   /**
-   * Makes {@code server} bind {@code address}.
+   * Starts {@code server} listening on {@code address}.
    *
-   * @param serverBytes the heap that the server adds to an idle connection
+   * @param serverBytes the additional heap memory that the server uses for each idle connection
    */
   InetSocketAddress bind(ListenAddress address, int serverBytes, Server server) throws IOException {
     int fixedBytes = serverBytes + (address.security().offersTls() ? TLS_BYTES : PLAIN_BYTES);
@@ -101,7 +102,8 @@ final class ClientListener {
         });
   }
 
-  /** A handler that runs {@code action} when it is added to a pipeline, and then removes itself. */
+  /** Returns a handler that runs {@code action} when it is added to a pipeline, and then removes
+   * itself. */
   static ChannelHandler once(Consumer<Channel> action) {
     return new ChannelInitializer<>() {
       @Override
@@ -111,7 +113,7 @@ final class ClientListener {
     };
   }
 
-  /** Runs a listening socket. */
+  /** A server implementation that accepts connections on a listening socket. */
   @FunctionalInterface
   interface Server {
     /**

@@ -34,7 +34,7 @@ final class ConnectionLimiter {
 
   private static final long SWEEP_MILLIS = 250;
 
-  /** One sweep closes at most 1/SWEEP_DIVISOR of the connections. */
+  /** Each sweep for idle connections closes at most 1/SWEEP_DIVISOR of all connections. */
   private static final int SWEEP_DIVISOR = 16;
 
   private final int connectionsMax;
@@ -49,7 +49,7 @@ final class ConnectionLimiter {
   /** The task that closes idle connections; null while the listeners accept connections. */
   private @Nullable Future<?> sweep;
 
-  /** The listeners run on {@code acceptor}. */
+  /** Creates a limiter for listeners that run on the event loop {@code acceptor}. */
   ConnectionLimiter(int connectionsMax, ClientMemory memory, EventLoop acceptor, EventLog log) {
     this.connectionsMax = connectionsMax;
     this.memory = memory;
@@ -58,9 +58,9 @@ final class ConnectionLimiter {
   }
 
   /**
-   * Counts the connections that {@code listener} will accept. The listener must not be bound yet.
+   * Applies the connection limit to {@code listener}. The listener must not be bound yet.
    *
-   * @param fixedBytes the memory of each connection
+   * @param fixedBytes the fixed amount of memory that each connection uses
    */
   ServerChannel limit(ServerChannel listener, int fixedBytes) {
     listener.pipeline().addLast(new Counter(fixedBytes + MemoryAccount.SPARE_BYTES));

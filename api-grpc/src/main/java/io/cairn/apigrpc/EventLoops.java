@@ -20,8 +20,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The threads that serve connections, each with its {@link LoopQueue}. They use epoll where the
- * platform has it.
+ * The event loop threads that serve connections. Each thread has its own {@link LoopQueue}. The
+ * threads use epoll if the platform supports it.
  */
 final class EventLoops {
 
@@ -36,7 +36,7 @@ final class EventLoops {
     this.listeners = listeners;
   }
 
-  /** Starts the number of loops that {@code settings} specify. */
+  /** Starts as many event loops as {@code settings} specifies. */
   static EventLoops start(GrpcSettings settings) {
     int count = settings.eventLoops();
     boolean epoll = Epoll.isAvailable();
@@ -62,7 +62,8 @@ final class EventLoops {
     return workers;
   }
 
-  /** An unbound server socket for {@code address}, of the type that the loops support. */
+  /** Creates an unbound server socket for {@code address}. The socket type matches the event loops.
+   */
   ServerChannel newListener(ListenAddress address) {
     return address.socket().isPresent() ? UnixSocket.newListener() : listeners.get();
   }

@@ -32,8 +32,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd's gRPC services for a {@link HttpFrontend}: the same calls, limits and statuses, without a
- * gRPC connection.
+ * Exposes etcd's gRPC services to an {@link HttpFrontend} without a gRPC connection. The calls,
+ * limits and statuses are the same as for gRPC clients.
  */
 @ThreadSafe
 public final class GatewayServices {
@@ -70,17 +70,17 @@ public final class GatewayServices {
     this.wholeMethods = new MethodTable(all);
   }
 
-  /** The methods as gRPC clients call them. */
+  /** Returns the method table that serves gRPC clients. */
   MethodTable grpc() {
     return grpc;
   }
 
-  /** The attribute of a call that names the memory account of its connection. */
+  /** Returns the key of the call attribute that holds the connection's memory account. */
   public static Attributes.Key<MemoryAccount> memoryKey() {
     return RequestMetadata.MEMORY;
   }
 
-  /** The store itself, for requests outside etcd's API. */
+  /** Returns the underlying store, for requests that are not part of etcd's API. */
   public StoreService store() {
     return store;
   }
@@ -107,7 +107,8 @@ public final class GatewayServices {
   }
 
   /**
-   * Returns the caller for a request outside etcd's API. Such a request has no large response and
+   * Creates the {@code Caller} for a request that is not part of etcd's API. Such a request has no
+   * large response and
    * cannot be cancelled.
    */
   public static Caller callerOf(Metadata headers, Attributes connection) {
@@ -157,8 +158,8 @@ public final class GatewayServices {
    * Begins a call on the event loop of its connection. The listener receives the request messages
    * that {@code call} asks for, and then the half-close. Finally, the listener receives {@code
    * onComplete} when the response has been written, or {@code onCancel} if the connection was
-   * closed first. If {@code call} is a {@code ResponseClient}, it is cut off when it stops reading
-   * a large response while other calls need that memory.
+   * closed first. If {@code call} implements {@code ResponseClient}, the call is aborted when its
+   * client stops reading a large response while other calls need that memory.
    */
   public static ServerCall.Listener<Bytes> begin(
       ServerMethodDefinition<Bytes, Reply> method,
@@ -192,12 +193,13 @@ public final class GatewayServices {
     return place == null ? null : new Place(place);
   }
 
-  /** The time after which a client that stops sending a large body loses its reservation. */
+  /** How long a client may stall while sending a large body before it loses its memory reservation.
+   */
   public long stalledMillis() {
     return requests.stalledMillis();
   }
 
-  /** Whether requests wait for memory. */
+  /** Whether any request is waiting for memory. */
   public boolean isMemoryAwaited() {
     return requests.isAwaited();
   }
@@ -210,12 +212,13 @@ public final class GatewayServices {
       this.place = place;
     }
 
-    /** Whether the request may be read. */
+    /** Whether the reservation has been granted, so that the request may be read. */
     public boolean isTaken() {
       return place.isTaken();
     }
 
-    /** Releases the memory, or leaves the queue. Closing twice is harmless. */
+    /** Releases the memory, or cancels the reservation if it is still queued. Closing twice is
+     * harmless. */
     @Override
     public void close() {
       place.giveBack();

@@ -94,7 +94,7 @@ final class GrpcJavaBuffers {
   /** Charges the connection for the frames that the operating system has not accepted yet. */
   @OnLane("event loop of the connection")
   static final class Output extends ChannelOutboundHandlerAdapter {
-    /** The memory for the buffer object, the promise and the queue entry of a write. */
+    /** The memory overhead of one write: its buffer object, promise and queue entry. */
     private static final int WRITE_BYTES = 256;
 
     private final MemoryCharge charge;

@@ -53,10 +53,10 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
   private static final Metadata.Key<String> ACCEPTED_ENCODINGS =
       RequestMetadata.key("grpc-accept-encoding");
 
-  /** The memory for the objects of a stream and its call, without headers and messages. */
+  /** The memory overhead of a stream and its call, excluding headers and messages. */
   private static final int STREAM_BYTES = 3072;
 
-  /** The memory for the objects of a buffered frame. */
+  /** The memory overhead of one buffered frame. */
   private static final int FRAME_BYTES = 128;
 
   /** A message begins with one byte of flags and four bytes of length. */
@@ -185,13 +185,14 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
     return header == null ? 0 : header.length();
   }
 
-  /** The memory of one stream, from its headers until both sides have closed it. */
+  /** Tracks the memory of one stream from the arrival of its headers until both sides have closed
+   * the stream. */
   private final class StreamState {
     private final Http2Stream stream;
     private final MemoryCharge charge = account.newCharge();
     private final boolean isAdmitted;
 
-    /** Null if the call was refused before it reached a service. */
+    /** The call on this stream; null if the call was refused before it reached a service. */
     private @Nullable Call call;
 
     private long fixedBytes;
@@ -273,8 +274,8 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
           service.close(StatusMapping.inflatedMessageTooLarge(environment.messageBytesMax()));
         }
         if (stream.state() != Http2Stream.State.CLOSED) {
-          // Keep charging only for the bytes that grpc-java has not consumed. The consumed bytes
-          // belong to this request or to earlier ones.
+          // Reduce the memory charge to the bytes that grpc-java has not consumed yet. The consumed
+          // bytes belong to this request or to earlier requests.
           bufferedBytes = http2.decoder().flowController().unconsumedBytes(stream);
           bufferedFrames = Math.min(bufferedFrames, bufferedBytes);
           charge.set(heldBytes());

@@ -51,7 +51,8 @@ import org.jspecify.annotations.Nullable;
  * They run before grpc-java as a protocol negotiator, which is an internal interface of grpc-java.
  */
 final class GrpcJavaListener {
-  /** The heap that grpc-java and Netty's HTTP/2 codec add to an idle connection. */
+  /** The additional heap memory that grpc-java and Netty's HTTP/2 codec use for each idle
+   * connection. */
   private static final int CONNECTION_BYTES = 8 << 10;
 
   private static final int HEADER_BYTES_MAX = 64 << 10;
@@ -78,8 +79,9 @@ final class GrpcJavaListener {
   }
 
   /**
-   * Makes {@code engines} choose HTTP/1.1 for clients that offer it. grpc-java refuses the requests
-   * of browsers and scrapers on HTTP/2, and gRPC clients offer only HTTP/2.
+   * Wraps {@code engines} so that TLS negotiates HTTP/1.1 whenever the client offers it. Browsers
+   * and metrics scrapers need HTTP/1.1, because grpc-java rejects their HTTP/2 requests. gRPC
+   * clients are unaffected, because they offer only HTTP/2.
    */
   static TlsEngines preferringHttp1(TlsEngines engines) {
     return new TlsEngines() {
@@ -137,15 +139,17 @@ final class GrpcJavaListener {
             .channelFactory(() -> socket)
             .withOption(ChannelOption.SO_BACKLOG, ClientListener.BACKLOG)
             .withChildOption(ChannelOption.ALLOCATOR, Http2Handler.ALLOCATOR)
-            // TcpKeepAlive sets SO_KEEPALIVE, for TCP connections only.
+            // Leave SO_KEEPALIVE unset here. TcpKeepAlive sets it, and only on TCP connections.
             .withChildOption(ChannelOption.SO_KEEPALIVE, null)
             .directExecutor()
             .fallbackHandlerRegistry(new Methods())
-            // HTTP/1.1 connections never complete grpc-java's handshake.
+            // Disable the handshake timeout, because HTTP/1.1 connections never complete
+            // grpc-java's handshake.
             .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
             .flowControlWindow(WINDOW_BYTES)
             .maxInboundMetadataSize(HEADER_BYTES_MAX)
-            // A message of up to twice the limit is refused with etcd's error instead of a reset.
+            // Double grpc-java's size limit, so that oversized messages up to that size get etcd's
+            // error instead of a stream reset.
             .maxInboundMessageSize(
                 Math.clamp(2L * environment.messageBytesMax(), 1, Integer.MAX_VALUE))
             .maxConcurrentCallsPerConnection(

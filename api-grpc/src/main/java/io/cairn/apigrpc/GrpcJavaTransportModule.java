@@ -9,7 +9,7 @@ import io.cairn.spi.plugin.Plugin;
 /** Provides the transport {@code grpc-java} to a distribution. */
 @Module
 public interface GrpcJavaTransportModule {
-  /** Lists the plugin. */
+  /** Adds the plugin to the distribution's set of plugins. */
   @Provides
   @IntoSet
   static Plugin plugin() {

@@ -14,7 +14,7 @@ import java.util.Optional;
 public final class GrpcPlugin implements TransportPlugin {
   private final Optional<GrpcSettings> settings;
 
-  /** Uses the standard settings. */
+  /** Creates the plugin with the default settings. */
   public GrpcPlugin() {
     this(Optional.empty());
   }

@@ -36,7 +36,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
- * etcd's services for an application's own gRPC server, on any transport of grpc-java.
+ * Provides etcd's services to an application's own gRPC server. Any grpc-java transport works.
  *
  * {@snippet :
  * GrpcServices etcd = new GrpcServices(embedded.store());
@@ -47,11 +47,12 @@ import java.util.concurrent.TimeUnit;
  * users. The application's server limits connections, calls and the size of requests. Watchers,
  * decoded requests and unsent responses may take an eighth of the heap.
  *
- * <p><b>Threads.</b> Calls run on two threads of this object, so the server may use any executor.
+ * <p><b>Threads.</b> Calls run on two threads that this object owns, so the server may use any
+ * executor.
  */
 @ThreadSafe
 public final class GrpcServices implements AutoCloseable {
-  /** The memory for the objects of a call, without its messages. */
+  /** The memory overhead of one call, excluding its messages. */
   private static final int CALL_BYTES = 1024;
 
   private final CallEnvironment environment;
@@ -60,7 +61,8 @@ public final class GrpcServices implements AutoCloseable {
   private final List<LoopQueue> loops = new ArrayList<>();
   private final List<ServerServiceDefinition> definitions;
 
-  // The open calls. This field and the next are guarded by this.
+  // Maps each open call to its event loop queue. This field and {@code isClosed} are guarded by
+  // {@code this}.
   private final Map<BridgedCall, LoopQueue> calls = new HashMap<>();
   private boolean isClosed;
 
@@ -91,8 +93,8 @@ public final class GrpcServices implements AutoCloseable {
   }
 
   /**
-   * The services KV, Watch, Lease, Cluster, Maintenance, Auth, Lock and Election. The health
-   * service is left to the application.
+   * Returns the KV, Watch, Lease, Cluster, Maintenance, Auth, Lock and Election services. The
+   * health service is left to the application.
    */
   public List<ServerServiceDefinition> definitions() {
     return definitions;

@@ -12,7 +12,7 @@ import io.cairn.spi.transport.TransportOptions;
 import io.netty.util.concurrent.Ticker;
 
 /**
- * The settings of the gRPC transport, in addition to those of every transport.
+ * The settings that are specific to the gRPC transport.
  *
  * @param eventLoops how many threads serve connections, at least one
  * @param responseBytesMax the memory limit for large responses in flight, at least one byte. Each
@@ -22,21 +22,23 @@ import io.netty.util.concurrent.Ticker;
  *     addition: half on the heap and half in buffers outside the heap
  * @param requestBytesMax the memory limit for large requests in flight, at least one byte; flow
  *     control holds further requests back. A single request may exceed the limit
- * @param stalledMillis the time after which a client that does not read its response is cut off, if
- *     other calls wait for its slot; detection may take up to twice as long. The same applies to a
+ * @param stalledMillis how long a client may stop reading its response before its call is aborted,
+ * if other calls are waiting for its streaming slot; detection may take up to twice as long. The
+ * same applies to a
  *     client that does not send the rest of a large request while others wait
  */
 public record GrpcSettings(
     int eventLoops, long responseBytesMax, long requestBytesMax, long stalledMillis) {
 
   /**
-   * The upper limit on request memory. More would not be faster, and a leader may hold the requests
-   * of all members.
+   * The upper limit on the memory for requests. A higher limit would not improve throughput, and
+   * the leader may have to hold the requests of all members at once.
    */
   private static final long REQUEST_BYTES_MAX = 16L << 20;
 
   /**
-   * The default settings. There are two loops: a single loop limits reads to one core, and more
+   * Returns the default settings. There are two event loops: a single loop limits reads to one
+   * core, and more
    * than two gain little on small machines. Large responses get an eighth of the heap. Requests get
    * half as much, because a leader may hold the requests of all members at once. An active client
    * reads one part of a response in far less than a second, so a client that has read nothing for

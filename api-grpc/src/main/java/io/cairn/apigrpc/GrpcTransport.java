@@ -93,7 +93,7 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
     this(log, settings, frontend, tls, tracer, Optional.empty());
   }
 
-  /** A transport that is not started. */
+  /** Creates a transport without starting it. */
   @Inject
   public GrpcTransport(
       EventLog log,
@@ -216,7 +216,8 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
         : engines;
   }
 
-  /** Makes the handlers of a connection to an address with {@code apis}. */
+  /** Returns a function that creates the handlers for each connection to an address that serves
+   * {@code apis}. */
   private static Function<Channel, List<ChannelHandler>> protocols(
       ApiSelector.Apis apis, Running started, TransportOptions options) {
     Function<Channel, List<ChannelHandler>> http2 =

@@ -18,14 +18,14 @@ import java.util.Optional;
 /** Provides etcd's gRPC API to a distribution. */
 @Module
 public interface GrpcTransportModule {
-  /** Lists the plugin. */
+  /** Adds the plugin to the distribution's set of plugins. */
   @Provides
   @IntoSet
   static Plugin plugin(Optional<GrpcSettings> settings) {
     return new GrpcPlugin(settings);
   }
 
-  /** Binds the transport for components that run it without a server. */
+  /** Binds the transport for Dagger components that use it without a full server. */
   @Binds
   @IntoMap
   @StringKey(GrpcTransport.NAME)
@@ -35,11 +35,12 @@ public interface GrpcTransportModule {
   @BindsOptionalOf
   GrpcSettings settings();
 
-  /** If no limit on client memory is bound, the transport creates one. */
+  /** Declares an optional limit on client memory. Without this binding, the transport creates its
+   * own limit. */
   @BindsOptionalOf
   ClientMemory memory();
 
-  /** A distribution may serve other HTTP requests on the same addresses. */
+  /** Declares an optional frontend, which serves non-gRPC requests on the gRPC addresses. */
   @BindsOptionalOf
   HttpFrontend frontend();
 

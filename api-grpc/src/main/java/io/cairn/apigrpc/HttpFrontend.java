@@ -19,7 +19,7 @@ import java.util.Map;
  */
 @ThreadSafe
 public interface HttpFrontend {
-  /** Prepares to serve the connections of a transport, which may not have its store yet. */
+  /** Creates the request handler for a transport. The store may not be available yet. */
   Requests open(Startup startup);
 
   /** Whether this frontend also serves requests on the gRPC addresses. */
@@ -36,13 +36,15 @@ public interface HttpFrontend {
   @ThreadSafe
   interface Requests {
     /**
-     * The handlers for a new HTTP/1.1 connection, in pipeline order. The first handler receives the
+     * Creates the handlers for a new HTTP/1.1 connection, in pipeline order. The first handler
+     * receives the
      * bytes from the socket.
      */
     List<ChannelHandler> http1(Channel connection);
 
     /**
-     * Serves one request of an HTTP/2 connection: listens to {@code stream}, or ends it at once.
+     * Serves one request of an HTTP/2 connection. The implementation must either register a
+     * listener on {@code stream} or end the stream at once.
      */
     void http2(Channel connection, Http2Stream stream, List<HeaderField> headers);
   }

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Inspects the first bytes of a connection to tell HTTP/2 from HTTP/1.1.
  *
- * <p>A client of HTTP/2 begins with a fixed preface, whose first word is not a method of HTTP/1.1.
- * The server must not send anything before the protocol is known, and HTTP/2 would send its
- * settings at once.
+ * <p>An HTTP/2 client begins with a fixed preface, whose first word is not an HTTP/1.1 method.
+ * The server must not send anything before the protocol is known. The HTTP/2 handler is therefore
+ * added only then, because it sends its settings at once.
  *
  * <p>While the member is starting, the settings are also delayed until the first request. gRPC
  * clients wait for the settings before they send a request. They use other members meanwhile, as
@@ -37,8 +37,8 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   private static final int HEADERS_FRAME = 1;
 
   /**
-   * The maximum number of bytes buffered while the member is starting. The frames before a request
-   * are short.
+   * The maximum number of bytes buffered while the member is starting. A small limit is enough,
+   * because the frames that precede the first request are short.
    */
   private static final int HELD_BYTES_MAX = 512;
 
@@ -48,7 +48,8 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   private ByteBuf first = Unpooled.EMPTY_BUFFER;
   private @Nullable Future<?> timeout;
 
-  /** Cancels the wait for the member to start; null unless the connection is waiting. */
+  /** The action that cancels this connection's wait for member startup; null if the connection is
+   * not waiting. */
   private @Nullable Runnable stopWaiting;
 
   /**
@@ -64,8 +65,8 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   }
 
   /**
-   * Creates the initial handlers of a connection. They include a detector only if detection is
-   * needed.
+   * Returns a function that creates the initial handlers of a connection. The handlers include a
+   * protocol detector only if one is needed.
    */
   static Function<Channel, List<ChannelHandler>> before(
       Startup startup,

@@ -8,8 +8,9 @@ import io.netty.util.concurrent.Promise;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks whether the transport has its store yet. A transport listens as soon as the member begins
- * to start, so that probes and metrics respond during recovery and without a majority.
+ * Tracks whether the store is available to the transport yet. The transport listens from the
+ * beginning of member startup, so that health probes and metrics work during recovery and without a
+ * quorum.
  */
 @ThreadSafe
 public final class Startup {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * etcd's gRPC services over a store, and the listener that clients connect to.
+ * Implements etcd's gRPC services on top of a store, and accepts client connections.
  *
  * <p>A call runs on the event loop of its connection: it is decoded there, passed to the store, and
  * its response is written there. The store completes requests on its own lanes. The results are
  * queued for the loop, which is woken once per batch ({@link io.cairn.apigrpc.call.LoopQueue}).
- * Nothing here blocks, and the store makes every check.
+ * Nothing here blocks, and all validation is left to the store.
  *
  * <p>This package must never depend on a kernel, a storage engine or a consensus engine. Only
  * {@link io.cairn.apigrpc.call.StatusMapping} knows error messages and codes.

@@ -49,7 +49,7 @@ public final class HttpApi implements HttpFrontend {
   private final MetricsEndpoint metrics;
   private final JsonRenderer texts;
 
-  /** An API for a store that runs without plugins. */
+  /** Creates the API for a store that runs without plugins. */
   @Inject
   public HttpApi(
       EventLog log, Optional<HttpSettings> settings, MetricRegistry registry, Scheduler scheduler) {
@@ -105,7 +105,7 @@ public final class HttpApi implements HttpFrontend {
   }
 
   /**
-   * The handler for an HTTP/1.1 connection to the peer port. The handler serves information about
+   * Creates the handlers for an HTTP/1.1 connection to the peer port. They serve information about
    * the members.
    */
   public List<ChannelHandler> handlersForPeers(StoreService store) {
@@ -121,7 +121,8 @@ public final class HttpApi implements HttpFrontend {
         });
   }
 
-  /** Health checks and metrics, which are also served while the member starts. */
+  /** Returns the endpoints for health checks and metrics. These endpoints work even while the
+   * member is starting. */
   private HttpRouter.EndpointFinder monitoring(Startup startup) {
     HealthEndpoints health = new HealthEndpoints(startup, plugins, metrics.health(), log);
     return uri ->

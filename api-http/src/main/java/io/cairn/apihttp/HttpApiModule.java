@@ -15,18 +15,19 @@ import io.cairn.spi.plugin.Plugin;
  */
 @Module
 public interface HttpApiModule {
-  /** Lists the plugin. */
+  /** Adds the plugin to the distribution's set of plugins. */
   @Provides
   @IntoSet
   static Plugin plugin() {
     return new HttpPlugin();
   }
 
-  /** Binds the frontend for components that run the transport without a server. */
+  /** Binds the frontend for Dagger components that use the transport without a full server. */
   @Binds
   HttpFrontend bind(HttpApi api);
 
-  /** A component without a server may provide its own settings. */
+  /** Declares optional settings, which a Dagger component may provide if it runs without a full
+   * server. */
   @BindsOptionalOf
   HttpSettings settings();
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The store over HTTP/1.1 and HTTP/2: etcd's JSON gateway, health checks and the endpoints that
- * tools use, on the addresses of the gRPC transport.
+ * Serves the store over HTTP/1.1 and HTTP/2, on the same addresses as gRPC. The API consists of
+ * etcd's JSON gateway, health checks and the endpoints that tools use.
  *
  * <p>{@code connection} reads requests and passes them to the router in {@code exchange}. The
  * endpoints are in {@code gateway}, {@code keys}, {@code monitoring} and {@code console}, and do

@@ -6,7 +6,7 @@ import dagger.Provides;
 import dagger.multibindings.IntoSet;
 import io.cairn.spi.plugin.Plugin;
 
-/** Adds archives in S3 to a distribution. */
+/** Adds support for S3 archives to a distribution. */
 @Module
 public interface S3ArchiveModule {
   /** Adds the plugin to the distribution's set of plugins. */

@@ -86,7 +86,8 @@ final class S3Clients {
           .getRegion();
     } catch (SdkException e) {
       if (hasEndpoint) {
-        // Servers that have no regions expect this region in signatures.
+        // Default to us-east-1, which S3-compatible servers without regions expect in request
+        // signatures.
         return Region.US_EAST_1;
       }
       throw new IllegalArgumentException(
@@ -105,7 +106,8 @@ final class S3Clients {
     return () -> read(file);
   }
 
-  /** Reads the keys of the default profile. Errors do not quote the file. */
+  /** Reads the access keys from the default profile in a credentials file. Error messages never
+   * include the file's content. */
   private static AwsCredentials read(Path file) {
     String text;
     try {

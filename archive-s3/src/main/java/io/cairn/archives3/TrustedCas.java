@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Reads the CAs of a private S3 server. */
+/** Reads the CA certificates that are used to verify a private S3 server. */
 final class TrustedCas {
   private static final int FILE_BYTES_MAX = 4 << 20;
   private static final Pattern CERTIFICATE =
@@ -25,7 +25,8 @@ final class TrustedCas {
 
   private TrustedCas() {}
 
-  /** Trusts the certificates of a PEM file, and no others. Other content of the file is ignored. */
+  /** Returns trust managers that trust only the certificates in a PEM file. Other content in the
+   * file is ignored. */
   static TrustManager[] read(Path file) {
     String option = "--" + S3ArchivePlugin.CA_FILE + " '" + file + "'";
     try (InputStream in = Files.newInputStream(file)) {

@@ -54,7 +54,8 @@ final class AuthOptions {
         Option.text("oidc-roles-prefix", "Prefix added to the name of each role."));
   }
 
-  /** Returns the typed options, after reading the key files that they name. */
+  /** Parses the options into {@link LoginOptions}, and reads the key files that the options refer
+   * to. */
   LoginOptions resolve() {
     long cost = values.number("bcrypt-cost");
     boolean isPossible = cost >= LoginOptions.COST_MIN && cost <= LoginOptions.COST_MAX;

@@ -19,18 +19,19 @@ import jakarta.inject.Singleton;
 /** Wires access control for a component that provides {@link LoginOptions} and the environment. */
 @Module
 public interface RbacBindings {
-  /** Users, roles and permissions may take a sixth of the heap. */
+  /** Provides the access control. Users, roles and permissions may use up to a sixth of the heap.
+   */
   @Provides
   @Singleton
   static RbacAccess rbac(IssuedTokens tokens, LoginOptions options) {
     return new RbacAccess(tokens, options.heapBytes() / 6);
   }
 
-  /** Users, roles and permissions. */
+  /** Binds the access control, which manages users, roles and permissions. */
   @Binds
   AccessControl access(RbacAccess access);
 
-  /** Identifies callers. */
+  /** Binds the authenticator, which identifies callers. */
   @Binds
   Authenticator authenticator(RbacAuthenticator authenticator);
 
@@ -45,11 +46,11 @@ public interface RbacBindings {
   @BindsOptionalOf
   TlsProvider tls();
 
-  /** The checks of login plugins. */
+  /** The credential checks that login plugins provide. */
   @BindsOptionalOf
   PluginLogins logins();
 
-  /** The source of secrets. Only simulations and tests bind one. */
+  /** An optional source of random secrets. Only simulations and tests provide this binding. */
   @BindsOptionalOf
   SecretSource secretSource();
 }

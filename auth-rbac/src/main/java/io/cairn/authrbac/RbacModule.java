@@ -12,7 +12,7 @@ import io.cairn.spi.plugin.PluginContext;
 /** Adds role-based access control to a distribution. */
 @Module
 public interface RbacModule {
-  /** Lists the plugin. */
+  /** Adds the plugin to the distribution's set of plugins. */
   @Provides
   @IntoSet
   static Plugin plugin() {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Access control by roles, compatible with etcd's.
+ * Role-based access control that is compatible with etcd.
  *
- * <p>{@code state} is replicated: users, roles and their permissions. {@code login} is local:
- * passwords and tokens.
+ * <p>The package {@code state} holds the replicated users, roles and permissions. The package
+ * {@code login} checks passwords and tokens locally.
  */
 @NullMarked
 package io.cairn.authrbac;

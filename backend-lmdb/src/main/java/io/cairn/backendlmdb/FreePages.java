@@ -83,8 +83,8 @@ final class FreePages {
   }
 
   /**
-   * Counts the pages of a list that lie in the range. A list holds its length, followed by page
-   * numbers.
+   * Counts the pages in a free list that lie within the requested page range. A free list consists
+   * of its length followed by page numbers.
    */
   private long countInList(ByteBuffer list) {
     long found = 0;

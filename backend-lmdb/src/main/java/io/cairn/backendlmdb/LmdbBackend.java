@@ -8,7 +8,7 @@ import io.cairn.spi.storage.StorageOptions;
 import jakarta.inject.Inject;
 import java.util.List;
 
-/** Opens engines on LMDB. The native library is loaded by the first open. */
+/** The LMDB storage backend. The native library is loaded when the first engine is opened. */
 public final class LmdbBackend implements StorageBackend {
   /** The backend's name in the configuration. */
   public static final String NAME = "lmdb";

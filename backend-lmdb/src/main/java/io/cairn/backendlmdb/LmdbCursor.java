@@ -38,7 +38,8 @@ final class LmdbCursor implements Cursor {
   private byte[] chunk = new byte[FIRST_CHUNK_BYTES];
   private int used;
 
-  /** Creates a cursor that owns LMDB's cursor and one pin of the view. */
+  /** Wraps an LMDB cursor. The new object takes ownership of that cursor and of one pin (counted
+   * reference) on the view. */
   LmdbCursor(
       LmdbView view,
       org.lmdbjava.Cursor<MemorySegment> cursor,
@@ -109,7 +110,7 @@ final class LmdbCursor implements Cursor {
   private Bytes copy(MemorySegment mapped) {
     int length = (int) mapped.byteSize();
     if (length > chunk.length - used) {
-      // The current chunk stays alive as long as slices of it are in use.
+      // Start a new chunk. The old chunk stays alive as long as slices of it are in use.
       chunk = new byte[Math.max(Math.min(CHUNK_BYTES_MAX, chunk.length * 4), length)];
       used = 0;
     }

@@ -47,7 +47,7 @@ final class LmdbEnvironment implements AutoCloseable {
 
   static final long MAP_BYTES_WANTED = 1L << 40;
 
-  /** The largest number of open views: each has a slot of 64 bytes in a table. */
+  /** The maximum number of open views. Each view uses a 64-byte slot in LMDB's reader table. */
   static final int READERS_MAX = 1024;
 
   /**
@@ -219,7 +219,8 @@ final class LmdbEnvironment implements AutoCloseable {
     }
   }
 
-  /** The pages that hold the list of free pages count as free. */
+  /** Returns the allocated and used sizes of the file. The pages that store the free list itself
+   * count as unused. */
   StorageSize size() {
     try (Txn<MemorySegment> txn = env.txnRead()) {
       Stat catalogue = env.stat();
@@ -252,17 +253,17 @@ final class LmdbEnvironment implements AutoCloseable {
     return directory;
   }
 
-  /** LMDB's database handles, by table. */
+  /** Maps each table to its LMDB database handle. */
   Map<Table, Dbi<MemorySegment>> databases() {
     return databases;
   }
 
-  /** The largest size of the file in this process. */
+  /** Returns the size of the memory map, which limits how far the file can grow in this process. */
   long mapBytes() {
     return env.info().mapSize;
   }
 
-  /** Closes everything; there must be no open transaction. */
+  /** Closes the environment and releases the directory lock. No transaction may be open. */
   @Override
   public void close() {
     env.close();

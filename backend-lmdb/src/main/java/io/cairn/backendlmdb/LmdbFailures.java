@@ -8,7 +8,8 @@ import java.nio.file.Path;
 import org.lmdbjava.LmdbNativeException;
 
 /**
- * Translates LMDB's error codes for operators. Positive codes are those of the operating system.
+ * Translates LMDB error codes into exceptions that operators can understand. Positive codes are
+ * operating system error numbers.
  */
 final class LmdbFailures {
   static final int NO_MEMORY = 12;
@@ -41,8 +42,9 @@ final class LmdbFailures {
   }
 
   /**
-   * Recognizes a full disk. A file system that becomes full makes a short write, which LMDB reports
-   * as "input/output error". Almost no space is left after such a write.
+   * Corrects the result code if the real cause is a full disk. A full file system causes a short
+   * write, which LMDB reports as "input/output error". This case is recognized by almost no free
+   * space being left.
    */
   static int meaning(int result, long usableBytes) {
     return result == IO_ERROR && usableBytes < NEARLY_FULL_BYTES ? NO_SPACE : result;

@@ -19,7 +19,8 @@ import org.lmdbjava.TargetName;
 /**
  * Loads the native libraries of LMDB and of jffi, through which lmdbjava calls LMDB. Each library
  * is loaded from {@code java.library.path} if a file there has the same name as in the library's
- * jar. Otherwise the library is unpacked once into a directory of the member. By themselves,
+ * jar. Otherwise the library is unpacked once into the member's native library directory. By
+ * themselves,
  * lmdbjava and jffi would unpack the libraries into the temporary directory at every start.
  */
 final class LmdbLibrary {
@@ -30,7 +31,7 @@ final class LmdbLibrary {
 
   private LmdbLibrary() {}
 
-  /** Loads the libraries unless that has been done. */
+  /** Loads the libraries unless they are already loaded. */
   static synchronized void load(Path nativeDirectory) {
     if (loaded) {
       return;
@@ -66,7 +67,8 @@ final class LmdbLibrary {
     }
   }
 
-  /** The libraries read the properties once. An application's own settings take precedence. */
+  /** Passes the library paths through system properties, which lmdbjava and jffi read only once.
+   * Properties that the application has already set take precedence. */
   private static void initializeFrom(Path lmdb, Path jffi) {
     Properties system = System.getProperties();
     String lmdbPath = lmdb.toString();
@@ -117,7 +119,7 @@ final class LmdbLibrary {
         && Files.readString(maps, ISO_8859_1).contains(String.valueOf(loader.getFileName()));
   }
 
-  /** The name of the library for this platform in the jar. */
+  /** Returns the file name that this platform's library has in the jar. */
   private static String name() throws IOException {
     String system = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
     String arch =

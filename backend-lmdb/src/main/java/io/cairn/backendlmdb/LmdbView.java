@@ -29,7 +29,7 @@ final class LmdbView implements StorageView {
   /** Held while a cursor is being opened. It is never held together with another lock. */
   private final Object opening = new Object();
 
-  /** Creates a view that owns one pin of the engine. */
+  /** Creates a view, which takes ownership of one pin (counted reference) on the engine. */
   LmdbView(LmdbEngine engine) {
     this.engine = engine;
     txn = engine.environment().begin(TxnFlags.MDB_RDONLY_TXN);

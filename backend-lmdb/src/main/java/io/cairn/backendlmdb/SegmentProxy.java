@@ -14,7 +14,8 @@ import org.lmdbjava.BufferProxy;
 /**
  * Passes keys and values between lmdbjava and the backend as memory segments.
  *
- * <p>The proxies of lmdbjava either require JDK packages to be opened to them, or allocate native
+ * <p>lmdbjava's built-in proxies either require JDK packages to be opened to them, or allocate
+ * native
  * memory for every key and copy every value that a cursor passes. A segment that this proxy returns
  * points into LMDB's map, and is valid only while its transaction is open.
  */
@@ -32,7 +33,7 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
 
   private SegmentProxy() {}
 
-  /** The same bytes as a segment, without a copy. */
+  /** Wraps {@code bytes} in a memory segment without copying. */
   static MemorySegment of(Bytes bytes) {
     return MemorySegment.ofArray(bytes.array()).asSlice(bytes.offset(), bytes.length());
   }
@@ -47,7 +48,8 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
         one.get(ValueLayout.JAVA_BYTE, at), other.get(ValueLayout.JAVA_BYTE, at));
   }
 
-  /** Passes a key. Values are never passed by this method: they are copied into reserved space. */
+  /** Passes a key to LMDB. Values do not use this method, because they are copied directly into
+   * space that LMDB has reserved. */
   @Override
   protected @Nullable Pointer in(MemorySegment key, Pointer struct) {
     InvariantViolation.check(
@@ -58,7 +60,7 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
     return null;
   }
 
-  /** Passes the size of the space to reserve. */
+  /** Tells LMDB how much space to reserve for a value. */
   @Override
   protected @Nullable Pointer in(MemorySegment unused, int size, Pointer struct) {
     struct.putLong(STRUCT_FIELD_OFFSET_SIZE, size);
@@ -76,7 +78,7 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
     return MemorySegment.NULL;
   }
 
-  /** Segments of this proxy own no memory. */
+  /** Does nothing, because this proxy's segments do not own their memory. */
   @Override
   protected void deallocate(MemorySegment segment) {}
 
@@ -85,7 +87,8 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
     return segment.toArray(ValueLayout.JAVA_BYTE);
   }
 
-  /** LMDB itself orders keys as unsigned bytes, whatever the flags of a database are. */
+  /** Returns the unsigned comparator, because LMDB itself orders keys as unsigned bytes regardless
+   * of the database flags. */
   @Override
   protected Comparator<MemorySegment> getSignedComparator() {
     return SegmentProxy::compare;

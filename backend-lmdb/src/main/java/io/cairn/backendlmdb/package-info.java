@@ -13,7 +13,7 @@
  * native objects are freed after their last use, not when they are closed: see {@link
  * io.cairn.spi.storage.Pins}.
  *
- * <p>The package knows nothing of what is stored. Start reading at {@link
+ * <p>The package does not interpret the stored data. Start reading at {@link
  * io.cairn.backendlmdb.LmdbEngine}.
  */
 @NullMarked

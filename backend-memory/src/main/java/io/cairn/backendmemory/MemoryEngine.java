@@ -34,7 +34,8 @@ final class MemoryEngine implements StorageEngine {
    */
   private volatile Tree[] published;
 
-  /** Written under the monitor. It is read without the monitor where a stale value is harmless. */
+  /** The lifecycle state of the engine. Writers hold the monitor. Readers skip the monitor where a
+   * stale value is harmless. */
   private volatile Condition condition = Condition.OPEN;
 
   MemoryEngine(List<Table> tables) {

@@ -9,7 +9,7 @@ import io.cairn.spi.store.Bytes;
 import java.util.List;
 import java.util.Map;
 
-/** The trees that were published when the view was opened. */
+/** A view that reads the trees as they were when the view was opened. */
 final class MemoryView implements StorageView {
   private final Map<Table, Integer> positions;
   private final Tree[] trees;

@@ -13,20 +13,22 @@ import java.util.Arrays;
 @SuppressWarnings("NullAway") // Slots beyond size are null and are never read.
 abstract sealed class Node {
   /**
-   * The maximum number of entries or children: large enough for short paths, small enough for cheap
-   * copies.
+   * The maximum number of entries or children in a node. It is large enough to keep the tree
+   * shallow, and small enough to make copying a node cheap.
    */
   static final int FANOUT = 64;
 
-  /** The identity of an edit. */
+  /** A token that identifies one edit of the tree. An edit may modify only the nodes that it
+   * created. */
   static final class Edit {}
 
   /** The edit that created the node. */
   final Edit edit;
 
   /**
-   * In a leaf, the keys of the entries. In a branch, each child's lower bound, which is greater
-   * than all keys of the previous child. The first key of a branch is not used.
+   * The keys of this node. A leaf stores the keys of its entries. A branch stores each child's
+   * lower bound, which is greater than all keys in the previous child. The first key of a branch is
+   * unused.
    */
   final Bytes[] keys = new Bytes[FANOUT];
 
@@ -37,13 +39,13 @@ abstract sealed class Node {
     this.edit = edit;
   }
 
-  /** A copy that belongs to {@code newEdit}. */
+  /** Returns a copy of this node that {@code newEdit} may modify. */
   abstract Node copy(Edit newEdit);
 
-  /** The values of a leaf, the children of a branch. */
+  /** Returns the values if this node is a leaf, or the children if it is a branch. */
   abstract Object[] slots();
 
-  /** An empty node of the same kind that belongs to the same edit. */
+  /** Creates an empty node of the same kind, owned by the same edit as this node. */
   abstract Node empty();
 
   /** The first index whose key is not less than {@code key}; {@code size} if there is none. */
@@ -51,7 +53,8 @@ abstract sealed class Node {
     return lowerBound(0, key);
   }
 
-  /** The lower bound of {@code key}, searching from index {@code from}. */
+  /** Returns the first index at or after {@code from} whose key is not less than {@code key}, or
+   * {@code size} if there is none. */
   final int lowerBound(int from, Bytes key) {
     int low = Math.min(from, size);
     int high = size;
@@ -66,7 +69,7 @@ abstract sealed class Node {
     return low;
   }
 
-  /** Inserts into a node that is not full. */
+  /** Inserts a key and its value or child at {@code index}. The node must not be full. */
   final void insert(int index, Bytes key, Object slot) {
     System.arraycopy(keys, index, keys, index + 1, size - index);
     System.arraycopy(slots(), index, slots(), index + 1, size - index);
@@ -75,7 +78,7 @@ abstract sealed class Node {
     size++;
   }
 
-  /** Removes the indexes from {@code from} to {@code to} (exclusive). */
+  /** Removes the entries from index {@code from} (inclusive) to {@code to} (exclusive). */
   final void remove(int from, int to) {
     System.arraycopy(keys, to, keys, from, size - to);
     System.arraycopy(slots(), to, slots(), from, size - to);
@@ -85,7 +88,8 @@ abstract sealed class Node {
     size = left;
   }
 
-  /** Moves everything from {@code index} on to a new node of the same kind. */
+  /** Splits this node by moving the entries at and after {@code index} into a new node, which is
+   * returned. */
   final Node split(int index) {
     Node right = empty();
     System.arraycopy(keys, index, right.keys, 0, size - index);
@@ -108,7 +112,7 @@ abstract sealed class Node {
     size += right.size;
   }
 
-  /** Entries in order. */
+  /** A leaf node, which holds entries in key order. */
   @SuppressWarnings("NullAway")
   static final class Leaf extends Node {
     final Bytes[] values = new Bytes[FANOUT];
@@ -135,7 +139,7 @@ abstract sealed class Node {
     }
   }
 
-  /** Children in order. */
+  /** An internal node, which holds its children in key order. */
   @SuppressWarnings("NullAway")
   static final class Branch extends Node {
     final Node[] children = new Node[FANOUT];
@@ -164,13 +168,13 @@ abstract sealed class Node {
     // The two methods below ignore the first key, which can even be greater than the second key.
     // This happens if smaller keys were added to the first child and that child was then split.
 
-    /** The only child that can hold {@code key}. */
+    /** Returns the index of the child whose range contains {@code key}. */
     int childFor(Bytes key) {
       int index = lowerBound(1, key);
       return index < size && keys[index].equals(key) ? index : Math.max(0, index - 1);
     }
 
-    /** The last child that can hold keys below {@code key}. */
+    /** Returns the index of the last child that can hold keys less than {@code key}. */
     int childBelow(Bytes key) {
       return Math.max(0, lowerBound(1, key) - 1);
     }

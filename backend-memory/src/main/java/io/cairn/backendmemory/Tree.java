@@ -13,12 +13,13 @@ import org.jspecify.annotations.Nullable;
  */
 record Tree(Node root, long bytes) {
 
-  /** The memory of two slices, two array headers, and an entry's share of its leaf. */
+  /** The memory overhead of one entry: two slice objects, two array headers, and the entry's share
+   * of its leaf. */
   static final int ENTRY_OVERHEAD_BYTES = 96;
 
   static final Tree EMPTY = new Tree(new Node.Leaf(new Node.Edit()), 0);
 
-  /** A copy with its own array. */
+  /** Copies {@code bytes} into a new array. */
   static Bytes copy(Bytes bytes) {
     return Bytes.of(bytes.toByteArray());
   }

@@ -23,13 +23,13 @@ abstract sealed class TreeCursor implements Cursor {
     this.tree = tree;
   }
 
-  /** Moves to the first entry, or to none. */
+  /** Moves to the first entry, if there is one. */
   abstract void start();
 
-  /** Moves to the next entry, or to none. */
+  /** Moves to the next entry, or past the end if there is none. */
   abstract void advance();
 
-  /** Whether the key is still in the range. */
+  /** Whether {@code key} is within the cursor's range. */
   abstract boolean holds(Bytes key);
 
   @Override

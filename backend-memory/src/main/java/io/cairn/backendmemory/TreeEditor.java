@@ -22,7 +22,7 @@ final class TreeEditor {
     bytes = tree.bytes();
   }
 
-  /** Sets a value. Both slices belong to the tree from now on. */
+  /** Sets the value of a key. The tree takes ownership of both slices. */
   void put(Bytes key, Bytes value) {
     root = own(root);
     Node right = put(root, key, value);
@@ -56,7 +56,7 @@ final class TreeEditor {
     }
   }
 
-  /** The next version; the editor must not be used afterwards. */
+  /** Returns the new version of the tree. The editor must not be used afterwards. */
   Tree finish() {
     return new Tree(root, bytes);
   }
@@ -66,8 +66,8 @@ final class TreeEditor {
   }
 
   /**
-   * Inserts into the subtree of a node that this edit owns. Returns the new right neighbour if the
-   * node had to be split.
+   * Inserts an entry into the subtree at {@code node}. This edit must own the node. Returns the new
+   * right sibling if the node had to be split.
    */
   private @Nullable Node put(Node node, Bytes key, Bytes value) {
     return switch (node) {
@@ -107,8 +107,8 @@ final class TreeEditor {
   }
 
   /**
-   * Removes a range from the subtree of a node that this edit owns. The node may be empty
-   * afterwards.
+   * Removes a key range from the subtree at {@code node}. This edit must own the node. The node may
+   * be empty afterwards.
    */
   private void remove(Node node, Bytes from, Bytes to) {
     switch (node) {

@@ -20,7 +20,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name under which RocksDB finds a directory.
+ * A path to a directory that can safely be passed to RocksDB.
  *
  * <p>RocksDB's binding passes paths in JNI's modified UTF-8. That encoding differs from the file
  * system's encoding for characters above U+FFFF, and for all non-ASCII characters if the locale is

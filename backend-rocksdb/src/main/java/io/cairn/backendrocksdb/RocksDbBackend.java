@@ -8,7 +8,7 @@ import io.cairn.spi.storage.StorageOptions;
 import jakarta.inject.Inject;
 import java.util.List;
 
-/** Opens engines on RocksDB. The native library is loaded by the first open. */
+/** The RocksDB storage backend. The native library is loaded when the first engine is opened. */
 public final class RocksDbBackend implements StorageBackend {
   /** The backend's name in the configuration. */
   public static final String NAME = "rocksdb";

@@ -12,7 +12,7 @@ import io.cairn.spi.storage.StorageBackend;
 /** Offers the RocksDB backend to a distribution. */
 @Module
 public interface RocksDbBackendModule {
-  /** Lists the plugin. */
+  /** Adds the plugin to the distribution's set of plugins. */
   @Binds
   @IntoSet
   Plugin plugin(RocksDbBackend backend);

@@ -31,7 +31,7 @@ final class RocksDbCursor implements Cursor {
   private final Slices slices = new Slices();
   private Position position;
 
-  /** Creates a cursor that owns one pin of the view. */
+  /** Creates a cursor, which takes ownership of one pin (counted reference) on the view. */
   RocksDbCursor(
       RocksDbView view,
       ColumnFamilyHandle family,

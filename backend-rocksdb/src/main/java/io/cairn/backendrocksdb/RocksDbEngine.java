@@ -31,7 +31,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
-/** A database with a column family per table. */
+/** A storage engine backed by a RocksDB database, with one column family per table. */
 final class RocksDbEngine implements StorageEngine {
   /**
    * The upper bound of an open-ended range. It sorts after every key, since keys have at most 255
@@ -39,10 +39,12 @@ final class RocksDbEngine implements StorageEngine {
    */
   private static final byte[] ABOVE_ALL_KEYS = new byte[StorageOptions.KEY_BYTES_MAX + 1];
 
-  /** A batch that has grown beyond this is not kept for the next commit. */
+  /** A write batch that has grown beyond this size is freed instead of being reused for the next
+   * commit. */
   private static final long BATCH_KEPT_BYTES_MAX = 16 << 20;
 
-  /** The disk space that a merge must leave free for commits and the consensus log. */
+  /** The disk space that a manual RocksDB compaction must leave free for commits and the consensus
+   * log. */
   private static final long MERGE_RESERVE_BYTES = 32 << 20;
 
   static {
@@ -52,8 +54,8 @@ final class RocksDbEngine implements StorageEngine {
   private final Path directory;
 
   /**
-   * The directory lock. RocksDB's own lock does not detect that one process opens a directory under
-   * two names.
+   * The directory lock. RocksDB's own lock does not stop one process from opening the same
+   * directory through two different paths.
    */
   private final DirectoryLock lock;
 
@@ -64,7 +66,7 @@ final class RocksDbEngine implements StorageEngine {
   private final Map<Table, ColumnFamilyHandle> families;
   private final EngineLifecycle lifecycle = new EngineLifecycle(this::free);
 
-  /** Held during a reclaim, so that close can wait for the reclaim. */
+  /** Held while {@link #reclaim} runs, so that closing the engine can wait for it to finish. */
   private final ReentrantLock reclaiming = new ReentrantLock();
 
   /** Guarded by the write lock. */
@@ -159,8 +161,8 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   /**
-   * Writes the batch. If the batch has to wait for background writes, their rate limit is lifted
-   * until the next barrier. Otherwise that limit would also bound the speed of a snapshot or a
+   * Writes the batch. If the write would stall, the rate limit on background writes is lifted until
+   * the next barrier. Otherwise that limit would also throttle a snapshot installation or a
    * restore.
    */
   private void write() throws RocksDBException {
@@ -176,8 +178,9 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   /**
-   * RocksDB copies keys and values, and accepts only whole arrays. Encoding the batch here would
-   * save only 5 % of the 0.4 us of a put, which is not worth a dependency on RocksDB's format.
+   * Adds a mutation to the write batch. RocksDB copies keys and values, and accepts only whole
+   * arrays. Encoding the batch in Java would save only 5% of the 0.4 us that a put takes, which
+   * does not justify a dependency on RocksDB's format.
    */
   private void add(Mutation mutation) throws RocksDBException {
     ColumnFamilyHandle family = family(mutation.table());
@@ -213,7 +216,7 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   /**
-   * Returns when the files and the manifest that names them are synced.
+   * Flushes all column families, and waits until the new files and the manifest are synced.
    *
    * <p>RocksDB 11.8 may end a flush of several families too early if an automatic flush is still in
    * progress. RocksDB then compares the write buffer id of one family with that of another family.
@@ -276,7 +279,8 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   /**
-   * Refuses a merge that could fill the disk. A merge writes new files before it removes the old
+   * Throws if a manual RocksDB compaction could fill the disk. A compaction writes new files before
+   * it removes the old
    * ones. If the disk filled up, RocksDB would refuse every later commit, even one that fits.
    */
   static void requireRoom(long liveBytes, long usableBytes, Path directory) {
@@ -323,7 +327,8 @@ final class RocksDbEngine implements StorageEngine {
     lifecycle.unpin();
   }
 
-  /** Runs once, when the engine is closed and no view is left. */
+  /** Frees the native resources. This method runs once, after the engine and all its views have
+   * been closed. */
   private void free() {
     allFamilies.forEach(ColumnFamilyHandle::close);
     database.close();

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Translates RocksDB's errors for operators. */
+/** Translates RocksDB errors into exceptions that operators can understand. */
 final class RocksDbFailures {
   private RocksDbFailures() {}
 

@@ -12,7 +12,7 @@ import org.rocksdb.util.Environment;
 
 /**
  * Loads the native library from {@code java.library.path} if a file there has the same name as in
- * RocksDB's jar. Otherwise the library is unpacked once into a directory of the member.
+ * RocksDB's jar. Otherwise the library is unpacked once into the member's native library directory.
  *
  * <p>RocksDB's own loader would unpack 17 MB into the temporary directory at every start, and leave
  * it there when the process is killed.
@@ -22,7 +22,7 @@ final class RocksDbLibrary {
 
   private RocksDbLibrary() {}
 
-  /** Loads the library unless that has been done. */
+  /** Loads the library unless it is already loaded. */
   static synchronized void load(Path nativeDirectory) {
     if (loaded) {
       return;

@@ -23,7 +23,7 @@ import org.rocksdb.RateLimiter;
 import org.rocksdb.WriteOptions;
 
 /**
- * The RocksDB configuration. All of these are native objects that live as long as the database.
+ * The RocksDB configuration. Its option objects are native, and live as long as the database.
  *
  * <p>{@code memoryBytesMax} is divided into quarters: one for the write buffer of the tables being
  * written, one for the buffer being flushed, and one for the block cache. The last quarter is
@@ -46,7 +46,8 @@ final class RocksDbSettings implements AutoCloseable {
    */
   private static final int BLOCK_BYTES = 8 << 10;
 
-  /** Syncs files in small steps, so that a sync of the consensus log never waits long. */
+  /** RocksDB syncs a file each time it has written this many bytes. Small increments ensure that a
+   * sync of the consensus log never waits long. */
   private static final long BYTES_PER_SYNC = 1 << 20;
 
   /**
@@ -55,7 +56,8 @@ final class RocksDbSettings implements AutoCloseable {
    */
   private static final long BACKGROUND_BYTES_PER_SECOND = 128 << 20;
 
-  /** The rate while the limit is lifted. */
+  /** The background write rate that applies while rate limiting is lifted. It is effectively
+   * unlimited. */
   private static final long UNLIMITED_BYTES_PER_SECOND = 16L << 30;
 
   private static final long REFILL_MICROS = 10_000;
@@ -101,15 +103,17 @@ final class RocksDbSettings implements AutoCloseable {
   final DBOptions database;
   final WriteOptions writes;
 
-  /** Makes a write fail as incomplete if it would wait for background work. */
+  /** Write options that make a write fail with the status {@code Incomplete} instead of stalling
+   * for background work. */
   final WriteOptions writesWithoutStall;
 
   final FlushOptions flushes;
 
   /**
-   * The options for {@link RocksDbEngine#reclaim}. Closing the engine cancels a merge through a
+   * The options for {@link RocksDbEngine#reclaim}. Closing the engine cancels a running compaction
+   * through a
    * flag in these options. The options must stay allocated until the engine is closed, because
-   * RocksDB reads the flag while it merges, and the engine may be closed at any time.
+   * RocksDB reads the flag during the compaction, and the engine may be closed at any time.
    */
   final CompactRangeOptions merges;
 
@@ -123,8 +127,8 @@ final class RocksDbSettings implements AutoCloseable {
         new BlockBasedTableConfig()
             .setBlockCache(cache)
             .setBlockSize(BLOCK_BYTES)
-            // Cached indexes count toward the cache's limit. A two-level index can be cached in
-            // part.
+            // Use a two-level index, so that only the needed index blocks are cached. Cached index
+            // blocks count toward the cache's limit.
             .setIndexType(IndexType.kTwoLevelIndexSearch)
             .setCacheIndexAndFilterBlocks(true)
             .setCacheIndexAndFilterBlocksWithHighPriority(true)
@@ -134,7 +138,8 @@ final class RocksDbSettings implements AutoCloseable {
         own(new DBOptions())
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
-            // S4 depends on this option.
+            // Atomic flush ensures that a crash leaves a prefix of the commits across all tables
+            // (storage rule S4).
             .setAtomicFlush(true)
             .setParanoidChecks(true)
             .setMaxBackgroundJobs(2)
@@ -159,7 +164,8 @@ final class RocksDbSettings implements AutoCloseable {
             .setExclusiveManualCompaction(false)
             .setAllowWriteStall(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
-            // A merge can be cancelled only if this flag is set up before the merge begins.
+            // Initialize the cancellation flag now. A manual compaction can be cancelled only if
+            // the flag exists before the compaction begins.
             .setCanceled(false);
   }
 
@@ -178,7 +184,8 @@ final class RocksDbSettings implements AutoCloseable {
   }
 
   /**
-   * The options of a table. Level compaction suits both kinds of tables: files of ascending keys do
+   * Creates the column family options for a table. Level compaction is used whatever the table's
+   * key order. Files of ascending keys do
    * not overlap, so they move from level to level without being rewritten. There are no Bloom
    * filters, because the server does not look up missing keys.
    */
@@ -206,7 +213,7 @@ final class RocksDbSettings implements AutoCloseable {
     return options;
   }
 
-  /** Frees everything; the database must be closed. */
+  /** Frees all native option objects. The database must already be closed. */
   @Override
   public void close() {
     natives.reversed().forEach(AbstractNativeReference::close);

@@ -13,7 +13,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
-/** A RocksDB snapshot. The snapshot keeps the files and buffers that it needs alive. */
+/** A view backed by a RocksDB snapshot. The files and buffers that the snapshot needs are retained
+ * while it is open. */
 final class RocksDbView implements StorageView {
   private final RocksDbEngine engine;
   private final RocksDB database;
@@ -21,7 +22,7 @@ final class RocksDbView implements StorageView {
   private final ReadOptions reads;
   private final Pins pins = new Pins(this::free);
 
-  /** Creates a view that owns one pin of the engine. */
+  /** Creates a view, which takes ownership of one pin (counted reference) on the engine. */
   RocksDbView(RocksDbEngine engine, RocksDB database) {
     this.engine = engine;
     this.database = database;

@@ -8,7 +8,7 @@ import org.rocksdb.RocksIterator;
  * Copies keys and values from an iterator into chunks on the heap that are never reused. An entry
  * costs one copy but no allocation.
  *
- * <p><b>Threads.</b> One at a time.
+ * <p><b>Threads.</b> Only one thread may use an instance at a time.
  */
 final class Slices {
   private static final int FIRST_CHUNK_BYTES = 1 << 10;

@@ -8,7 +8,8 @@
  * flush), so the files always hold a prefix of the commits. Never disable atomic flush in {@link
  * io.cairn.backendrocksdb.RocksDbSettings}.
  *
- * <p>The package knows nothing of what is stored, and does not expose RocksDB types. Native objects
+ * <p>The package does not interpret the stored data, and does not expose RocksDB types. Native
+ * objects
  * are freed after their last use, not when they are closed: see {@link io.cairn.spi.storage.Pins}.
  *
  * <p>Start reading at {@link io.cairn.backendrocksdb.RocksDbEngine}.

@@ -25,17 +25,19 @@ final class Checkpoints implements AutoCloseable {
   /** The length of the log at which the writer runs a checkpoint itself. */
   private static final long LOG_BYTES_MAX = 48 << 20;
 
-  /** How much the log must grow before the writer retries a checkpoint that a view has blocked. */
+  /** How much the log must grow before the writer retries a checkpoint that was blocked by an open
+   * view. */
   private static final long BETWEEN_ATTEMPTS_BYTES = 16 << 20;
 
-  /** How long the writer waits for open views to end. */
+  /** How long the writer's checkpoint waits for open views to be closed. */
   private static final int VIEW_MILLIS_MAX = 100;
 
   private final Session session;
   private final Path directory;
   private final Semaphore wanted = new Semaphore(0);
 
-  /** Held during a checkpoint. Taken after the engine's writing lock, never before it. */
+  /** The lock that is held during a checkpoint. A thread that also needs the engine's write lock
+   * must take the write lock first. */
   private final ReentrantLock running = new ReentrantLock();
 
   /**
@@ -44,7 +46,8 @@ final class Checkpoints implements AutoCloseable {
    */
   private long nextAttemptBytes = LOG_BYTES_MAX;
 
-  /** The failure that stopped the thread, for the writer to throw. Written once by the thread. */
+  /** The failure that stopped the checkpoint thread. That thread sets this field once, and the
+   * writer rethrows the failure. */
   private volatile @Nullable StorageException failure;
 
   /** Set by close, read under {@link #running}. */
@@ -71,8 +74,8 @@ final class Checkpoints implements AutoCloseable {
    * page.
    */
   void committed(Session writer) throws SQLException {
-    // The columns are: whether the checkpoint was blocked, the pages in the log, and how many of
-    // those pages are in the file.
+    // The three columns are a blocked flag, the number of pages in the log, and the number of those
+    // pages already copied to the data file.
     long[] log = writer.numbers("PRAGMA wal_checkpoint(NOOP)", 3);
     long bytes = log[1] * SqliteFile.PAGE_BYTES;
     if (bytes <= LOG_BYTES_MAX) {
@@ -86,7 +89,7 @@ final class Checkpoints implements AutoCloseable {
     }
   }
 
-  /** Makes the thread run a checkpoint. */
+  /** Asks the background thread to run a checkpoint. */
   void begin() {
     if (wanted.availablePermits() == 0) {
       wanted.release();
@@ -101,7 +104,7 @@ final class Checkpoints implements AutoCloseable {
     run("TRUNCATE");
   }
 
-  /** Copies the log into the file; commits may continue. */
+  /** Copies SQLite's log into the data file without blocking commits. */
   void checkpoint() throws SQLException {
     run("PASSIVE");
   }
@@ -127,12 +130,14 @@ final class Checkpoints implements AutoCloseable {
     } catch (SQLException e) {
       failure = SqliteFailures.of("copy the log into the file", directory, e);
     } catch (InterruptedException e) {
-      // This thread is never interrupted. If it were, commits would notice the growing log.
+      // Nothing interrupts this thread. If it did stop, the writer would notice the growing log and
+      // run checkpoints itself.
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Waits for a running checkpoint. Pages that have not been checkpointed stay in the log. */
+  /** Stops checkpointing, and waits for any running checkpoint to finish. Pages that have not been
+   * checkpointed stay in the log. */
   @Override
   public void close() throws SQLException {
     closed = true;

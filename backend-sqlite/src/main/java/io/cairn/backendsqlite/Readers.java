@@ -14,7 +14,7 @@ final class Readers implements AutoCloseable {
 
   private final SqliteFile file;
 
-  /** Guarded by this, as is the count. */
+  /** The idle sessions. The deque's own monitor guards both the deque and {@code lent}. */
   private final Deque<Session> idle = new ArrayDeque<>();
 
   private int lent;
@@ -63,7 +63,7 @@ final class Readers implements AutoCloseable {
     }
   }
 
-  /** Ends the transaction of a session. */
+  /** Ends the session's transaction and returns the session to the pool. */
   void end(Session session) throws SQLException {
     boolean keep = false;
     try {
@@ -88,7 +88,7 @@ final class Readers implements AutoCloseable {
     }
   }
 
-  /** Closes idle sessions; none may be in use any more. */
+  /** Closes the idle sessions. All sessions must have been returned to the pool. */
   @Override
   public void close() throws SQLException {
     synchronized (idle) {

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A connection that keeps its prepared statements.
+ * A SQLite connection that caches its prepared statements.
  *
  * <p>A statement is borrowed by one user at a time. A SQL string that contains a varying number
  * must use {@link #runOnce}: SQLite needs about 2 KiB for each statement that is kept. This class
@@ -27,14 +27,16 @@ final class Session implements AutoCloseable {
 
   private final Connection connection;
 
-  /** Guarded by this. The lock is never held during a call into SQLite. */
+  /** The idle statements for each SQL string. The map's own monitor guards it, and is never held
+   * during a call into SQLite. */
   private final Map<String, Deque<PreparedStatement>> idle = new LinkedHashMap<>();
 
   Session(Connection connection) {
     this.connection = connection;
   }
 
-  /** A statement for {@code sql}, to be returned with {@link #giveBack}. */
+  /** Returns a prepared statement for {@code sql}. The caller must release it with {@link
+   * #giveBack}. */
   PreparedStatement borrow(String sql) throws SQLException {
     synchronized (idle) {
       Deque<PreparedStatement> kept = idle.get(sql);
@@ -45,7 +47,7 @@ final class Session implements AutoCloseable {
     return connection.prepareStatement(sql);
   }
 
-  /** Keeps a statement for the next borrower, with its parameters cleared. */
+  /** Clears a statement's parameters and caches the statement for reuse. */
   void giveBack(String sql, PreparedStatement statement) throws SQLException {
     statement.clearParameters();
     synchronized (idle) {
@@ -62,7 +64,7 @@ final class Session implements AutoCloseable {
     statement.close();
   }
 
-  /** Runs a statement and ignores its result of at most one row. */
+  /** Runs a statement that returns at most one row, and ignores the result. */
   void run(String sql) throws SQLException {
     PreparedStatement statement = borrow(sql);
     if (statement.execute()) {
@@ -82,7 +84,7 @@ final class Session implements AutoCloseable {
     }
   }
 
-  /** The numbers in the first row. */
+  /** Runs a query and returns the first {@code count} columns of its first row as numbers. */
   long[] numbers(String sql, int count) throws SQLException {
     PreparedStatement statement = borrow(sql);
     long[] numbers = new long[count];

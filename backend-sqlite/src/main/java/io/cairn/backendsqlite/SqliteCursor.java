@@ -10,7 +10,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over the rows of one statement, which SQLite finds on demand. */
+/** Iterates over the result of one query. SQLite produces the rows on demand. */
 final class SqliteCursor implements Cursor {
   private enum Position {
     BEFORE,
@@ -28,7 +28,7 @@ final class SqliteCursor implements Cursor {
   private @Nullable ResultSet rows;
   private Position position;
 
-  /** Creates a cursor that owns one pin of the view. */
+  /** Creates a cursor, which takes ownership of one pin (counted reference) on the view. */
   SqliteCursor(SqliteView view, Table table, Bytes from, Bytes to, boolean reverse) {
     this.view = view;
     this.table = table;
@@ -102,7 +102,8 @@ final class SqliteCursor implements Cursor {
     }
   }
 
-  /** A column; the driver returns null for empty values. */
+  /** Reads a BLOB column. The driver returns null for an empty value, so null is converted to an
+   * empty slice. */
   static Bytes bytes(ResultSet row, int number) throws SQLException {
     byte[] array = row.getBytes(number);
     return array == null ? Bytes.EMPTY : Bytes.of(array);

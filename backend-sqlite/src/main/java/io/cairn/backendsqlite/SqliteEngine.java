@@ -15,9 +15,10 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** An engine on one SQLite file, with one SQL table per table. */
+/** A storage engine backed by one SQLite file. Each engine table is stored as one SQL table. */
 final class SqliteEngine implements StorageEngine {
-  /** How many pages one step of reclaiming moves. Commits wait during a step. */
+  /** The number of pages that {@link #reclaim} moves in one step. Commits are blocked during each
+   * step. */
   private static final int PAGES_RECLAIMED_AT_ONCE = 64;
 
   private final SqliteFile file;
@@ -249,7 +250,8 @@ final class SqliteEngine implements StorageEngine {
     lifecycle.unpin();
   }
 
-  /** Runs once, when the engine is closed and no view is left. */
+  /** Releases the connections and the file. This method runs once, after the engine and all its
+   * views have been closed. */
   private void release() {
     try (file) {
       readers.close();

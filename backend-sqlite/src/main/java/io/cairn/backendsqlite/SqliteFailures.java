@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import org.sqlite.SQLiteException;
 
-/** Translates SQLite's errors for operators. */
+/** Translates SQLite errors into exceptions that operators can understand. */
 final class SqliteFailures {
   /** The mask for SQLite's primary result code, which is the low byte of an extended code. */
   private static final int PRIMARY_CODE = 0xff;
@@ -20,7 +20,8 @@ final class SqliteFailures {
   private static final int NOT_A_DATABASE = 26;
 
   /**
-   * The error code for a log index that cannot grow. The only possible cause is a lack of space.
+   * The error code that SQLite returns when its WAL index cannot grow. The only possible cause is a
+   * lack of space.
    */
   private static final int INDEX_SIZE = IO_ERROR | 19 << 8;
 

@@ -24,7 +24,8 @@ final class SqliteFile implements AutoCloseable {
   static final String DATA = "data.sqlite";
   static final int PAGE_BYTES = 8192;
 
-  /** "Carn", which identifies the file to other tools. */
+  /** The SQLite application ID, which is "Carn" in ASCII. Other tools can identify the file by this
+   * ID. */
   private static final int APPLICATION_ID = 0x4361726e;
 
   private static final int BUSY_MILLIS = 5_000;
@@ -50,7 +51,7 @@ final class SqliteFile implements AutoCloseable {
     return new SqliteFile(directory, memoryBytesMax, DirectoryLock.acquire(directory));
   }
 
-  /** The session for writing, after creating or checking the tables. */
+  /** Opens the write session, and creates or validates the tables. */
   Session openWriter(List<Table> tables) throws SQLException, IOException {
     boolean created = lock.isCreated();
     if (created && !Files.exists(directory.resolve(DATA))) {
@@ -81,8 +82,8 @@ final class SqliteFile implements AutoCloseable {
   }
 
   /**
-   * Sets the file format. The settings become permanent when the first table is created. A creation
-   * that is interrupted before then is repeated.
+   * Sets the file format. The settings become permanent when the first table is created. If
+   * creation is interrupted before then, the next open repeats it.
    */
   private static void layOut(Session session) throws SQLException {
     session.run("PRAGMA page_size=" + PAGE_BYTES);
@@ -123,7 +124,7 @@ final class SqliteFile implements AutoCloseable {
     session.run("COMMIT");
   }
 
-  /** A session for reading. */
+  /** Opens a session for reading. */
   Session openReader() throws SQLException {
     Session session = connect();
     boolean complete = false;
@@ -142,7 +143,7 @@ final class SqliteFile implements AutoCloseable {
     }
   }
 
-  /** A session that runs checkpoints and syncs them. */
+  /** Opens the session that runs checkpoints. Its checkpoints are synced to disk. */
   Session openCheckpointer() throws SQLException {
     Session session = connect();
     session.run("PRAGMA synchronous=NORMAL");

@@ -11,8 +11,8 @@ import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.util.LibraryLoaderUtil;
 
 /**
- * Loads the native library from {@code java.library.path}, or else unpacks it once into a directory
- * of the member.
+ * Loads the native library from {@code java.library.path}, or else unpacks it once into the
+ * member's native library directory.
  *
  * <p>The driver's own loader would unpack it into the temporary directory at every start, and can
  * be configured only by system properties.
@@ -24,7 +24,7 @@ final class SqliteLibrary {
 
   private SqliteLibrary() {}
 
-  /** Loads the library unless that has been done. */
+  /** Loads the library unless it is already loaded. */
   static synchronized void load(Path nativeDirectory) {
     if (loaded) {
       return;

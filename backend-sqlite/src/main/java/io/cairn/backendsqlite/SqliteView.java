@@ -10,13 +10,14 @@ import io.cairn.spi.store.Bytes;
 import java.sql.SQLException;
 import java.util.List;
 
-/** A read transaction, which prevents a restart of SQLite's log. */
+/** A view backed by a read transaction. While the view is open, SQLite cannot reuse its write-ahead
+ * log from the beginning. */
 final class SqliteView implements StorageView {
   private final SqliteEngine engine;
   private final Session session;
   private final Pins pins = new Pins(this::release);
 
-  /** Creates a view that owns one pin of the engine. */
+  /** Creates a view, which takes ownership of one pin (counted reference) on the engine. */
   SqliteView(SqliteEngine engine) throws SQLException {
     this.engine = engine;
     session = engine.readers().begin();

@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  * executed in order before any other mutation, or at the end.
  */
 final class SqliteWriter {
-  /** The numbers of rows that a statement may have, largest first. */
+  /** The allowed row counts for a statement, largest first. */
   private static final int[] ROWS = {32, 8, 1};
 
-  /** Bounds the bytes of a statement; a longer value is written alone. */
+  /** The maximum number of bytes in one multi-row statement. A longer value gets its own statement.
+   */
   private static final int RUN_BYTES_MAX = 512 << 10;
 
   private record Shape(Table table, boolean puts, int rows) {}

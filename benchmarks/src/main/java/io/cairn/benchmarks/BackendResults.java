@@ -8,7 +8,8 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The samples of etcd and of Cairn on several storage backends, row by row. Each round measures
+ * Collects benchmark samples for etcd and for each Cairn storage backend, grouped by report row.
+ * Each round measures
  * every server once, back to back, so the samples of a round are comparable.
  */
 final class BackendResults {
@@ -16,20 +17,22 @@ final class BackendResults {
   private final String etcd;
   private final Map<Row, Map<String, List<Sample>>> rows = new LinkedHashMap<>();
 
-  /** Results that compare with the server {@code reference}, and with {@code etcd}. */
+  /** Creates an empty result set. Each server is compared with the two servers named by {@code
+   * reference} and {@code etcd}. */
   BackendResults(String reference, String etcd) {
     this.reference = reference;
     this.etcd = etcd;
   }
 
-  /** Adds a sample of a server. */
+  /** Records one measurement of {@code server} for a report row. */
   void add(String server, Row row, Sample sample) {
     rows.computeIfAbsent(row, _ -> new LinkedHashMap<>())
         .computeIfAbsent(server, _ -> new ArrayList<>())
         .add(sample);
   }
 
-  /** A table: medians, and medians of the ratios within rounds. */
+  /** Formats the results as a Markdown table of medians. Ratios are computed within each round
+   * before their median is taken. */
   String markdown() {
     StringBuilder text = new StringBuilder();
     text.append(

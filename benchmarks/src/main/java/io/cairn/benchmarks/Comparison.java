@@ -89,7 +89,7 @@ public final class Comparison {
         });
   }
 
-  /** Warms up the load generator, so that JIT compilation does not affect the first row. */
+  /** Warms up the load generator, so that JIT compilation does not affect the first measurement. */
   private void warmGenerator() throws IOException, InterruptedException {
     System.err.println("warming the load generator");
     double seconds = settings.warmSeconds() / 4;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The options of {@link Comparison}, and the report that it prints. */
+/** Parses the command-line options for {@link Comparison} and prints the report. */
 @Command(
     name = "compare",
     description = "Measures Cairn and etcd side by side.",
@@ -133,7 +133,7 @@ final class ComparisonCommand implements Callable<Integer> {
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
   boolean help;
 
-  /** Creates the command. The report quotes {@code arguments}. */
+  /** Creates the command. {@code arguments} is the command line, which is shown in the report. */
   ComparisonCommand(List<String> arguments) {
     this.arguments = arguments;
   }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * @param arguments flags in addition to those that both servers get
  */
 record Contender(String name, Path program, List<String> arguments) {
-  /** The program that the shell would start for {@code name}. */
+  /** Finds the executable for {@code name} as a shell would. */
   static Optional<Path> find(String name) {
     if (name.contains("/")) {
       Path file = Path.of(name);

@@ -24,14 +24,15 @@ final class DelayingRelay implements AutoCloseable {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int CHUNKS_MAX = 256;
 
-  /** Data, and the time at which it is passed on. An empty chunk ends the stream. */
+  /** A chunk of data and the time at which to forward it. An empty chunk marks the end of the
+   * stream. */
   private record Chunk(ByteBuffer bytes, long dueNanos) {}
 
   private final ServerSocketChannel listener;
   private final InetSocketAddress target;
   private final long delayNanos;
 
-  /** Listens on a free port of the target's address. */
+  /** Creates a relay that listens on a free port on the same host address as {@code target}. */
   DelayingRelay(InetSocketAddress target, Duration oneWay) throws IOException {
     this.target = target;
     this.delayNanos = oneWay.toNanos();
@@ -77,7 +78,7 @@ final class DelayingRelay implements AutoCloseable {
     }
   }
 
-  /** Starts the threads of one direction. */
+  /** Starts the threads that forward data in one direction. */
   private List<Thread> forward(
       SocketChannel from, SocketChannel to, CompletableFuture<Void> ended) {
     BlockingQueue<Chunk> chunks = new ArrayBlockingQueue<>(CHUNKS_MAX);
@@ -109,7 +110,8 @@ final class DelayingRelay implements AutoCloseable {
         to.write(chunk.bytes());
       }
     } catch (IOException | InterruptedException _) {
-      // Both sides see that the connection is closed.
+      // There is nothing to report, because the client and the target both see the connection
+      // close.
     }
     ended.complete(null);
   }

@@ -11,15 +11,16 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Measures a server without data: its time to the first response, and its throughput and pauses
- * while it warms up.
+ * Measures a server that starts with no data. The trial records the time to the first response, and
+ * the throughput and pauses during warm-up.
  */
 final class FreshStartTrial implements Trial {
   private static final Set<Kind> LOADED =
       EnumSet.of(Kind.FIRST, Kind.SECOND, Kind.GETSECOND, Kind.STOP);
 
   /**
-   * The number of keys for the read rows. It is small, because the keys are written before each
+   * The number of keys for the read benchmarks. It is small, because the keys are written before
+   * each
    * measured start.
    */
   private static final int GET_KEYS = 10_000;

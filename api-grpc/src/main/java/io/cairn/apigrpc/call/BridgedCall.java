@@ -31,10 +31,11 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the call")
 public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlines.Timed {
-  /** At this many unsent bytes, a stream stops sending responses and reading requests. */
+  /** When this many bytes are unsent, the stream stops sending responses and stops reading
+   * requests. */
   private static final int UNSENT_BYTES_MAX = 32 << 10;
 
-  /** The memory for the objects of a buffered message. */
+  /** The memory overhead of one buffered message. */
   private static final int MESSAGE_BYTES = 256;
 
   private final ServerCall<Bytes, Reply> call;
@@ -81,7 +82,8 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
     service.onCancel();
   }
 
-  /** The call of the service; null if the call was refused at its start. */
+  /** Returns the service's handler for this call, or null if the call was refused when it started.
+   */
   public final @Nullable EventLoopCall service() {
     return service instanceof EventLoopCall running ? running : null;
   }
@@ -117,8 +119,8 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
       throw new StoreException(new Reason.ClientMemoryExhausted());
     }
     MethodDescriptor.MethodType type = getMethodDescriptor().getType();
-    // Charge only the start of a large response, because a separate reservation covers the
-    // response. Watch responses have no such reservation.
+    // Charge at most SMALL_BYTES for a large response, because the response has its own memory
+    // reservation. Watch responses have no reservation, so they are charged in full.
     unsentBytes +=
         MESSAGE_BYTES
             + (type.clientSendsOneMessage()

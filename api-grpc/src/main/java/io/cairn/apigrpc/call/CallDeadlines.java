@@ -26,7 +26,7 @@ public final class CallDeadlines {
 
   private final EventExecutor loop;
 
-  /** The sentinel of a circular list; it is not a deadline. */
+  /** The sentinel node of the circular list of deadlines. */
   private final Entry all = new Entry(0, () -> {});
 
   private @Nullable Future<?> timer;

@@ -107,7 +107,7 @@ public final class CallEnvironment {
     return metrics;
   }
 
-  /** Traces calls, if tracing is enabled. */
+  /** Returns the tracer, which records calls if tracing is enabled. */
   RequestTracer tracer() {
     return tracer;
   }
@@ -166,7 +166,7 @@ public final class CallEnvironment {
 
   /** A stream that stays open until one side ends it. */
   public interface EndlessCall {
-    /** Ends the stream soon. Any thread. */
+    /** Asks the stream to end soon. Any thread may call this method. */
     void drain();
   }
 }

@@ -29,8 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One call of a client, from its headers to its trailers.
  *
- * <p>Everything happens on the event loop of the connection. Another thread stores its result in a
- * field of the call. The call then goes through the {@link LoopQueue} and continues in {@link
+ * <p>Everything happens on the event loop of the connection. When another thread has a result, that
+ * thread stores it in a field of the call and adds the call to the {@link LoopQueue}. The call then
+ * continues in {@link
  * #takeDelivery}.
  *
  * <p>Any exception or error thrown here ends only this call, with a status and a stack trace in the
@@ -58,7 +59,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   @Nullable EventLoopCall nextInQueue;
 
   /**
-   * The actions to run at the end, newest first, or {@link #ENDED}. Any thread may register an
+   * The actions to run when the call ends, newest first; {@link #ENDED} once the call has ended.
+   * Any thread may register an
    * action, and the loop writes {@link #ENDED} once. Compare-and-set orders these writes.
    */
   private final AtomicReference<@Nullable EndAction> endActions = new AtomicReference<>();
@@ -66,15 +68,16 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   /**
    * The memory reservation of the response; null until a thread opens it. Written under the call's
    * lock by any thread. The loop that ends the call first sets {@link #ENDED} and then reads this
-   * field. The thread that opens the account checks for {@link #ENDED} afterwards. So one of the
-   * two threads closes the account.
+   * field. The thread that opens the reservation checks for {@link #ENDED} afterwards. So one of
+   * the
+   * two threads closes the reservation.
    */
   private volatile ResponseMemoryLimiter.@Nullable Account account;
 
   private final MethodMetrics metrics;
   private final long begunNanos;
 
-  /** Null unless the request is traced. */
+  /** The trace of this request; null if the request is not traced. */
   public final @Nullable TracedRequest traced;
 
   private boolean closed;
@@ -106,7 +109,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
             : null;
   }
 
-  /** Receives the next request message; {@link #isClosed} is false. */
+  /** Receives the next request message. This method is called only while {@link #isClosed} is
+   * false. */
   public abstract void receive(Bytes message);
 
   /**
@@ -129,7 +133,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    */
   public abstract void takeDelivery();
 
-  /** Makes as much progress as is possible now; {@link #isClosed} is false. */
+  /** Advances the call as far as possible without waiting. This method is called only while {@link
+   * #isClosed} is false. */
   public abstract void proceed();
 
   /**
@@ -141,7 +146,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   /**
    * Sets {@code charge} to {@code bytes}.
    *
-   * @throws StoreException if the connection is refused that memory
+   * @throws StoreException if that much memory is not available to the connection
    */
   public static void require(MemoryCharge charge, long bytes) {
     if (!charge.trySet(bytes)) {
@@ -212,8 +217,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * Runs a step on the loop, and fails the call if the step throws. Use this for events from
-   * sources other than the stream and the queue.
+   * Runs {@code step}, and fails the call if it throws. Use this method on the event loop for
+   * events that come from neither the stream nor the {@link LoopQueue}.
    */
   public final void run(Runnable step) {
     try {
@@ -241,13 +246,13 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * Ends the call, because {@code client} does not read its response and other calls need that
-   * memory.
+   * Aborts the call because {@code client} has stopped reading its response and other calls need
+   * the response's memory.
    */
   public final void cutOff(ResponseClient client) {
     run(() -> close(StatusMapping.of(new Reason.ResponsesExhausted())));
-    // Reset the stream. A status would be queued after the response, which would then stay in
-    // memory.
+    // Reset the stream to free the response. A status alone would be queued after the unread
+    // response, which would stay in memory.
     loop.execute(client::cutOff);
     account().end();
   }
@@ -274,7 +279,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
     metrics.sent(bytes);
   }
 
-  /** Sends the headers, unless they have been sent. */
+  /** Sends the response headers, unless they have already been sent. */
   public final void sendHeaders() {
     if (!headersSent) {
       headersSent = true;
@@ -282,7 +287,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
     }
   }
 
-  /** Runs on the loop, after the call was added to its queue. */
+  /** Continues the call on the event loop after the call has been taken from the {@link LoopQueue}.
+   */
   final void runOnLoop() {
     try {
       takeDelivery();
@@ -325,7 +331,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
     }
   }
 
-  /** Called when the client accepts more output. */
+  /** Called when the client is ready for more output. */
   @Override
   public void onReady() {
     if (closed) {
@@ -392,12 +398,12 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
     return account();
   }
 
-  /** Whether the response has opened a memory reservation. */
+  /** Whether a memory reservation has been opened for the response. */
   public final boolean hasAccount() {
     return account != null;
   }
 
-  /** The memory reservation of the response, which is opened on first use. */
+  /** Returns the response's memory reservation, opening the reservation on first use. */
   public final synchronized ResponseMemoryLimiter.Account account() {
     ResponseMemoryLimiter.Account opened = account;
     if (opened == null) {

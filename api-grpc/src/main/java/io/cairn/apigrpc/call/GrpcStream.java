@@ -31,8 +31,8 @@ public final class GrpcStream extends ServerCall<Bytes, Reply>
   private final Attributes attributes;
   private final RequestHeaders headers;
 
-  // The call. This field and the next are null while the call is being created, and if the call was
-  // refused during creation.
+  // The call on this stream. This field and {@code requests} are null while the call is being
+  // created. They stay null if the call is refused during creation.
   private @Nullable EventLoopCall call;
   private @Nullable RequestReader requests;
 
@@ -53,7 +53,7 @@ public final class GrpcStream extends ServerCall<Bytes, Reply>
     this.headers = headers;
   }
 
-  /** Creates the call. */
+  /** Starts the gRPC call on this stream. */
   public void start(CallDeadlines deadlines) {
     stream.listen(this);
     Listener<Bytes> begun = method.getServerCallHandler().startCall(this, new Metadata());

@@ -3,14 +3,15 @@ package io.cairn.apigrpc.call;
 
 import java.util.concurrent.TimeUnit;
 
-/** The header {@code grpc-timeout}: up to eight digits and a unit. */
+/** Parses the {@code grpc-timeout} header, which consists of up to eight digits and a unit. */
 public final class GrpcTimeout {
-  /** The result for a string that is not a timeout. */
+  /** The value that {@link #parseNanos} returns for an invalid timeout. */
   public static final long MALFORMED = -1;
 
   private static final int DIGITS_MAX = 8;
 
-  /** The longest timeout, 73 years. Differences between such deadlines do not overflow. */
+  /** The maximum timeout, about 73 years. The limit ensures that subtracting two deadlines cannot
+   * overflow. */
   private static final long NANOS_MAX = Long.MAX_VALUE / 4;
 
   private GrpcTimeout() {}

@@ -10,9 +10,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls that wait for their event loop, because another thread has a result for them.
+ * A queue of calls that must continue on their event loop because another thread has produced their
+ * results.
  *
- * <p>A thread that finds the queue empty wakes the loop; other threads only add. So a batch of
+ * <p>A thread that finds the queue empty wakes the loop; other threads only add their calls. So a
+ * batch of
  * results from the store needs one wake-up per loop, not one per result, and the store's thread
  * does not write responses. (With 64 requests in flight over 8 connections and one completing
  * thread, this took 15 to 20 microseconds of CPU per put on two busy cores. Writing from the
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class LoopQueue implements Runnable, Executor {
 
-  /** The queue of the current thread, if that is an event loop; set by {@link #bind}. */
+  /** The queue of the current event loop thread. {@link #bind} sets it. */
   private static final FastThreadLocal<LoopQueue> CURRENT = new FastThreadLocal<>();
 
   private final EventExecutor loop;
@@ -37,12 +39,12 @@ public final class LoopQueue implements Runnable, Executor {
    */
   private final AtomicReference<@Nullable EventLoopCall> newest = new AtomicReference<>();
 
-  /** The queue of {@code loop}. */
+  /** Creates the queue for {@code loop}. */
   public LoopQueue(EventExecutor loop) {
     this.loop = loop;
   }
 
-  /** The loop itself. */
+  /** Returns the event loop that this queue belongs to. */
   public EventExecutor loop() {
     return loop;
   }
@@ -78,8 +80,8 @@ public final class LoopQueue implements Runnable, Executor {
   }
 
   /**
-   * Runs {@code task} on the loop, unless the loop has stopped. Only a sleeping loop is woken, but
-   * every task takes an entry in the loop's task queue.
+   * Runs {@code task} on the loop, unless the loop has stopped. Each task costs an entry in the
+   * loop's task queue, but causes a wake-up only if the loop is asleep.
    */
   @Override
   public void execute(Runnable task) {
@@ -94,7 +96,7 @@ public final class LoopQueue implements Runnable, Executor {
     }
   }
 
-  /** Runs all added calls; called by the loop. */
+  /** Runs all queued calls. The event loop calls this method. */
   @Override
   public void run() {
     runAll(oldestFirst(newest.getAndSet(null)));
@@ -105,7 +107,8 @@ public final class LoopQueue implements Runnable, Executor {
     try {
       while (following != null) {
         EventLoopCall call = following;
-        // The call may be added again while it runs, so its link must be read first.
+        // Read the link to the next call first, because this call may be queued again while it
+        // runs.
         following = call.nextInQueue;
         call.nextInQueue = null;
         call.runOnLoop();

@@ -14,13 +14,14 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The served methods, by the paths of their requests. */
+/** Maps request paths to the gRPC methods that serve them. */
 @ThreadSafe
 public final class MethodTable {
   private final Map<String, ServerMethodDefinition<Bytes, Reply>> methods = new HashMap<>();
   private final Set<String> services = new HashSet<>();
 
-  /** If two methods have the same name, the later one is served. */
+  /** Creates a table of the methods in {@code served}. If two methods have the same name, the later
+   * one wins. */
   public MethodTable(List<ServerServiceDefinition> served) {
     for (ServerServiceDefinition service : served) {
       services.add(service.getServiceDescriptor().getName());
@@ -32,7 +33,8 @@ public final class MethodTable {
     }
   }
 
-  /** The method at a path such as {@code /etcdserverpb.KV/Put}. */
+  /** Returns the method for a path such as {@code /etcdserverpb.KV/Put}, or null if there is none.
+   */
   public @Nullable ServerMethodDefinition<Bytes, Reply> find(String path) {
     return methods.get(path);
   }

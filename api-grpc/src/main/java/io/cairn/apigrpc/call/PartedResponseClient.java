@@ -5,8 +5,8 @@ import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.environment.OnLane;
 
 /**
- * The client side of a gateway call. It can send a response in parts if the response does not fit
- * into memory.
+ * The output to the client of a gateway call. A response that does not fit into memory can be sent
+ * through this interface in parts.
  */
 @OnLane("event loop of the connection")
 public interface PartedResponseClient extends ResponseClient {

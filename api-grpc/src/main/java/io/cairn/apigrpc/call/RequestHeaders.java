@@ -31,14 +31,15 @@ public final class RequestHeaders implements RequestMetadata.Headers {
   private @Nullable String timeout;
   private long timeoutNanos;
 
-  /** Alternating names and values. */
+  /** The call's metadata, stored as alternating header names and values. */
   private String[] metadata = NONE;
 
   private int metadataLength;
 
   private RequestHeaders() {}
 
-  /** Null if {@code fields} are not a valid HTTP/2 request (RFC 9113, 8.3). */
+  /** Parses the request headers. Returns null if {@code fields} do not form a valid HTTP/2 request
+   * (RFC 9113, 8.3). */
   public static @Nullable RequestHeaders parse(List<HeaderField> fields) {
     RequestHeaders headers = new RequestHeaders();
     for (int i = 0; i < fields.size(); i++) {
@@ -126,7 +127,7 @@ public final class RequestHeaders implements RequestMetadata.Headers {
         timeoutNanos = GrpcTimeout.parseNanos(value);
       }
       case ":scheme", ":authority", "te", "user-agent", "grpc-accept-encoding" -> {
-        // Every call has these headers, and no service reads them.
+        // Skip these headers. Every call has them, and no service reads them.
       }
       case "", "connection" -> isValid = false;
       default -> {

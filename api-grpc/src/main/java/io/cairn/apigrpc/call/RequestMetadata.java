@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
 public final class RequestMetadata {
 
   /**
-   * The identity in the client certificate of a call's connection. It is set if the listener
-   * requires client certificates.
+   * The attribute key for the identity in a connection's client certificate. The attribute is set
+   * if the listener requires client certificates.
    */
   public static final Attributes.Key<TlsIdentity> IDENTITY = Attributes.Key.create("identity");
 
-  /** The memory account of a call's connection. */
+  /** The attribute key for a connection's memory account. */
   public static final Attributes.Key<MemoryAccount> MEMORY = Attributes.Key.create("memory");
 
   private static final String BEARER = "Bearer ";
@@ -35,7 +35,7 @@ public final class RequestMetadata {
   private static final Metadata.Key<String> GATEWAY_ACCEPT = key("grpcgateway-accept");
   private static final Metadata.Key<String> CLIENT_API_VERSION = key("client-api-version");
 
-  /** The headers of a call, other than those of the protocol. */
+  /** The headers of a call, excluding the protocol headers. */
   @FunctionalInterface
   public interface Headers {
     /**
@@ -51,7 +51,8 @@ public final class RequestMetadata {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  /** The headers of {@code call}. A {@link GrpcStream} does not convert its headers to metadata. */
+  /** Returns the headers of {@code call}. For a {@link GrpcStream} they come from the stream
+   * itself, which leaves {@code metadata} empty. */
   public static Headers of(ServerCall<?, ?> call, Metadata metadata) {
     return call instanceof GrpcStream stream ? stream.headers() : of(metadata);
   }
@@ -64,7 +65,7 @@ public final class RequestMetadata {
   }
 
   /**
-   * The caller of {@code call}.
+   * Builds the {@code Caller} for {@code call} from the request headers.
    *
    * @param identity the identity in the client's certificate, if the listener requires client
    *     certificates
@@ -99,7 +100,8 @@ public final class RequestMetadata {
     return headers.first(CLIENT_API_VERSION);
   }
 
-  /** Whether {@code version} is absent or is valid UTF-8, which a metric label requires. */
+  /** Whether {@code version} is null or valid UTF-8. The version becomes a metric label, and labels
+   * must be valid UTF-8. */
   public static boolean isValidApiVersion(@Nullable String version) {
     return version == null || version.indexOf('\ufffd') < 0;
   }

@@ -57,13 +57,14 @@ public final class RequestReader {
   private boolean isDelivering;
   private Login login = Login.UNCHECKED;
 
-  /** The reservation of the first buffered message, if that is large. */
+  /** The memory reservation for the first buffered message. Only a large message has a reservation.
+   */
   private RequestMemoryLimiter.@Nullable Place place;
 
   /** Whether the call has taken ownership of the memory reservation. */
   private boolean isPlaceHeld;
 
-  /** Checks the progress of an admitted request until the client has sent all of it. */
+  /** The timer that checks for a stalled client while an admitted request is still arriving. */
   private @Nullable Future<?> stallCheck;
 
   RequestReader(Http2Stream stream, EventLoopCall call, boolean isGzip, int wanted) {
@@ -192,8 +193,8 @@ public final class RequestReader {
   }
 
   /**
-   * Inflates the first message. If the message turns out to be large, it is inflated again after
-   * its admission.
+   * Decompresses the first buffered message. If the message turns out to be large, it is
+   * decompressed again once memory has been reserved for it.
    */
   private @Nullable Bytes inflate() {
     int limit = place == null ? RequestMemoryLimiter.SMALL_BYTES : bytesMax();
@@ -212,16 +213,16 @@ public final class RequestReader {
   }
 
   /**
-   * The peak memory for inflating a message. The result is in memory twice: in pieces, and as a
-   * whole.
+   * Returns the peak memory needed to decompress a message. The result is briefly in memory twice:
+   * once in chunks and once as a single array.
    */
   private long inflatedBytesMax(long length) {
     return 2 * Math.min(length * INFLATION_MAX, bytesMax());
   }
 
   /**
-   * Whether the first message may take {@code heapBytes} of heap. If not, the message waits or has
-   * been refused.
+   * Tries to reserve {@code heapBytes} for the first buffered message. Returns false if the message
+   * must wait or has been refused.
    */
   private boolean admit(long heapBytes) {
     if (login == Login.UNCHECKED) {

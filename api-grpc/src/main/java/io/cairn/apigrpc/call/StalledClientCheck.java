@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts off a client that has stopped reading its response while other calls lack memory.
+ * Cuts off a client that has stopped reading its response, if other calls need the memory.
  *
  * <p>A large response stays in memory until its client has read it. Without this check, a few
  * suspended clients would hold the whole budget of the {@link ResponseMemoryLimiter} as long as
@@ -33,7 +33,7 @@ final class StalledClientCheck implements Runnable {
   private @Nullable Future<?> next;
 
   /**
-   * Begins to check whether {@code client} reads its response.
+   * Starts checking periodically that {@code client} is still reading its response.
    *
    * @param isClientsTurn whether the client must read before more can be sent
    * @param cutOff ends the call, and frees its memory

@@ -7,7 +7,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The codes and messages of every refusal, as etcd 3.7 sends them.
+ * Maps each reason for refusing a request to the gRPC status code and message that etcd 3.7 sends.
  *
  * <p>Clients of every language inspect the messages, and several clients compare them for equality.
  * The messages must therefore match etcd's exactly. For two refusals, etcd sends a different code
@@ -19,7 +19,7 @@ public final class StatusMapping {
 
   private StatusMapping() {}
 
-  /** The status for a refusal of the store. */
+  /** Returns the gRPC status for a request that the store refused with {@code reason}. */
   public static Status of(Reason reason) {
     return switch (reason) {
       case Reason.KeyMissing _ ->
@@ -246,7 +246,7 @@ public final class StatusMapping {
   }
 
   private static String printedByGo(Status status) {
-    // Go writes the name of a code in camel case.
+    // Spell the status code in camel case, as Go does.
     String code =
         switch (status.getCode()) {
           case INVALID_ARGUMENT -> "InvalidArgument";
@@ -273,15 +273,16 @@ public final class StatusMapping {
   }
 
   /**
-   * The status for a watch response that was sent in part, and whose remaining events can no longer
-   * be read from the store.
+   * Returns the status for a partly sent watch response whose remaining events can no longer be
+   * read from the store.
    */
   public static Status watchInterrupted() {
     return Status.UNAVAILABLE.withDescription(
         "cairn: the events were compacted while they were being sent");
   }
 
-  /** The message of a refusal without its code, as {@code StatusResponse.errors} lists it. */
+  /** Returns the error message for {@code reason} without the status code. {@code
+   * StatusResponse.errors} uses this form. */
   public static String textOf(Reason reason) {
     return text(of(reason));
   }
@@ -297,29 +298,29 @@ public final class StatusMapping {
         || reason instanceof Reason.ClientMemoryExhausted;
   }
 
-  /** A refusal for which etcd has no specific code. */
+  /** Returns the status for an error that has no specific code in etcd. */
   static Status unknown(@Nullable String text) {
     return Status.UNKNOWN.withDescription(text);
   }
 
-  /** The request is not a valid message of the method's type. */
+  /** Returns the status for a request that cannot be decoded as the method's request type. */
   static Status malformed(String what) {
     return Status.INTERNAL.withDescription("grpc: error unmarshalling request: " + what);
   }
 
-  /** A request message is larger than the listener accepts. */
+  /** Returns the status for a request message that exceeds the size limit. */
   public static Status messageTooLarge(long bytes, long bytesMax) {
     return Status.RESOURCE_EXHAUSTED.withDescription(
         "grpc: received message larger than max (" + bytes + " vs. " + bytesMax + ")");
   }
 
-  /** A compressed request message is larger than the listener accepts. */
+  /** Returns the status for a request message that exceeds the size limit after decompression. */
   public static Status inflatedMessageTooLarge(int bytesMax) {
     return Status.RESOURCE_EXHAUSTED.withDescription(
         "grpc: received message after decompression larger than max " + bytesMax);
   }
 
-  /** A response is larger than gRPC can frame. */
+  /** Returns the status for a response that is too large for a gRPC message. */
   public static Status replyTooLarge(long bytes) {
     return Status.RESOURCE_EXHAUSTED.withDescription(
         "grpc: trying to send message larger than max ("
@@ -339,12 +340,12 @@ public final class StatusMapping {
     return Status.INTERNAL.withDescription("the call has more than one request");
   }
 
-  /** The server does not have {@code service}. */
+  /** Returns the status for a call to an unknown service. */
   static Status unknownService(String service) {
     return Status.UNIMPLEMENTED.withDescription("unknown service " + service);
   }
 
-  /** The service has no such method. */
+  /** Returns the status for a call to a method that the service does not have. */
   static Status unknownMethod(String service, String method) {
     return Status.UNIMPLEMENTED.withDescription(
         "unknown method " + method + " for service " + service);
@@ -355,24 +356,24 @@ public final class StatusMapping {
     return Status.UNIMPLEMENTED.withDescription("malformed method name: \"" + path + "\"");
   }
 
-  /** An HTTP/2 request is not a gRPC request. */
+  /** Returns the status for a request that does not have a gRPC content type. */
   static Status invalidContentType(String type) {
     return Status.INVALID_ARGUMENT.withDescription(
         "invalid gRPC request content-type \"" + type + "\"");
   }
 
-  /** A call is not a POST. */
+  /** Returns the status for a call whose HTTP method is not POST. */
   static Status invalidHttpMethod(String method) {
     return Status.INTERNAL.withDescription(
         "a gRPC request needs the method POST, not \"" + method + "\"");
   }
 
-  /** The header {@code grpc-timeout} is malformed. */
+  /** Returns the status for a malformed {@code grpc-timeout} header. */
   static Status malformedTimeout(String text) {
     return Status.INTERNAL.withDescription("malformed grpc-timeout: \"" + text + "\"");
   }
 
-  /** The client compresses with something other than gzip. */
+  /** Returns the status for a call that uses a compression format other than gzip. */
   static Status unknownEncoding(String name) {
     return Status.UNIMPLEMENTED.withDescription(
         "grpc: Decompressor is not installed for grpc-encoding \"" + name + "\"");
@@ -383,7 +384,7 @@ public final class StatusMapping {
     return Status.INTERNAL.withDescription("grpc: received unexpected payload format " + format);
   }
 
-  /** The health of an unknown service was requested. */
+  /** Returns the status for a health check of an unknown service. */
   public static Status unknownHealthService() {
     return Status.NOT_FOUND.withDescription("unknown service");
   }

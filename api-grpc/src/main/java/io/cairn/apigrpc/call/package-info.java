@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One gRPC call on an event loop: its headers, messages, deadline and status. This package knows no
- * method of the API. Start reading at {@link io.cairn.apigrpc.call.EventLoopCall}.
+ * Runs gRPC calls on an event loop, and handles their headers, messages, deadlines and statuses.
+ * This package does not depend on any particular API method. Start reading at {@link
+ * io.cairn.apigrpc.call.EventLoopCall}.
  */
 @NullMarked
 package io.cairn.apigrpc.call;

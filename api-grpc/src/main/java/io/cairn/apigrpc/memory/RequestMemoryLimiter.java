@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the bytes of large requests, from the time their first byte reaches the heap until they
- * have a response.
+ * Limits the memory that large requests use. A request counts from the time its first byte reaches
+ * the heap until its response is ready.
  *
  * <p>A large request needs a reservation, called a {@link Place}. The reservation is granted from
  * the budget, or waits in a queue. While the reservation is queued, {@code RequestReader} keeps the
@@ -26,7 +26,8 @@ public final class RequestMemoryLimiter {
   /** The size up to which requests need no reservation. */
   public static final int SMALL_BYTES = 64 * 1024;
 
-  /** The limit of the queue. Each queued request keeps a window of data outside the heap. */
+  /** The maximum number of queued requests. Each queued request holds one flow-control window of
+   * data off-heap. */
   static final int WAITING_MAX = 1024;
 
   private final long capacity;
@@ -36,7 +37,7 @@ public final class RequestMemoryLimiter {
   private long used;
 
   /**
-   * A budget of {@code capacity} bytes.
+   * Creates a limiter with a budget of {@code capacity} bytes.
    *
    * @param stalledMillis see {@code GrpcSettings}
    */
@@ -46,8 +47,8 @@ public final class RequestMemoryLimiter {
   }
 
   /**
-   * The time without progress after which a client loses its reservation, if other requests are
-   * queued.
+   * How long a client may stall before it loses its reservation. The timeout applies only while
+   * other requests are queued.
    */
   public long stalledMillis() {
     return stalledMillis;
@@ -66,14 +67,15 @@ public final class RequestMemoryLimiter {
       this.whenTaken = whenTaken;
     }
 
-    /** Whether the request is admitted. */
+    /** Whether the reservation has been granted. */
     public boolean isTaken() {
       synchronized (RequestMemoryLimiter.this) {
         return taken;
       }
     }
 
-    /** Releases the memory, or leaves the queue. Any thread may call this, any number of times. */
+    /** Releases the memory, or cancels the reservation if it is still queued. Any thread may call
+     * this method, any number of times. */
     public void giveBack() {
       List<Place> next;
       synchronized (RequestMemoryLimiter.this) {
@@ -112,7 +114,7 @@ public final class RequestMemoryLimiter {
     return place;
   }
 
-  /** Whether any request waits. */
+  /** Whether any request is waiting for memory. */
   public synchronized boolean isAwaited() {
     return !waiting.isEmpty();
   }
@@ -126,7 +128,7 @@ public final class RequestMemoryLimiter {
     used += place.bytes;
   }
 
-  /** Removes the requests from the queue that can be admitted now. */
+  /** Dequeues and returns the reservations that can be granted now. */
   private List<Place> nextTaken() {
     List<Place> next = List.of();
     for (Place first = waiting.peek(); first != null && fits(first); first = waiting.peek()) {

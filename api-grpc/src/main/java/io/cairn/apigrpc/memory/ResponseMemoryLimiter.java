@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The store collects a large response on the heap, and the transport takes a complete response
  * into its buffers, however slowly the client reads. A few clients that request large ranges and do
- * not read would otherwise fill the memory of the process. So each call has an account: the store
- * reserves the memory that it collects, and any other large response is reserved before it is
- * encoded. Everything is released when the stream has ended. Bytes are counted once, although for a
+ * not read would otherwise fill the memory of the process. So each call has a reservation, called
+ * an {@link Account}. The store reserves memory while it collects a result. Memory for any other
+ * large response is reserved before the response is encoded. Everything is released when the stream
+ * has ended. Bytes are counted once, although for a
  * moment they are both on the heap and in buffers. Small responses are not counted, because they
  * would be queued after the large ones for no benefit.
  *
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A range in key order is sent in parts and needs no reservation. {@link StreamingSlots}
- *       decides when.
+ * decides when sending starts.
  *   <li>Any other read is aborted, releases its memory, and waits in the queue. The read then
  *       restarts with twice as much memory as it last needed. A read may use twice the budget if no
  *       other read is in flight; a larger read is always refused. A queued read waits as long as
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class ResponseMemoryLimiter {
 
-  /** The size up to which responses are not counted. */
+  /** Responses of up to this size do not count against the memory budget. */
   public static final int SMALL_BYTES = 64 * 1024;
 
   static final int WAITING_MAX = 1024;
@@ -71,19 +72,20 @@ public final class ResponseMemoryLimiter {
   private long shortages;
 
   /**
-   * A budget of {@code capacity} bytes.
+   * Creates a limiter with a budget of {@code capacity} bytes.
    *
    * @param stalledMillis see {@code GrpcSettings}
    */
   public ResponseMemoryLimiter(long capacity, long stalledMillis) {
     this.capacity = capacity;
     this.stalledMillis = stalledMillis;
-    // Each call needs memory for two parts: one part is read while the other is written.
+    // Each call needs memory for two response parts: one is read from the store while the other is
+    // written to the client.
     long atOnce = capacity / (2 * LongRangeResult.PART_BYTES);
     this.streamingSlots = new StreamingSlots(Math.clamp(atOnce, 1, SLOTS_MAX), stalledMillis);
   }
 
-  /** A waiting call. */
+  /** A call that is waiting for memory. */
   private static final class Waiting {
     private final Account account;
     private final long bytes;
@@ -109,7 +111,7 @@ public final class ResponseMemoryLimiter {
     }
   }
 
-  /** The reservation of one call. */
+  /** The memory reservation for one call's response. */
   public final class Account implements AnswerRoom {
     private final EventExecutor loop;
     // Guarded by the limiter.
@@ -171,8 +173,8 @@ public final class ResponseMemoryLimiter {
     @Override
     public CompletionStage<Void> await(long bytesMin) {
       giveBackAll();
-      // Ask for much more, because after a small increase the read would usually run out of memory
-      // again.
+      // Ask for twice the minimum, because after a small increase the read would usually run out of
+      // memory again.
       long wanted = Math.min(2 * bytesMin, SOLE_RESPONSE_FACTOR * capacity);
       Waiting line = new Waiting(this, wanted, true);
       synchronized (ResponseMemoryLimiter.this) {
@@ -199,7 +201,8 @@ public final class ResponseMemoryLimiter {
       return mine.await();
     }
 
-    /** The slot that this call has waited for; null if it has not waited for a slot. */
+    /** Returns the streaming slot that this call has requested, or null if it has not requested
+     * one. */
     public StreamingSlots.@Nullable Slot slot() {
       synchronized (ResponseMemoryLimiter.this) {
         return slot;
@@ -287,14 +290,14 @@ public final class ResponseMemoryLimiter {
     }
   }
 
-  /** The account of a call on {@code loop}. */
+  /** Opens a memory reservation for a call that runs on {@code loop}. */
   public Account open(EventExecutor loop) {
     return new Account(loop);
   }
 
   /**
-   * The time without progress after which a response is discarded if other calls need its memory.
-   * Detection may take 50% longer.
+   * How long a client may stall before its response is discarded, if other calls need the memory.
+   * Detecting the stall may take 50% longer than this.
    */
   public long stalledMillis() {
     return stalledMillis;
@@ -305,7 +308,7 @@ public final class ResponseMemoryLimiter {
     return shortages;
   }
 
-  /** Whether any call waits for memory. */
+  /** Whether any call is waiting for memory. */
   public synchronized boolean isAwaited() {
     return !waiting.isEmpty();
   }
@@ -319,7 +322,7 @@ public final class ResponseMemoryLimiter {
     next.account.spare = next.patient ? next.bytes : 0;
   }
 
-  /** Removes the calls from the queue whose reservations can be granted now. */
+  /** Dequeues and returns the calls whose reservations can be granted now. */
   private List<Waiting> nextGranted() {
     List<Waiting> granted = List.of();
     for (Waiting next = waiting.peek(); next != null && fits(next.bytes); next = waiting.peek()) {

@@ -29,8 +29,8 @@ public final class StreamingSlots {
   private final int atOnce;
 
   /**
-   * The time without progress after which a client is cut off if other calls wait; detection may
-   * take up to twice as long.
+   * How long a client may stall before it is cut off, if other calls are waiting. Detecting the
+   * stall may take up to twice this long.
    */
   private final long stalledMillis;
 
@@ -44,7 +44,7 @@ public final class StreamingSlots {
     this.stalledMillis = stalledMillis;
   }
 
-  /** The slot of one call. */
+  /** One call's permit to send its response in parts. */
   public final class Slot {
     private final EventExecutor loop;
     private final CompletableFuture<Void> begin = new CompletableFuture<>();
@@ -58,7 +58,8 @@ public final class StreamingSlots {
       this.loop = loop;
     }
 
-    /** Completes when the call has a slot. Fails if the queue is full, or when the call ends. */
+    /** Requests a slot. The returned future completes when the slot is granted. It fails if the
+     * queue is full or the call ends first. */
     CompletableFuture<Void> await() {
       synchronized (StreamingSlots.this) {
         if (ended) {
@@ -77,7 +78,8 @@ public final class StreamingSlots {
     }
 
     /**
-     * Called when sending begins. From then on, the client determines how long other calls wait.
+     * Called when sending begins. From then on, a slow client can delay the calls that are waiting
+     * for a slot.
      *
      * @param cutOff ends the call; runs on any event loop
      */
@@ -87,7 +89,7 @@ public final class StreamingSlots {
       }
     }
 
-    /** Called when the client has read a part. */
+    /** Called when the client has read another part of the response. */
     public void progressed() {
       synchronized (StreamingSlots.this) {
         parts++;
@@ -112,7 +114,7 @@ public final class StreamingSlots {
     }
   }
 
-  /** A slot for a call on {@code loop}. */
+  /** Creates a slot, not yet granted, for a call that runs on {@code loop}. */
   Slot open(EventExecutor loop) {
     return new Slot(loop);
   }

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><b>Pieces</b> in the network's buffers. The size of a piece is a share of the free budget,
- *       so that stalled streams always leave memory for the others. {@link #PIECE_BYTES_MIN} is
- *       always allowed, because a stream takes more memory than that in any case.
+ *       so that stalled streams always leave memory for the others. {@link #PIECE_BYTES_MIN} bytes
+ * are always allowed, because the stream's fixed overhead is larger than that anyway.
  *   <li><b>Events</b> of messages that are partly sent. They are slices of the store's memory,
  *       which watchers of the same keys share; a shared array is counted once. When the budget is
  *       exhausted, the streams that have held their events the longest drop those events. These
@@ -47,8 +47,8 @@ public final class WatchMemoryLimiter {
   private static final int SHARES = 256;
 
   /**
-   * How long a stream may keep its events in memory while other streams wait. A client that keeps
-   * reading receives the events in less time.
+   * How long a stream may keep its events in memory while other streams wait. This is long enough
+   * to deliver the events to a client that keeps reading.
    */
   static final long HOLD_MILLIS = 250;
 
@@ -57,8 +57,8 @@ public final class WatchMemoryLimiter {
   private final Ticker ticker;
 
   /**
-   * The bytes of pieces that the operating system has not accepted. Each loop adds and subtracts
-   * the bytes of its own pieces.
+   * The number of output bytes that the operating system has not accepted yet. Each event loop
+   * updates this counter for its own streams.
    */
   private final AtomicLong pieceBytes = new AtomicLong();
 
@@ -72,28 +72,28 @@ public final class WatchMemoryLimiter {
   private long eventBytes;
   private boolean checkScheduled;
 
-  /** A budget of {@code capacity} bytes. */
+  /** Creates a limiter with a budget of {@code capacity} bytes. */
   public WatchMemoryLimiter(long capacity, Ticker ticker) {
     this.pieceBytesMax = capacity / 2;
     this.eventBytesMax = capacity / 2;
     this.ticker = ticker;
   }
 
-  /** The size limit of the next piece of a stream. */
+  /** Returns the maximum number of bytes that a stream may send in its next write. */
   public int nextPieceBytes() {
     long share = (pieceBytesMax - pieceBytes.get()) / SHARES;
     return Math.clamp(share, PIECE_BYTES_MIN, PIECE_BYTES_MAX);
   }
 
   /**
-   * Counts a piece that was passed to the network. A negative number means that the operating
-   * system has accepted the piece.
+   * Adds {@code bytes} to the count of unsent output. The caller passes a positive number when it
+   * writes, and a negative number once the operating system has accepted the write.
    */
   public void addPiece(int bytes) {
     pieceBytes.addAndGet(bytes);
   }
 
-  /** The bytes of unsent pieces. */
+  /** Returns the number of output bytes that the operating system has not accepted yet. */
   long pieceBytes() {
     return pieceBytes.get();
   }
@@ -103,7 +103,7 @@ public final class WatchMemoryLimiter {
     return eventBytes;
   }
 
-  /** The events of one message that does not fit into a piece. */
+  /** The events of a watch message that is too large for a single write. */
   public final class Events {
     private final EventExecutor loop;
     private final long bytes;
@@ -130,7 +130,8 @@ public final class WatchMemoryLimiter {
       }
     }
 
-    /** Waits for memory, and then starts reading the events again on the loop. */
+    /** Waits until memory is available, and then starts rereading the events from the store on the
+     * event loop. */
     public void await() {
       List<Events> granted;
       synchronized (WatchMemoryLimiter.this) {
@@ -140,7 +141,7 @@ public final class WatchMemoryLimiter {
       granted.forEach(Events::grant);
     }
 
-    /** Keeps the events, which have been read again. */
+    /** Puts the events back into memory after they have been reread from the store. */
     public void restore(List<Bytes> again) {
       synchronized (WatchMemoryLimiter.this) {
         if (!released) {
@@ -206,7 +207,8 @@ public final class WatchMemoryLimiter {
   }
 
   /**
-   * Keeps the events of a message on {@code loop}, if there is memory for them.
+   * Keeps a message's events in memory if the budget allows. The message's stream runs on {@code
+   * loop}.
    *
    * @param readAgain rereads dropped events; runs on the loop when memory is available
    */
@@ -220,7 +222,8 @@ public final class WatchMemoryLimiter {
     return events;
   }
 
-  /** Frees memory for {@code runs} and {@code more} bytes, dropping older events if necessary. */
+  /** Tries to free enough memory for the events in {@code runs} plus {@code more} bytes, by
+   * dropping older events. Returns false if that is not possible yet. */
   private boolean makeRoom(List<Bytes> runs, long more) {
     while (eventBytes > 0 && eventBytes + more + missing(runs) > eventBytesMax) {
       if (held.isEmpty()
@@ -233,7 +236,7 @@ public final class WatchMemoryLimiter {
     return true;
   }
 
-  /** The memory that {@code runs} would add. */
+  /** Returns the additional memory needed to hold the events in {@code runs}. */
   private long missing(List<Bytes> runs) {
     long bytes = 0;
     Set<byte[]> counted = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -246,7 +249,8 @@ public final class WatchMemoryLimiter {
   }
 
   /**
-   * Dequeues the streams for which there is memory now, and drops older events to free that memory.
+   * Dequeues the waiting streams that can be given memory now. Older events are dropped if
+   * necessary.
    */
   private List<Events> nextGranted() {
     List<Events> granted = new ArrayList<>();

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The limits on the memory of requests, responses and watch events in flight. This package knows
- * nothing of connections or methods. Start reading at {@link
+ * Limits the memory used by in-flight requests, responses and watch events. This package does not
+ * depend on connections or API methods. Start reading at {@link
  * io.cairn.apigrpc.memory.ResponseMemoryLimiter}.
  */
 @NullMarked

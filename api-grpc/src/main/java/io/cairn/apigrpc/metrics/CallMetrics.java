@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Metrics of clients' calls, under the names that Prometheus' middleware for gRPC uses. */
+/** Metrics for client calls. The metric names match those of the Prometheus gRPC middleware. */
 @ThreadSafe
 public final class CallMetrics implements MetricSource {
   private static final double[] DURATION_BOUNDS = {
     0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10
   };
 
-  /** The streaming methods whose failures etcd counts, with their label values. */
+  /** Maps each streaming method whose failures etcd counts to its metric label value. */
   private static final Map<String, String> STREAMS =
       Map.of(
           "etcdserverpb.Watch/Watch", "watch",
@@ -32,13 +32,13 @@ public final class CallMetrics implements MetricSource {
   private final ClientVersions clients = new ClientVersions();
   private final WatchMetrics watches = new WatchMetrics();
 
-  /** The counters of each method, by its full name. */
+  /** Maps each full method name to that method's counters. */
   private final Map<String, MethodMetrics> methods = new ConcurrentSkipListMap<>();
 
   /**
-   * Counts calls.
+   * Creates the call metrics.
    *
-   * @param withDurations whether their durations are also measured
+   * @param withDurations whether call durations are also measured
    */
   public CallMetrics(boolean withDurations) {
     this.withDurations = withDurations;
@@ -57,12 +57,12 @@ public final class CallMetrics implements MetricSource {
                 traffic));
   }
 
-  /** Counts calls by the API version that clients send. */
+  /** Returns the call counters for each client API version. */
   public ClientVersions clients() {
     return clients;
   }
 
-  /** Measures the output of watch streams. */
+  /** Returns the metrics for watch stream output. */
   public WatchMetrics watches() {
     return watches;
   }

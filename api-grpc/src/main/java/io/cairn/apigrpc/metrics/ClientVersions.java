@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class ClientVersions {
   /**
-   * The maximum number of distinct versions, since clients may send any string. Further versions
-   * count as {@link #OTHER}.
+   * The maximum number of distinct versions to track. The limit is needed because clients may send
+   * any string. Further versions count as {@link #OTHER}.
    */
   private static final int VERSIONS_MAX = 32;
 
@@ -34,7 +34,8 @@ public final class ClientVersions {
   // The array is replaced under the lock and never modified, so calls read it without the lock.
   private volatile Version[] versions = {new Version(UNKNOWN)};
 
-  /** Counts a call of a client that sent {@code version}, or none. */
+  /** Counts a call under the client's API version. {@code version} is null if the client did not
+   * send one. */
   public void count(@Nullable String version, boolean isUnary) {
     Version known = find(version == null ? UNKNOWN : version);
     (isUnary ? known.unary : known.streams).increment();

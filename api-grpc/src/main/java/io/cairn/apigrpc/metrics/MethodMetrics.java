@@ -15,7 +15,8 @@ public final class MethodMetrics {
   final String method;
 
   /**
-   * The call type, as Prometheus' middleware for gRPC names it: {@code unary}, {@code bidi_stream}.
+   * The call type in the spelling of the Prometheus gRPC middleware, such as {@code unary} or
+   * {@code bidi_stream}.
    */
   final String type;
 
@@ -23,16 +24,16 @@ public final class MethodMetrics {
   public final LongAdder received = new LongAdder();
   public final LongAdder sent = new LongAdder();
 
-  /** The completed calls, by status code. */
+  /** The number of completed calls, indexed by status code. */
   final LongAdder[] handled =
       Stream.generate(LongAdder::new).limit(Status.Code.values().length).toArray(LongAdder[]::new);
 
-  /** The durations of calls; null unless they are measured. */
+  /** The histogram of call durations; null if durations are not measured. */
   final @Nullable Histogram durations;
 
   private final ClientTraffic traffic;
 
-  /** The payload bytes of all methods. */
+  /** The payload bytes received and sent, summed over all methods. */
   record ClientTraffic(LongAdder received, LongAdder sent) {}
 
   MethodMetrics(

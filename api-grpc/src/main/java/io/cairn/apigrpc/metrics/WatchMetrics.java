@@ -33,7 +33,7 @@ public final class WatchMetrics {
     private int controlCount;
     private int progressCount;
 
-    /** Starts a turn, in which the stream looks for messages to send. */
+    /** Starts timing one pass in which the stream sends its pending messages. */
     public void begin() {
       begunNanos = System.nanoTime();
     }
@@ -51,7 +51,8 @@ public final class WatchMetrics {
       }
     }
 
-    /** Called when all messages of the turn have been handed to the network. */
+    /** Finishes the timing that {@link #begin} started. Called when the messages have been handed
+     * to the network. */
     public void end() {
       int messages = responseCount + controlCount + progressCount;
       if (messages == 0) {
@@ -76,7 +77,8 @@ public final class WatchMetrics {
     }
   }
 
-  /** The number of events in {@code runs} (V4). */
+  /** Counts the events in {@code runs}. Each run is a slice of consecutive encoded events (rule V4
+   * in {@code EventFormat}). */
   private static int count(List<Bytes> runs) {
     int count = 0;
     for (Bytes run : runs) {
@@ -89,7 +91,7 @@ public final class WatchMetrics {
     return count;
   }
 
-  /** Reports the values. */
+  /** Reports the current metric values to {@code sink}. */
   void collect(MetricSink sink) {
     sink.counter("etcd_debugging_mvcc_events_total", "Events sent to watchers.").add(events.sum());
     sink.histogram(

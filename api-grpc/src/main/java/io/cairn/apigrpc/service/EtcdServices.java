@@ -28,8 +28,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The methods of etcd's services: for each, how to decode the request, which service of the store
- * to call, and how to encode the response.
+ * Defines the methods of etcd's gRPC services. Each definition names a request decoder, the store
+ * operation to call, and a response encoder.
  */
 public final class EtcdServices {
 
@@ -186,7 +186,8 @@ public final class EtcdServices {
         .build();
   }
 
-  /** The methods of Auth differ only in the decoding of their requests. */
+  /** A helper that registers the methods of the Auth service. These methods differ only in how
+   * their requests are decoded. */
   private record AuthTable(ServiceBuilder service, AuthService auth) {
     AuthTable add(String name, UnaryMethod.Decoder<AuthRequest> decoder) {
       var _ = service.unary(name, decoder, auth::execute, AuthMessages::result);

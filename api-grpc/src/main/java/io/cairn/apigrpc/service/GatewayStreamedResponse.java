@@ -14,7 +14,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a range that does not fit into memory to a client of the gateway. Unlike {@link
+ * Sends a range response to a gateway client in parts, because the response does not fit into
+ * memory. Unlike {@link
  * StreamedResponse}, this class does not announce a length. It reads a part only after the previous
  * part has been written.
  */
@@ -25,7 +26,7 @@ final class GatewayStreamedResponse {
   private final LongRangeResult range;
   private final StreamingSlots.@Nullable Slot slot;
 
-  /** The bytes of key-values that have not been read yet. */
+  /** The size in bytes of the key-value pairs that have not been read yet. */
   private long left;
 
   GatewayStreamedResponse(EventLoopCall call, PartedResponseClient client, LongRangeResult range) {
@@ -62,8 +63,8 @@ final class GatewayStreamedResponse {
       return;
     }
     if (left == range.fieldBytes()) {
-      // Send the head only with the first part, so that a failure before then can still be reported
-      // with its own status.
+      // Delay the response header until the first part has been read, so that an earlier failure
+      // can still be reported with the right status.
       client.sendPart(Replies.rangeHead(range), () -> {});
     }
     Reply fields = Replies.rangeFields(kvs);

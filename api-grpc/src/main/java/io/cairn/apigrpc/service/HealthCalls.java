@@ -21,9 +21,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * gRPC's standard health service. As in etcd, it knows only the server as a whole, whose name is
- * empty. The server is serving until it drains. A learner refuses these calls, so that health-based
- * load balancing skips the learner.
+ * gRPC's standard health service. As in etcd, it reports only on the server as a whole, under the
+ * empty service name. The status is {@code SERVING} until the server starts draining. A learner
+ * refuses health checks, so that health-based load balancers skip it.
  */
 final class HealthCalls {
 
@@ -49,12 +49,13 @@ final class HealthCalls {
     };
   }
 
-  /** Fails if this member refuses every call of {@code caller}. */
+  /** Returns {@code SERVING}. The result fails instead if this member would refuse every call from
+   * {@code caller}. */
   private static CompletionStage<ServingStatus> statusOfServer(
       ClusterService cluster, Caller caller) {
     // Health checks ignore credentials, even invalid credentials.
     Caller anonymous = new Caller(null, null, caller.requireLeader(), false, caller.call());
-    // Probe the member with the cheapest call that a learner refuses.
+    // List the members as a probe. This is the cheapest of the calls that a learner refuses.
     return cluster
         .list(anonymous, false)
         .thenApply(members -> ServingStatus.SERVING)

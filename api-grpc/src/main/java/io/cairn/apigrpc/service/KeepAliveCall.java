@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A stream of lease renewals: one response per request, in order.
  *
- * <p>The next request is read only after the client has accepted the response to the previous one,
- * so that no queue is needed. The stream ends when the client half-closes it, or when a request is
+ * <p>The next request is read only after the client has accepted the previous response, so no queue
+ * is needed. The stream ends when the client half-closes it, or when a request is
  * refused.
  */
 final class KeepAliveCall extends EventLoopCall
@@ -27,12 +27,13 @@ final class KeepAliveCall extends EventLoopCall
 
   private final LeaseService.@Nullable Renewals renewals;
 
-  /** Written by the thread that completes the renewal, before the call goes through the queue. */
+  /** The thread that completes the renewal writes the result here before it queues the call on the
+   * event loop. */
   private LeaseService.@Nullable KeptAlive deliveredResponse;
 
   private @Nullable Throwable deliveredRefusal;
 
-  /** Written by the draining thread; read when the loop runs the call next. */
+  /** The draining thread sets this flag. The event loop reads it the next time the call runs. */
   private volatile boolean draining;
 
   private boolean renewing;

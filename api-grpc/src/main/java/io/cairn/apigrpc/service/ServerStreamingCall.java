@@ -17,14 +17,14 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with one request and a response in parts. Each part is requested from the store when the
- * client can accept more data.
+ * A call that has one request and streams its response in parts. Each part is fetched from the
+ * store when the client can accept more data.
  */
 final class ServerStreamingCall<Q, P> extends EventLoopCall {
 
-  /** A response in parts from the store. */
+  /** A response that the store produces one part at a time. */
   interface Source<P> {
-    /** The next part. */
+    /** Fetches the next part of the response. */
     CompletionStage<P> next();
 
     /** Whether {@code part} is the last one. */
@@ -33,11 +33,11 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
     /** Encodes a part. */
     Reply encode(P part);
 
-    /** Discards the rest. */
+    /** Discards the remaining parts of the response. */
     void close();
   }
 
-  /** Opens a response in parts. */
+  /** Starts a store operation whose response is produced in parts. */
   @FunctionalInterface
   interface Opening<Q, P> {
     /** Starts {@code request} for {@code caller}. */
@@ -50,8 +50,8 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
   private final MemoryCharge requestCharge = memory().newCharge();
 
   /**
-   * The charge for a large part that the client has not read. The charge is unused if the store has
-   * reserved memory for the part.
+   * The memory charge for a large response part that the client has not read yet. The charge is
+   * unused if the store has already reserved memory for that part.
    */
   private final MemoryCharge partCharge = memory().newCharge();
 
@@ -60,13 +60,14 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
 
   private @Nullable P part;
 
-  /** Written by the thread that completes the request, before the call goes through the queue. */
+  /** The thread that completes the request writes the result here before it queues the call on the
+   * event loop. */
   private @Nullable Source<P> deliveredSource;
 
   private @Nullable P deliveredPart;
   private @Nullable Throwable deliveredRefusal;
 
-  /** Whether a part has been requested and has not arrived. */
+  /** Whether a response part has been requested from the store and has not arrived yet. */
   private boolean asked;
 
   ServerStreamingCall(

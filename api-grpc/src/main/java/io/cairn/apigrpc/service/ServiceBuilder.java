@@ -20,7 +20,7 @@ import io.grpc.Status;
 /** Collects the methods of one gRPC service. */
 public final class ServiceBuilder {
 
-  /** Creates the object for one call. */
+  /** Creates the {@link EventLoopCall} that handles an incoming call. */
   @FunctionalInterface
   public interface CallFactory {
     /** Begins a call. */
@@ -93,12 +93,13 @@ public final class ServiceBuilder {
   }
 
   private static EventLoopCall began(EventLoopCall call) {
-    // Request two messages only to detect a second request, which is an error.
+    // Ask for two messages although only one is expected, so that a second request can be detected
+    // and rejected.
     call.call.request(2);
     return call;
   }
 
-  /** Adds a method with one request and a response in parts. */
+  /** Adds a method that takes one request and streams its response in parts. */
   <Q, P> ServiceBuilder pulled(
       String name, UnaryMethod.Decoder<Q> decoder, ServerStreamingCall.Opening<Q, P> opening) {
     return add(
@@ -108,7 +109,7 @@ public final class ServiceBuilder {
             began(new ServerStreamingCall<>(decoder, opening, environment, call, headers)));
   }
 
-  /** Adds a method with streams in both directions. */
+  /** Adds a bidirectional streaming method. */
   public ServiceBuilder bidirectional(String name, CallFactory calls) {
     return add(name, MethodType.BIDI_STREAMING, calls);
   }
@@ -135,7 +136,7 @@ public final class ServiceBuilder {
     return this;
   }
 
-  /** The service with all its methods. */
+  /** Builds the service definition from the methods that have been added. */
   public ServerServiceDefinition build() {
     return definition.build();
   }

@@ -23,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * is being written. The message therefore takes the memory of two parts, however large it is and
  * however slowly the client reads.
  *
- * <p>A part may fail after the message has begun: compaction may have removed its revision, or the
- * engine is damaged. If the trailers came in the middle of a message, clients would only report a
- * broken stream. So the rest of the announced length is filled with a field that is unknown in
- * every version of the message. Clients then get the status with the reason.
+ * <p>Reading a part may fail after the message has begun, because the revision has been compacted
+ * or the engine is damaged. If the trailers came in the middle of a message, clients would only
+ * report a
+ * broken stream. So the rest of the announced length is padded with a filler field, whose number no
+ * version of the message uses. Clients then get the status with the reason.
  */
 @OnLane("event loop of the connection")
 final class StreamedResponse {
@@ -39,18 +40,19 @@ final class StreamedResponse {
   private final Reply tail;
 
   /**
-   * The tag of the filler, which is a bytes field with number 15. The field's length is always
+   * The protobuf tag of the filler field that pads an interrupted response. The filler is a bytes
+   * field with number 15. The field's length is always
    * encoded in {@link #FILLER_HEAD} - 1 bytes.
    */
   private static final int FILLER_TAG = 15 << 3 | 2;
 
   private static final int FILLER_HEAD = 6;
 
-  /** The content of the filler; shared by all calls. */
+  /** The zero bytes that pad an interrupted response. All calls share this buffer. */
   private static final ByteBuf ZEROS =
       Unpooled.unreleasableBuffer(Unpooled.wrappedBuffer(new byte[64 << 10]).asReadOnly());
 
-  /** The bytes of key-values that have not been written yet. */
+  /** The size in bytes of the key-value pairs that have not been written yet. */
   private long left;
 
   /**
@@ -138,7 +140,7 @@ final class StreamedResponse {
     writeNext();
   }
 
-  /** Writes a piece of the filler, in place of the parts that cannot be read. */
+  /** Writes the next chunk of padding, which replaces the data that could not be read. */
   private void writeFiller() {
     int bytes = (int) Math.min(fill, ZEROS.capacity());
     fill -= bytes;
@@ -148,7 +150,8 @@ final class StreamedResponse {
         .write(ZEROS.slice(0, bytes), isTaken -> call.run(() -> written(isTaken, fill == 0)));
   }
 
-  /** Writes the part that has arrived, unless the previous one is still being written. */
+  /** Writes the response part that has arrived from the store, unless the previous part is still
+   * being written. */
   private void writeNext() {
     if (writing || call.isClosed()) {
       return;
@@ -221,7 +224,7 @@ final class StreamedResponse {
     }
   }
 
-  /** Ends the call, because its client does not read and other calls are waiting. */
+  /** Aborts the call because its client has stopped reading and other calls are waiting. */
   private void cutOff() {
     if (call.isClosed()) {
       call.account().end();

@@ -39,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 final class UnaryCall<Q, R> extends EventLoopCall
     implements BiConsumer<@Nullable R, @Nullable Throwable> {
 
-  /** The memory for the futures and queue entries of a request in the store. */
+  /** The memory overhead of a request that is pending in the store, including its futures and queue
+   * entries. */
   private static final int PENDING_BYTES = 512;
 
   /**
@@ -49,8 +50,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
   private static final int COVERED_BYTES = 256;
 
   /**
-   * The number of copies of a request that waits for a lock or an election. Its name and value are
-   * kept in the request, in its keys and in its ranges.
+   * The number of in-memory copies of a waiting lock or election request. The name and value are
+   * held by the request itself and by the keys and ranges derived from it.
    */
   private static final int WAITING_COPIES = 4;
 
@@ -59,7 +60,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
   /** Whether the call may wait indefinitely for its response, as a lock request does. */
   private final boolean isWaiting;
 
-  /** The memory charge for the request; null while the charge for the stream covers the request. */
+  /** The memory charge for the request; null as long as the stream's own charge is large enough to
+   * cover the request. */
   private @Nullable MemoryCharge charge;
 
   private long requestBytes;
@@ -76,7 +78,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
   private boolean asked;
 
   /**
-   * Written once by the thread that completes the response, before the call goes through the queue.
+   * The thread that completes the response writes the result here once, before it queues the call
+   * on the event loop.
    */
   private @Nullable R result;
 
@@ -101,8 +104,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   @Override
   public boolean hold(RequestMemoryLimiter.Place theOneRequest) {
-    // A waiting call must not keep a reservation, because that would block the large requests of
-    // all other clients.
+    // A call that may wait indefinitely must not keep its memory reservation, because that would
+    // block the large requests of all other clients.
     if (place != null || isWaiting) {
       return false;
     }
@@ -230,8 +233,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
   }
 
   /**
-   * Continues after the wait for memory. {@code none} is the failure of the wait, or null if the
-   * memory was granted.
+   * Continues the call after it has waited for memory. The argument is null if the memory was
+   * granted, and otherwise the reason for the failure.
    */
   private void resume(@Nullable Throwable none) {
     Reply reply = large;
@@ -262,12 +265,13 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   @Override
   public void onReady() {
-    // The single message is sent whether the client is ready or not.
+    // There is nothing to do here. The single response is sent whether or not the client is ready.
   }
 
   @Override
   public void release() {
-    // The store learns through Caller.Call that the client no longer waits.
+    // The store needs no explicit cancellation. It learns through Caller.Call that the client has
+    // stopped waiting.
     StreamedResponse parts = inParts;
     if (parts != null) {
       parts.release();

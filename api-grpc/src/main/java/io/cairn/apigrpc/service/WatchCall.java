@@ -28,7 +28,8 @@ final class WatchCall extends WatchStreamCall implements WatchOutput.Source {
   private final WatchOutput output;
   private final WatchMetrics.StreamTimes times;
 
-  /** The number of requests handled so far. For each of them, one more request may be read. */
+  /** The number of handled requests. Each handled request allows one more request to be read from
+   * the client. */
   private int requestsTaken;
 
   WatchCall(

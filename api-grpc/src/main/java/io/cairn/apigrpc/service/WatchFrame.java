@@ -13,14 +13,15 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A message of a watch stream as it is sent: gRPC's prefix, a few fields, and the events. This
+ * The wire form of a watch message, which consists of the gRPC prefix, a few leading fields, and
+ * the events. This
  * object tracks how much of the message has been written. It does not hold the events, because they
  * may be dropped from memory meanwhile.
  */
 @OnLane("event loop of the connection")
 final class WatchFrame {
 
-  /** The bytes of the message before its events. */
+  /** The encoded bytes that precede the events in the message. */
   private final byte[] head;
 
   private final long eventBytes;
@@ -33,12 +34,12 @@ final class WatchFrame {
     ByteBuffer.wrap(head).put((byte) 0).putInt((int) messageBytes()).put(fields);
   }
 
-  /** The length of the message, which gRPC bounds by 2 GiB. */
+  /** Returns the length of the message. gRPC limits this length to 2 GiB. */
   long messageBytes() {
     return head.length - MessageBuffer.PREFIX_BYTES + eventBytes;
   }
 
-  /** The length of its events. */
+  /** Returns the total size of the message's events in bytes. */
   long eventBytes() {
     return eventBytes;
   }

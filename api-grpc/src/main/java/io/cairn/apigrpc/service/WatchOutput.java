@@ -14,7 +14,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the messages of one watch stream, one piece after the other.
+ * Sends the messages of one watch stream. The output is written in size-limited buffers, called
+ * pieces, one at a time.
  *
  * <p>For a client that does not read, only one small piece is buffered, together with its position
  * in the message. {@link WatchMemoryLimiter} decides how long the events of that message stay in
@@ -25,13 +26,14 @@ final class WatchOutput {
 
   /** The call that sends the messages. */
   interface Source {
-    /** Reads the events of the latest message again. */
+    /** Rereads the latest message's events from the store. */
     CompletionStage<List<Bytes>> readAgain();
 
     /** Continues writing when the stream accepts more output. */
     void resume();
 
-    /** Counts a message of this size when sending begins. */
+    /** Records a message of {@code bytes} bytes in the metrics. Called when the message starts to
+     * be sent. */
     void countSent(long bytes);
   }
 
@@ -40,15 +42,15 @@ final class WatchOutput {
   private final WatchMemoryLimiter limiter;
   private final EventExecutor loop;
 
-  /** The piece that is being filled, and its size limit. */
+  /** The output buffer that is being filled. {@code pieceBytesMax} is its size limit. */
   private @Nullable ByteBuf piece;
 
   private int pieceBytesMax;
 
-  /** Whether the operating system has yet to accept the last piece. */
+  /** Whether the previous write is still waiting for the operating system to accept it. */
   private boolean writing;
 
-  /** The message that did not fit into the last piece. */
+  /** The partly written message that did not fit into the previous output buffer, or null. */
   private @Nullable WatchFrame rest;
 
   private WatchMemoryLimiter.@Nullable Events events;
@@ -62,21 +64,23 @@ final class WatchOutput {
     this.loop = loop;
   }
 
-  /** Whether the client has part of a message and cannot get the rest. */
+  /** Whether a message has been partly sent to the client and can no longer be completed. */
   boolean isBroken() {
     return broken;
   }
 
-  /** Whether the client has part of a message. */
+  /** Whether a message has been only partly written to the client. */
   boolean isWithinMessage() {
     return rest != null;
   }
 
   /**
-   * Begins a piece with the rest of the latest message. The caller must finish the piece with
+   * Starts a new output buffer, and continues any partly written message in it. The caller must
+   * send the buffer with
    * {@link #flush}.
    *
-   * @return false if nothing can be written now; the source is called when that changes
+   * @return false if nothing can be written now; {@link Source#resume} is called once writing is
+   * possible again
    */
   boolean begin() {
     if (writing || reading) {
@@ -103,7 +107,7 @@ final class WatchOutput {
     return true;
   }
 
-  /** Whether the piece has space for another message, or at least for the beginning of one. */
+  /** Whether the output buffer has space for at least the beginning of another message. */
   boolean hasRoom() {
     return rest == null && (piece == null || piece.readableBytes() < pieceBytesMax);
   }
@@ -138,7 +142,7 @@ final class WatchOutput {
     frame.writeTo(target, pieceBytesMax, runs);
   }
 
-  /** Passes the piece to the network. */
+  /** Writes the current output buffer to the network. */
   void flush() {
     ByteBuf filled = piece;
     if (filled == null) {

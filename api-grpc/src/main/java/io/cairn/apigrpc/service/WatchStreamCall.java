@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.EndlessCall {
 
-  /** Null if the store has refused the stream. In that case the call has ended. */
+  /** The store's watch stream. It is null if the store refused to open the stream, in which case
+   * the call has ended. */
   private @Nullable WatchStream stream;
 
   /**
@@ -35,7 +36,7 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
    */
   private final AtomicBoolean queued = new AtomicBoolean();
 
-  /** Written by the draining thread, read by the loop after the call went through the queue. */
+  /** The draining thread sets this flag and queues the call. The event loop then reads the flag. */
   private volatile boolean draining;
 
   WatchStreamCall(CallEnvironment environment, ServerCall<Bytes, Reply> call, Metadata headers) {
@@ -54,18 +55,19 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
     return true;
   }
 
-  /** Sends the messages of {@code watchers} that can be sent now. */
+  /** Sends as many pending messages from {@code watchers} as the client can accept now. */
   abstract void sendMessages(WatchStream watchers);
 
   /** Called after each request that has been passed to the store. */
   abstract void requestTaken();
 
-  /** Whether the client has received only a part of a message, so that the call must not end. */
+  /** Whether a message has been only partly written to the client. The call must not end in that
+   * state. */
   boolean isWithinMessage() {
     return false;
   }
 
-  /** Makes the loop run the call. Any thread. */
+  /** Schedules the call to run on its event loop. Any thread may call this method. */
   public final void resume() {
     if (!queued.get() && queued.compareAndSet(false, true)) {
       loop.add(this);
@@ -89,7 +91,7 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
       case WatchCommand.Cancel cancel -> watchers.cancel(cancel.watchId());
       case WatchCommand.Progress _ -> watchers.requestProgress();
       case WatchCommand.Nothing _ -> {
-        // Ignored, as in etcd.
+        // An unknown request is ignored, as in etcd.
       }
     }
     requestTaken();
@@ -137,7 +139,7 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
     }
   }
 
-  /** The stream of a call that has been opened. */
+  /** Returns the store's watch stream. {@link #open} must have succeeded. */
   final WatchStream stream() {
     WatchStream watchers = stream;
     if (watchers == null) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The methods of etcd's API. Each decodes its requests, calls the store and writes the responses.
- * This package knows nothing of listeners. Start reading at {@link
+ * This package does not depend on listeners. Start reading at {@link
  * io.cairn.apigrpc.service.EtcdServices}.
  */
 @NullMarked

@@ -19,8 +19,8 @@ import io.cairn.spi.store.StoreException;
 public final class ClusterMessages {
 
   /**
-   * The size limit of a request with peer URLs. Each URL takes at least 40 bytes once it is
-   * decoded.
+   * The size limit for a request that contains peer URLs. The limit is low because even a short URL
+   * takes at least 40 bytes of memory once decoded.
    */
   private static final int URLS_BYTES_MAX = 64 * 1024;
 
@@ -31,7 +31,7 @@ public final class ClusterMessages {
     return GeneratedMessages.parse(MemberAddRequest.parser(), limited(message));
   }
 
-  /** Reads a {@code MemberRemoveRequest}: the member's id. */
+  /** Reads a {@code MemberRemoveRequest} and returns the member ID. */
   public static Long remove(Bytes message) {
     return GeneratedMessages.parse(MemberRemoveRequest.parser(), message).getID();
   }
@@ -41,12 +41,12 @@ public final class ClusterMessages {
     return GeneratedMessages.parse(MemberUpdateRequest.parser(), limited(message));
   }
 
-  /** Reads a {@code MemberPromoteRequest}: the member's id. */
+  /** Reads a {@code MemberPromoteRequest} and returns the member ID. */
   public static Long promote(Bytes message) {
     return GeneratedMessages.parse(MemberPromoteRequest.parser(), message).getID();
   }
 
-  /** Reads a {@code MemberListRequest}: whether the list must be up to date. */
+  /** Reads a {@code MemberListRequest} and returns whether it asks for a linearizable read. */
   public static Boolean list(Bytes message) {
     return GeneratedMessages.parse(MemberListRequest.parser(), message).getLinearizable();
   }

@@ -28,10 +28,11 @@ import org.jspecify.annotations.Nullable;
 public final class CoordinationMessages {
   private CoordinationMessages() {}
 
-  /** A request for a lock, or for leadership with a first value. */
+  /** A request to acquire a lock or to campaign in an election. For an election, {@code value} is
+   * the leader's initial value. */
   public record Contention(Bytes name, long lease, Bytes value) {}
 
-  /** A request of a leader. */
+  /** A proclaim or resign request from the leader of an election. */
   public record LeaderAction(@Nullable Term term, Bytes value) {}
 
   /** Reads a {@code LockRequest}. */
@@ -49,7 +50,7 @@ public final class CoordinationMessages {
             .build());
   }
 
-  /** Reads an {@code UnlockRequest}: the lock's key. */
+  /** Reads an {@code UnlockRequest} and returns the lock's key. */
   public static Bytes unlock(Bytes message) {
     return slice(parse(UnlockRequest.parser(), message).getKey());
   }
@@ -99,7 +100,7 @@ public final class CoordinationMessages {
     return new Term(slice(key.getName()), slice(key.getKey()), key.getRev(), key.getLease());
   }
 
-  /** Reads a {@code LeaderRequest}: the election's name. */
+  /** Reads a {@code LeaderRequest} and returns the election's name. */
   public static Bytes leader(Bytes message) {
     return slice(parse(LeaderRequest.parser(), message).getName());
   }

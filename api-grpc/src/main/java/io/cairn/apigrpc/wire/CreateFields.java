@@ -43,7 +43,7 @@ final class CreateFields {
     }
   }
 
-  /** Filters with other numbers are ignored, as in etcd. */
+  /** Enables the event filter with this number. Unknown filters are ignored, as in etcd. */
   private void filter(int number) {
     noPut |= number == NOPUT;
     noDelete |= number == NODELETE;

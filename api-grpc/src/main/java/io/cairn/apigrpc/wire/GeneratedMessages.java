@@ -20,8 +20,8 @@ final class GeneratedMessages {
   private GeneratedMessages() {}
 
   /**
-   * Reads a message. Unknown fields are skipped, because each would otherwise become several
-   * objects.
+   * Parses a message. Unknown fields are discarded, because keeping them would allocate several
+   * objects per field.
    */
   static <T extends Message> T parse(Parser<T> parser, Bytes message) {
     try {
@@ -37,7 +37,7 @@ final class GeneratedMessages {
     return Reply.of(message.toByteArray());
   }
 
-  /** The header as a generated message. */
+  /** Converts the store's response header to the generated protobuf class. */
   static ResponseHeader header(io.cairn.spi.store.ResponseHeader header) {
     return ResponseHeader.newBuilder()
         .setClusterId(header.clusterId())
@@ -52,7 +52,7 @@ final class GeneratedMessages {
     return UnsafeByteOperations.unsafeWrap(slice.array(), slice.offset(), slice.length());
   }
 
-  /** A slice with the bytes of a field. */
+  /** Copies the bytes of a protobuf field into a slice. */
   static Bytes slice(ByteString field) {
     return Bytes.of(field.toByteArray());
   }

@@ -14,7 +14,7 @@ public final class HealthMessages {
 
   private HealthMessages() {}
 
-  /** Reads a {@code HealthCheckRequest}: the name of the service. */
+  /** Reads a {@code HealthCheckRequest} and returns the service name. */
   public static String service(Bytes message) {
     return GeneratedMessages.parse(HealthCheckRequest.parser(), message).getService();
   }
@@ -26,8 +26,8 @@ public final class HealthMessages {
 
   /**
    * Writes a {@code HealthListResponse}, for which grpc-java has no class. The response is a map
-   * from the names of services to their {@code HealthCheckResponse}. The server as a whole has the
-   * empty name.
+   * from the names of services to their {@code HealthCheckResponse}. The empty service name stands
+   * for the server as a whole.
    */
   public static Reply statuses(ServingStatus whole) {
     HealthCheckResponse status = HealthCheckResponse.newBuilder().setStatus(whole).build();

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvRequests {
 
-  /** The memory for the objects of one comparison or operation, and of its result. */
+  /** The memory overhead of one comparison or operation in a transaction, including its result. */
   private static final int ELEMENT_BYTES = 192;
 
   private KvRequests() {}
@@ -61,7 +61,7 @@ public final class KvRequests {
     return fields.request();
   }
 
-  /** The memory that a decoded transaction takes in addition to its message. */
+  /** Returns the memory that a decoded transaction uses in addition to its encoded bytes. */
   public static long decodedBytes(TxnRequest txn) {
     return (long) ELEMENT_BYTES * txn.compares().size()
         + decodedBytes(txn.success())
@@ -262,8 +262,8 @@ public final class KvRequests {
     }
 
     /**
-     * Most lists have one element or none, so a growable list is created only for the second
-     * element.
+     * Returns {@code list} with {@code element} appended. Most lists have at most one element, so a
+     * growable list is created only when a second element is added.
      */
     private <T> List<T> with(List<T> list, T element) {
       limit.count();

@@ -25,7 +25,7 @@ public final class LeaseMessages {
     return GeneratedMessages.parse(LeaseGrantRequest.parser(), message);
   }
 
-  /** Reads a {@code LeaseRevokeRequest}: the lease's id. */
+  /** Reads a {@code LeaseRevokeRequest} and returns the lease ID. */
   public static Long revoke(Bytes message) {
     return GeneratedMessages.parse(LeaseRevokeRequest.parser(), message).getID();
   }
@@ -40,7 +40,7 @@ public final class LeaseMessages {
     return GeneratedMessages.parse(LeaseLeasesRequest.parser(), message);
   }
 
-  /** Reads a {@code LeaseKeepAliveRequest}: the lease's id. */
+  /** Reads a {@code LeaseKeepAliveRequest} and returns the lease ID. */
   public static long keepAlive(Bytes message) {
     ProtoReader in = new ProtoReader(message);
     long id = 0;

@@ -35,10 +35,10 @@ public final class MaintenanceMessages {
 
   private MaintenanceMessages() {}
 
-  /** A request about alarms. */
+  /** A decoded {@code AlarmRequest}. */
   public record AlarmQuestion(Alarm.Action action, Alarm alarm) {}
 
-  /** A request about downgrades. */
+  /** A decoded {@code DowngradeRequest}. */
   public record DowngradeQuestion(DowngradeAction action, String version) {}
 
   /** Reads an {@code AlarmRequest}. */
@@ -76,7 +76,7 @@ public final class MaintenanceMessages {
     return GeneratedMessages.parse(HashRequest.parser(), message);
   }
 
-  /** Reads a {@code HashKVRequest}: the revision. */
+  /** Reads a {@code HashKVRequest} and returns the revision. */
   public static Long hashKv(Bytes message) {
     return GeneratedMessages.parse(HashKVRequest.parser(), message).getRevision();
   }
@@ -86,7 +86,8 @@ public final class MaintenanceMessages {
     return GeneratedMessages.parse(SnapshotRequest.parser(), message);
   }
 
-  /** Reads a {@code MoveLeaderRequest}: the id of the next leader. */
+  /** Reads a {@code MoveLeaderRequest} and returns the ID of the member that should become leader.
+   */
   public static Long moveLeader(Bytes message) {
     return GeneratedMessages.parse(MoveLeaderRequest.parser(), message).getTargetID();
   }

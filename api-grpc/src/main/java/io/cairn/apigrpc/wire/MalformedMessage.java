@@ -11,7 +11,7 @@ public final class MalformedMessage extends RuntimeException {
 
   private final String what;
 
-  /** The message describes the problem. */
+  /** Creates the exception. {@code what} describes the problem. */
   public MalformedMessage(String what) {
     super(what, null, false, false);
     this.what = what;

@@ -14,12 +14,14 @@ import io.cairn.spi.store.Bytes;
  * <p>The usual loop is {@code for (int tag = in.tag(); tag != 0; tag = in.tag())} with a switch
  * over the tags of the known fields and {@link #skip} for all others.
  *
- * <p><b>Failure.</b> Every method throws {@link MalformedMessage}. <b>Threads.</b> One at a time.
+ * <p><b>Failure.</b> Every method throws {@link MalformedMessage}. <b>Threads.</b> Only one thread
+ * may use a reader at a time.
  */
 public final class ProtoReader {
 
   /**
-   * The default of {@code --max-txn-ops} lets transactions nest 128 deep. Each transaction adds two
+   * The maximum nesting depth of messages. The default value of {@code --max-txn-ops} lets
+   * transactions nest 128 deep. Each transaction adds two
    * levels of nested messages, and the operations of the innermost transaction add two more.
    */
   static final int DEPTH_MAX = 2 * 128 + 2;
@@ -38,7 +40,7 @@ public final class ProtoReader {
   private int at;
   private int depth;
 
-  /** A reader before the first field of {@code message}. */
+  /** Creates a reader that is positioned before the first field of {@code message}. */
   public ProtoReader(Bytes message) {
     this(message, 0);
   }
@@ -54,7 +56,8 @@ public final class ProtoReader {
     this.depth = depth;
   }
 
-  /** Reads the next field's tag (number times eight plus wire type); 0 at the message's end. */
+  /** Reads the next field's tag, which is the field number times eight plus the wire type. Returns
+   * 0 at the end of the message. */
   public int tag() {
     if (at == limit) {
       return 0;
@@ -85,7 +88,7 @@ public final class ProtoReader {
     throw new MalformedMessage(NUMBER_TOO_LONG);
   }
 
-  /** Reads a varint and keeps its lower 32 bits, as for enumerations. */
+  /** Reads a varint and truncates it to 32 bits. Enum fields are read this way. */
   public int int32() {
     if (at < limit && array[at] >= 0) {
       return array[at++];
@@ -98,7 +101,7 @@ public final class ProtoReader {
     return int64() != 0;
   }
 
-  /** Reads a byte field, sharing the array. */
+  /** Reads a bytes field without copying it. The result shares the message's array. */
   public Bytes bytes() {
     int length = length();
     Bytes field = Bytes.of(array, at, length);

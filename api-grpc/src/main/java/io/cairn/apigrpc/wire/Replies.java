@@ -25,10 +25,10 @@ import java.util.function.Function;
  */
 public final class Replies {
 
-  /** The initial size for a header and a few small fields. */
+  /** The initial buffer size, which is enough for a header and a few small fields. */
   private static final int SMALL = 64;
 
-  /** The usual size of the tag and length before a key-value. */
+  /** The typical size of the tag and length that precede each key-value pair. */
   private static final int PER_SLICE = 4;
 
   private Replies() {}
@@ -40,7 +40,7 @@ public final class Replies {
     return out;
   }
 
-  /** Writes a {@code RangeResponse} that is complete in memory. */
+  /** Writes a {@code RangeResponse}. The whole result must be in memory. */
   public static Reply anyRangeResponse(RangeAnswer response) {
     return switch (response) {
       case RangeResult gathered -> range(gathered);
@@ -49,21 +49,22 @@ public final class Replies {
     };
   }
 
-  /** Writes the fields before the key-values of a {@code RangeResponse}. */
+  /** Writes the {@code RangeResponse} fields that precede the key-value pairs. */
   public static Reply rangeHead(RangeAnswer response) {
     Reply out = new Reply(SMALL);
     header(out, response.header());
     return out;
   }
 
-  /** Writes some key-values of a {@code RangeResponse}, as whole fields. */
+  /** Writes a batch of key-value pairs for a {@code RangeResponse}, each with its tag and length.
+   */
   public static Reply rangeFields(List<Bytes> kvs) {
     Reply out = new Reply(PER_SLICE * kvs.size());
     messages(out, 0x12, kvs);
     return out;
   }
 
-  /** Writes the fields after the key-values of a {@code RangeResponse}. */
+  /** Writes the {@code RangeResponse} fields that follow the key-value pairs. */
   public static Reply rangeTail(RangeAnswer response) {
     Reply out = new Reply(SMALL);
     putTail(out, response);
@@ -112,7 +113,8 @@ public final class Replies {
   }
 
   /**
-   * Writes the fields before the events of a {@code WatchResponse}; the events are already encoded,
+   * Writes the {@code WatchResponse} fields that precede the events. The events are already
+   * encoded,
    * and are sent unchanged.
    *
    * @param reasons returns the message that explains why a watcher could not be created, or has
@@ -124,7 +126,8 @@ public final class Replies {
     return out;
   }
 
-  /** Writes a complete {@code WatchResponse}; {@code reasons} as for {@link #watchHead}. */
+  /** Writes a complete {@code WatchResponse}. See {@link #watchHead} for the meaning of {@code
+   * reasons}. */
   public static Reply watch(WatchMessage message, Function<Reason, String> reasons) {
     Reply out = new Reply(SMALL);
     if (message instanceof WatchMessage.Events events) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * without a separate pass. Slices are referenced, not copied; only the framing goes to a small
  * array, which is filled from its end.
  *
- * <p><b>Threads.</b> One at a time.
+ * <p><b>Threads.</b> Only one thread may use a reply at a time.
  */
 public final class Reply {
 
@@ -49,7 +49,7 @@ public final class Reply {
 
   private static final int[] NONE = {};
 
-  /** An empty message, with room for {@code expectedFraming} bytes before its array must grow. */
+  /** Creates an empty message with an initial capacity of {@code expectedFraming} framing bytes. */
   public Reply(int expectedFraming) {
     this.own = new byte[expectedFraming];
     this.head = expectedFraming;
@@ -59,7 +59,7 @@ public final class Reply {
     this.own = message;
   }
 
-  /** A reply from an encoded message. */
+  /** Wraps a message that is already encoded. */
   public static Reply of(byte[] message) {
     return new Reply(message);
   }
@@ -108,7 +108,7 @@ public final class Reply {
     }
   }
 
-  /** Prepends complete encoded fields. */
+  /** Prepends fields that are already encoded, including their tags. */
   public void raw(Bytes fields) {
     int length = fields.length();
     if (length <= COPY_MAX) {
@@ -121,8 +121,8 @@ public final class Reply {
   }
 
   /**
-   * Prepends the tag and length of a nested message whose content began when {@link #size} was
-   * {@code end}.
+   * Prepends the tag and length of a nested message. {@code end} is the value that {@link #size}
+   * returned before the nested message's content was written.
    */
   public void message(int tag, long end) {
     reserve(15);
@@ -130,7 +130,7 @@ public final class Reply {
     putTag(tag);
   }
 
-  /** Allocates the arrays for {@code count} slices at once. */
+  /** Preallocates capacity for {@code count} more slices. */
   public void expectSlices(int count) {
     int wanted = sliceCount + count;
     if (slices == null) {
@@ -179,7 +179,7 @@ public final class Reply {
     }
   }
 
-  /** Copies the whole message to {@code target}, each byte once. */
+  /** Copies the whole message to {@code target} without an intermediate buffer. */
   public void writeTo(ByteBuf target) {
     int at = head;
     @Nullable Bytes[] all = slices;
@@ -201,7 +201,7 @@ public final class Reply {
     }
   }
 
-  /** The message in one array. */
+  /** Copies the whole message into a new array. */
   public byte[] toByteArray() {
     byte[] message = new byte[Math.toIntExact(size())];
     writeTo(Unpooled.wrappedBuffer(message).clear());

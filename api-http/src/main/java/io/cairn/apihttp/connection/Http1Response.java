@@ -161,7 +161,7 @@ final class Http1Response implements SocketSink {
   }
 
   private void writeContent(ByteBuf content) {
-    // Null once the connection has closed.
+    // The encoder's context is null once the connection has closed.
     ChannelHandlerContext pastEncoder = context.pipeline().context(HttpResponseEncoder.class);
     while (pastEncoder != null && content.isReadable()) {
       int bytes = Math.min(HttpResponder.PIECE_BYTES, content.readableBytes());

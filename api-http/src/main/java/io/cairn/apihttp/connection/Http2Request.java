@@ -44,14 +44,17 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   private static final HeaderBlock CONTINUE =
       HeaderBlock.of(List.of(new HeaderField(":status", "100")));
 
-  /** The headers that only HTTP/1.1 may have (RFC 9113, 8.2.2). */
+  /** The headers that are allowed in HTTP/1.1 but forbidden in HTTP/2 (RFC 9113, 8.2.2). */
   private static final Set<String> OF_HTTP1 =
       Set.of("connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade");
 
   private final Http2Stream stream;
   private final ServedRequest served;
 
-  /** The memory charge for queued output. The stream's own charge covers the first piece. */
+  /**
+   * The memory charge for queued output. The stream's own charge covers the first {@link
+   * HttpResponder#PIECE_BYTES} bytes of each write.
+   */
   private final MemoryCharge unsent;
 
   /** The content length that the client has announced, or -1 if the length is unknown. */
@@ -68,7 +71,7 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
     this.unsent = served.response().newCharge();
   }
 
-  /** Begins to serve the request that {@code fields} open. */
+  /** Starts serving the request whose headers are {@code fields}. */
   public static void open(
       Channel channel, Http2Stream stream, List<HeaderField> fields, HttpRouter router) {
     HttpRequest request = requestOf(fields);
@@ -84,7 +87,8 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
     opened.served.begin();
   }
 
-  /** Null if the request is malformed (RFC 9113, 8.1.1). */
+  /** Converts HTTP/2 header fields to a request. Returns null if the request is malformed (RFC
+   * 9113, 8.1.1). */
   private static @Nullable HttpRequest requestOf(List<HeaderField> fields) {
     String method = HeaderField.find(fields, ":method");
     String path = HeaderField.find(fields, ":path");
@@ -132,15 +136,15 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   }
 
   /**
-   * Defers the event, because the stream calls this method while it writes the frames of its
-   * connection.
+   * Notifies the endpoint in a separate task, because this method is called while the connection is
+   * writing frames.
    */
   @Override
   public void writable() {
     served.response().execute(served::writable);
   }
 
-  /** Notifies the endpoint in a separate task, because the endpoint may still be on the stack. */
+  /** Notifies the endpoint in a separate task, to avoid a reentrant call into the endpoint. */
   @Override
   public void closed(boolean isComplete) {
     served.response().execute(isComplete ? served::completed : served::cancelled);

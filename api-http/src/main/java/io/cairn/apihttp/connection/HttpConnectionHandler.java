@@ -78,13 +78,14 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
   private final HttpRouter router;
   private final SocketOutput output;
 
-  /** The input that has arrived after the request in flight. */
+  /** Pipelined input that waits until the current request has been served. */
   private final ArrayDeque<HttpObject> pipelined = new ArrayDeque<>();
 
   private final MemoryCharge pipelinedCharge;
   private State state = State.IDLE;
 
-  /** Null unless the state is receiving or responding. */
+  /** The request that is being served; null unless the state is {@code RECEIVING} or {@code
+   * RESPONDING}. */
   private @Nullable InFlight inFlight;
 
   /** Whether the client has closed its sending side, which it may do in any state. */
@@ -96,7 +97,7 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     this.pipelinedCharge = ConnectionMemory.of(channel).newCharge();
   }
 
-  /** All handlers of an HTTP/1.1 connection, in the order of its pipeline. */
+  /** Creates all handlers for an HTTP/1.1 connection, in pipeline order. */
   public static List<ChannelHandler> handlers(Channel channel, HttpRouter router) {
     return List.of(
         new IdleStateHandler(SILENT_SECONDS_MAX, 0, 0),
@@ -110,7 +111,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     allowHalfClosure(context, true);
   }
 
-  /** Without half closure, the connection ends as soon as the client closes its sending side. */
+  /** Enables or disables half-close support. If it is disabled, the connection closes as soon as
+   * the client closes its sending side. */
   private static void allowHalfClosure(ChannelHandlerContext context, boolean allowed) {
     var _ = context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, allowed);
   }
@@ -204,7 +206,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
   }
 
   /**
-   * The path and query of {@code uri}. A client that is configured for a proxy sends a whole URL.
+   * Extracts the path and query from {@code uri}, which is an absolute URL if the client is
+   * configured to use a proxy.
    */
   private static String pathOf(String uri) {
     int scheme = uri.startsWith("http://") || uri.startsWith("https://") ? uri.indexOf("//") : -1;
@@ -227,7 +230,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     }
   }
 
-  /** Rejects a request and closes the connection, because the next request's start is unknown. */
+  /** Rejects a request and closes the connection, because the server cannot tell where the next
+   * request would start. */
   private void refuse(ChannelHandlerContext context, HttpResponseStatus status) {
     FullHttpResponse response =
         new DefaultFullHttpResponse(
@@ -241,7 +245,7 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     closeGracefully(context);
   }
 
-  /** The response has been written: serves the requests that have arrived meanwhile. */
+  /** Serves the pipelined requests once the current response has been written. */
   private void proceed(ChannelHandlerContext context) {
     InFlight done = inFlight;
     if (done == null) {
@@ -327,8 +331,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
   }
 
   /**
-   * Whether the idle timeout applies. The client of a stream may send its next request at any time,
-   * or never.
+   * Whether the idle timeout applies. It does not apply once a streaming response has begun,
+   * because the client may then stay silent indefinitely.
    */
   private boolean awaitsClient() {
     return inFlight == null
@@ -362,7 +366,7 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     output.cutOff();
   }
 
-  /** Receives the events of the response in flight. */
+  /** Receives the callbacks from the response that is being sent. */
   private final class Progress implements Http1Response.Owner {
     private final ChannelHandlerContext context;
 
@@ -370,7 +374,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
       this.context = context;
     }
 
-    /** Continues in a separate task, because the endpoint may still be on the stack. */
+    /** Continues in a separate task, because the endpoint's code may still be running further up
+     * the call stack. */
     @Override
     public void written() {
       context

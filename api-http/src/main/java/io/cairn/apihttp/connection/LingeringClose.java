@@ -30,7 +30,7 @@ final class LingeringClose extends ChannelInboundHandlerAdapter {
 
   private LingeringClose() {}
 
-  /** Closes {@code channel}, whose output has been written. */
+  /** Closes {@code channel} gracefully. All output must already have been written. */
   static void close(Channel channel) {
     if (channel.isActive()) {
       channel.pipeline().addFirst(new LingeringClose());

@@ -20,20 +20,23 @@ import java.util.List;
  */
 @OnLane("event loop of the connection")
 final class RequestDecoder extends HttpRequestDecoder {
-  /** The limit for all headers of a request together, as for gRPC. Tokens can be long. */
+  /** The maximum total size of a request's headers, which is the same as for gRPC. The limit is
+   * high because authentication tokens can be long. */
   private static final int HEADER_BYTES_MAX = 64 * 1024;
 
-  /** The limit of the request line, which may contain a key. */
+  /** The maximum length of the request line. The limit is high because the URL may contain a key.
+   */
   private static final int LINE_BYTES_MAX = 64 * 1024;
 
-  /** The maximum number of headers. A short header takes forty times its length in memory. */
+  /** The maximum number of headers in a request. The number is limited because a short header uses
+   * forty times its length in memory. */
   static final int FIELDS_MAX = 1000;
 
   private final MemoryCharge charge;
 
   /**
-   * The number of bytes and of headers received so far in an incomplete request head or trailer
-   * section.
+   * The number of bytes received so far for an incomplete request head or trailer section. The next
+   * field counts the headers received so far.
    */
   private int headBytes;
 
@@ -81,7 +84,8 @@ final class RequestDecoder extends HttpRequestDecoder {
         headBytes -= part.content().readableBytes();
       }
     }
-    // The decoder skips any number of empty lines before a request.
+    // Cap the byte count, because the decoder skips any number of empty lines before a request
+    // without buffering them.
     headBytes = Math.min(headBytes, LINE_BYTES_MAX + HEADER_BYTES_MAX);
     headBytesMax = Math.max(headBytesMax, headBytes);
     if (!out.isEmpty()) {

@@ -18,10 +18,10 @@ import java.util.Map;
  */
 @OnLane("event loop of the connection")
 final class ServedRequest implements Exchange {
-  /** The memory for the objects of a request, its response and its call, without the headers. */
+  /** The memory overhead of a request, its response and its call, excluding the headers. */
   private static final int REQUEST_BYTES = 1024;
 
-  /** The memory for the objects of one header, without its characters. */
+  /** The memory overhead of one header, excluding the text of its name and value. */
   static final int FIELD_BYTES = 128;
 
   private final HttpRouter router;
@@ -36,7 +36,7 @@ final class ServedRequest implements Exchange {
         new HttpResponder(channel, request, sink, router.commonHeaders(request), router.log());
   }
 
-  /** The memory that the request line and headers of {@code request} take. */
+  /** Returns the memory used by the request line and headers of {@code request}. */
   static long bytesOf(HttpRequest request) {
     long bytes = (long) REQUEST_BYTES + request.uri().length();
     for (var fields = request.headers().iteratorCharSequence(); fields.hasNext(); ) {
@@ -52,7 +52,7 @@ final class ServedRequest implements Exchange {
 
   /** Passes the request to its endpoint. */
   void begin() {
-    // A call keeps copies of the key and of the headers.
+    // Charge twice the size, because the call keeps its own copies of the key and the headers.
     if (response.newCharge().trySet(2 * bytesOf(request))) {
       response.guard(() -> exchange = router.begin(request, response));
     } else {

@@ -27,8 +27,8 @@ final class SocketOutput implements ResponseClient {
   }
 
   /**
-   * Pauses or resumes reading. Netty's epoll transport fails if that is done after the input has
-   * been shut down.
+   * Pauses or resumes reading. Does nothing once the input has been shut down, because Netty's
+   * epoll transport would then fail.
    */
   static void read(Channel channel, boolean on) {
     if (!(channel instanceof DuplexChannel socket && socket.isInputShutdown())) {
@@ -41,7 +41,8 @@ final class SocketOutput implements ResponseClient {
     read(channel, on);
   }
 
-  /** Writes {@code message}, which has {@code bytes} of content, without a flush. */
+  /** Writes {@code message} without flushing. {@code bytes} is the size of the message's content.
+   */
   ChannelFuture write(ChannelOutboundInvoker target, Object message, int bytes) {
     unsent.add(bytes);
     return target

@@ -4,7 +4,7 @@ package io.cairn.apihttp.connection;
 import io.cairn.apihttp.exchange.ResponseSink;
 import io.cairn.spi.environment.OnLane;
 
-/** A sink that has the whole socket to itself, unlike a stream of HTTP/2. */
+/** A response sink with exclusive use of its socket, unlike an HTTP/2 stream. */
 @OnLane("event loop of the connection")
 interface SocketSink extends ResponseSink {
   SocketOutput output();

@@ -52,7 +52,8 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<Object> impleme
   private final EventLog log;
   private final SocketOutput output;
 
-  /** The pong for the latest ping, kept while the client does not read (RFC 6455, 5.5.3). */
+  /** The pong that replies to the latest ping. It is held back while the client is not reading (RFC
+   * 6455, 5.5.3). */
   private byte @Nullable [] pendingPong;
 
   private boolean isPinged;
@@ -67,7 +68,8 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<Object> impleme
   }
 
   /**
-   * Sends the response that opens the WebSocket, and replaces the codec of HTTP.
+   * Sends the response that opens the WebSocket, and replaces the HTTP codec with the WebSocket
+   * codec.
    *
    * @throws ApiError.Failure if {@code request} is not a valid handshake
    */
@@ -108,7 +110,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<Object> impleme
         closeWith(close.retain());
       }
       case PongWebSocketFrame _ -> {
-        // The client is still there.
+        // A pong only shows that the client is alive, so there is nothing to do.
       }
       case WebSocketFrame part -> call.body(part.content(), false);
       default -> {
@@ -225,7 +227,7 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<Object> impleme
     return output;
   }
 
-  /** Charges the incomplete frame to the connection. */
+  /** A frame decoder that charges partly received frames to the connection's memory account. */
   private static final class FrameDecoder extends WebSocket13FrameDecoder {
     private final MemoryCharge charge;
 

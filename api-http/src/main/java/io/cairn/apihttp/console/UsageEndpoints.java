@@ -23,8 +23,9 @@ import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Reports the number of keys and bytes in key ranges to the console. The store checks that the
- * caller may read each range. A range is written as its key and its end, each in Base64, separated
+ * Tells the console how many keys and bytes each key range contains. The store checks that the
+ * caller may read each range. A range is written as its start key and its end key, each in Base64,
+ * separated
  * by a comma.
  */
 final class UsageEndpoints {
@@ -35,7 +36,8 @@ final class UsageEndpoints {
   private static final int RANKED_MAX = 10;
 
   /**
-   * The maximum length of a name in a ranking. Longer names are omitted to bound the size of the
+   * The maximum length of a key or folder name in the usage ranking. Longer names are omitted to
+   * bound the size of the
    * response.
    */
   private static final int NAME_BYTES_MAX = 1024;

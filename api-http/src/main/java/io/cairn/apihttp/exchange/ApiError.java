@@ -62,18 +62,18 @@ public record ApiError(Status.Code code, String message) {
     return new ApiError(status.getCode(), text == null ? "" : text);
   }
 
-  /** The distribution does not have the service of {@code method}. */
+  /** Returns the error for a method whose service is not included in this distribution. */
   public static ApiError unknownService(String method) {
     return new ApiError(
         Status.Code.UNIMPLEMENTED, "unknown service " + method.substring(0, method.indexOf('/')));
   }
 
-  /** The request is not valid for its path. */
+  /** Returns the error for a request that is not valid for its endpoint. */
   public static ApiError malformed(String why) {
     return new ApiError(Status.Code.INVALID_ARGUMENT, why);
   }
 
-  /** The response has more than {@code bytesMax} bytes. */
+  /** Returns the error for a response that exceeds {@code bytesMax} bytes. */
   public static ApiError responseTooLarge(long bytes, int bytesMax) {
     return new ApiError(
         Status.Code.RESOURCE_EXHAUSTED,
@@ -81,7 +81,7 @@ public record ApiError(Status.Code code, String message) {
             .formatted(bytes, bytesMax));
   }
 
-  /** Sends this error as a whole response of the gateway. */
+  /** Sends this error as a complete response in the gateway's JSON format. */
   public void send(HttpResponder response) {
     send(response, json(false));
   }
@@ -107,7 +107,8 @@ public record ApiError(Status.Code code, String message) {
         EmptyHttpHeaders.INSTANCE);
   }
 
-  /** The error as a JSON object; {@code isStreamed} selects the escaping that streams use. */
+  /** Formats the error as a JSON object. If {@code isStreamed} is true, HTML characters are escaped
+   * as in streaming responses. */
   public String json(boolean isStreamed) {
     return "{\"code\":"
         + code.value()

@@ -42,11 +42,12 @@ public final class BodyMemory {
   private @Nullable Future<?> nextCheck;
   private int size;
 
-  /** The size at the last check; -1 if the body was waiting for admission then. */
+  /** The body size at the last progress check; -1 if the body was still waiting for admission at
+   * that time. */
   private int sizeSeen;
 
   /**
-   * The memory for the body of {@code request}.
+   * Starts tracking the memory for the body of {@code request}.
    *
    * @param bytesMax the longest body that is accepted; a body of unknown length reserves this much
    * @param refuse fails the request if there is no memory for the body
@@ -113,7 +114,8 @@ public final class BodyMemory {
     checkLater();
   }
 
-  /** Whether the body is waiting for admission, so that reading must stay paused. */
+  /** Whether the body is still waiting for the login check or for memory. Reading must stay paused
+   * during that wait. */
   public boolean isAwaited() {
     return login != null || (place != null && !place.isTaken());
   }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Delays a request until the member has started, because the request needs the store. etcd also
- * accepts connections early and lets requests wait. Scripts that wait only for the port rely on
- * that.
+ * accepts connections early and lets requests wait. Scripts that send requests as soon as the port
+ * is open rely on this behavior.
  */
 @OnLane("event loop of the connection")
 public final class DeferredExchange implements Exchange {
@@ -57,7 +57,7 @@ public final class DeferredExchange implements Exchange {
     }
     isBodyComplete = last;
     charge.set(early.writeBytes(part).capacity());
-    // Reading continues after the body, so that a disconnect is noticed.
+    // Resume reading once the body is complete, so that a client disconnect is noticed.
     response.read(last);
   }
 

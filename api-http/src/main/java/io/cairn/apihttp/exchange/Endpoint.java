@@ -7,9 +7,10 @@ import io.netty.handler.codec.http.HttpRequest;
 @FunctionalInterface
 public interface Endpoint {
   /**
-   * Begins to serve {@code request} through {@code response}, on the connection's event loop.
+   * Starts serving {@code request}, and writes the result to {@code response}. This method runs on
+   * the connection's event loop.
    *
-   * @return the receiver of the body
+   * @return the exchange that receives the request body
    */
   Exchange begin(HttpRequest request, HttpResponder response);
 }

@@ -5,14 +5,15 @@ import io.netty.buffer.ByteBuf;
 
 /** One request in flight. All methods are called on the connection's event loop. */
 public interface Exchange {
-  /** A request whose body does not matter. */
+  /** An exchange that ignores the request body. */
   Exchange IGNORES_BODY = (part, last) -> {};
 
   /** Receives a part of the body. The caller still owns the buffer. */
   void body(ByteBuf part, boolean last);
 
   /**
-   * Whether the response waits for other clients, possibly forever. Such a request is cancelled
+   * Whether the request may wait indefinitely for other clients to act, as a lock request does.
+   * Such a request is cancelled
    * when the client half-closes the connection, because that is the only sign of a disconnect.
    */
   default boolean awaitsOthers() {

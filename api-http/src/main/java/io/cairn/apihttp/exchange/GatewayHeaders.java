@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the headers of an HTTP request for the gRPC call that it represents. */
+/** Translates HTTP request headers into the metadata of the corresponding gRPC call. */
 public final class GatewayHeaders {
   /** The header that marks calls from the gateway, as in etcd. */
   private static final Metadata.Key<String> ACCEPT = key("grpcgateway-accept");
@@ -27,7 +27,8 @@ public final class GatewayHeaders {
   private static final String METADATA_PREFIX = "grpc-metadata-";
 
   /**
-   * The metadata names that gRPC accepts, except those of binary values, which end in {@code -bin}.
+   * Matches valid gRPC metadata names. Names that end in {@code -bin} denote binary values and do
+   * not match.
    */
   private static final Pattern NAME = Pattern.compile("[0-9a-z_.-]+(?<!-bin)");
 
@@ -37,7 +38,7 @@ public final class GatewayHeaders {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  /** The headers as the metadata of a call. */
+  /** Converts the request's headers to gRPC call metadata. */
   public static Metadata metadataOf(HttpRequest request) {
     HttpHeaders headers = request.headers();
     Metadata metadata = new Metadata();
@@ -58,7 +59,8 @@ public final class GatewayHeaders {
     return metadata;
   }
 
-  /** Browsers cannot set headers for a WebSocket, so they send the token as a subprotocol. */
+  /** Extracts the bearer token from the WebSocket subprotocol list, or returns null. Browsers send
+   * the token there because they cannot set headers for a WebSocket. */
   private static @Nullable String tokenOf(HttpHeaders headers) {
     String protocols = headers.get(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, "");
     return protocols.startsWith(BEARER + ",")

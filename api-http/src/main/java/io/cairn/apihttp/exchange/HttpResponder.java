@@ -50,7 +50,7 @@ public final class HttpResponder implements ResponseClient {
   public static final String JSON = "application/json";
   public static final String TEXT = "text/plain; charset=utf-8";
 
-  /** The size of one write. The progress of a slow client is recorded after each piece. */
+  /** The size of one write. A slow client's progress is recorded after each write. */
   public static final int PIECE_BYTES = 64 * 1024;
 
   private enum State {
@@ -69,7 +69,7 @@ public final class HttpResponder implements ResponseClient {
   private boolean isWebSocket;
 
   /**
-   * The response to {@code request}.
+   * Creates the responder for {@code request}.
    *
    * @param common headers that every response has
    */
@@ -97,7 +97,7 @@ public final class HttpResponder implements ResponseClient {
     return channel.pipeline().get(SslHandler.class) != null;
   }
 
-  /** The attributes of the connection, for the calls of the API. */
+  /** Returns the connection's attributes in the form that gRPC calls expect. */
   public Attributes attributes() {
     return Attributes.newBuilder()
         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
@@ -144,7 +144,8 @@ public final class HttpResponder implements ResponseClient {
     try {
       channel.eventLoop().execute(() -> guard(action));
     } catch (RejectedExecutionException stopped) {
-      // The server has stopped and closed the connection. The calling lane must not fail.
+      // The server has stopped and closed the connection. Ignore the exception, so that it does not
+      // fail the calling lane.
     }
   }
 
@@ -191,7 +192,8 @@ public final class HttpResponder implements ResponseClient {
     }
   }
 
-  /** Whether the client accepts more output. Otherwise output accumulates in memory. */
+  /** Whether the client can accept more output. Output that is written while this is false
+   * accumulates in memory. */
   public boolean isWritable() {
     return state != State.COMPLETE && sink.isWritable();
   }
@@ -245,7 +247,8 @@ public final class HttpResponder implements ResponseClient {
         status, headers, request.method().equals(HttpMethod.HEAD) ? Unpooled.EMPTY_BUFFER : body);
   }
 
-  /** Sends an error as etcd does: a line of text, which browsers must not interpret. */
+  /** Sends an error as one line of plain text, as etcd does. A header forbids browsers to guess
+   * another content type. */
   public void sendError(HttpResponseStatus status, String text, HttpHeaders more) {
     send(status, TEXT, text + "\n", more.copy().set("X-Content-Type-Options", "nosniff"));
   }
@@ -267,7 +270,7 @@ public final class HttpResponder implements ResponseClient {
     sink.announce(messageBytes);
   }
 
-  /** Sends a piece of a stream. The piece must be a heap buffer. */
+  /** Sends the next bytes of a streaming response. {@code piece} must be a heap buffer. */
   public void write(ByteBuf piece, boolean endsMessage) {
     if (state == State.STREAMING) {
       sink.write(piece, endsMessage);

@@ -16,16 +16,18 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the endpoint for a request, after the checks that apply to all requests. */
+/** Runs the checks that apply to all requests, and then routes each request to its endpoint. */
 public final class HttpRouter {
   /**
-   * The prefix of a key's path. The rest of the path is the key, whatever characters it contains.
+   * The URL path prefix under which keys are served. The rest of the path is the key, whatever
+   * characters it contains.
    */
   public static final String KEY_PATH = "/kv/";
 
   private static final Pattern SLASHES = Pattern.compile("//+");
 
-  /** The longest redirect location. The headers of an HTTP/2 response must fit into one frame. */
+  /** The maximum length of a redirect location. The length is limited because the headers of an
+   * HTTP/2 response must fit into one frame. */
   private static final int LOCATION_CHARS_MAX = 8000;
 
   /** Finds the endpoints for a set of paths. */
@@ -35,7 +37,7 @@ public final class HttpRouter {
     @Nullable Endpoint find(QueryStringDecoder uri);
   }
 
-  /** Null if every client may send every request. */
+  /** The policy for allowed origins and hosts; null if there are no restrictions. */
   private final @Nullable OriginPolicy origins;
 
   private final EventLog log;
@@ -63,7 +65,8 @@ public final class HttpRouter {
    */
   public Exchange begin(HttpRequest request, HttpResponder response) {
     if (origins != null) {
-      // With TLS, the browser has verified the host by its certificate.
+      // Skip the host check with TLS, because the browser has already verified the host name
+      // against the certificate.
       if (!origins.allowsHost(request) && !response.isEncrypted()) {
         refuseHost(OriginPolicy.hostOf(request), response);
         return Exchange.IGNORES_BODY;

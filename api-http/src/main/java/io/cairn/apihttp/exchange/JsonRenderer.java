@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Converts large pages of {@code /kv} to JSON on a separate lane. With many small keys, the
+ * Converts large {@code /kv} list responses to JSON on a separate lane. With many small keys, the
  * conversion would noticeably delay the other clients of the event loop.
  */
 @ThreadSafe
@@ -25,7 +25,8 @@ public final class JsonRenderer {
   }
 
   /**
-   * Sends a whole response, at once or later.
+   * Sends a complete JSON response. A small response is rendered at once, and a large one on the
+   * lane.
    *
    * @param bytes the size of the message that {@code json} converts
    */

@@ -14,7 +14,7 @@ import java.util.Set;
  *
  * <p>CORS headers only keep a page from reading a response. A browser posts a form or opens a
  * WebSocket without a preflight request, so the server has to refuse such requests itself. As in
- * etcd, every page may do everything while neither option is set.
+ * etcd, there are no restrictions if neither option is set.
  */
 public final class OriginPolicy {
   private static final String ANY = "*";

@@ -23,13 +23,14 @@ public interface ResponseSink extends ResponseClient {
   /** Announces the length of the next message, which is written in several pieces. */
   default void announce(long messageBytes) {}
 
-  /** Sends a piece of a response that has begun. */
+  /** Sends the next bytes of a response that was started with {@link #begin}. */
   void write(ByteBuf piece, boolean endsMessage);
 
-  /** Ends a response that has begun. */
+  /** Ends a response that was started with {@link #begin}. */
   void end();
 
-  /** Whether the client accepts more output. Otherwise output accumulates in memory. */
+  /** Whether the client can accept more output. Output that is written while this is false
+   * accumulates in memory. */
   boolean isWritable();
 
   /**

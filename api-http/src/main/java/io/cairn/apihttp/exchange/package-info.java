@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * One request and its response, in any version of HTTP. {@code HttpRouter} finds the {@code
- * Endpoint}, which writes to an {@code HttpResponder}. This package knows no particular endpoint.
+ * Handles a request and its response independently of the HTTP version. {@code HttpRouter} finds
+ * the {@code
+ * Endpoint}, which writes to an {@code HttpResponder}. This package does not depend on any
+ * particular endpoint.
  */
 @NullMarked
 package io.cairn.apihttp.exchange;

@@ -35,7 +35,7 @@ public final class ApiDescription {
     this.schemas = document.getAsJsonObject("components").getAsJsonObject("schemas");
   }
 
-  /** The document. */
+  /** Builds the OpenAPI document as JSON. */
   public static String json(Map<String, Gateway.Route> routes) {
     JsonObject document = file();
     routes.forEach(new ApiDescription(document)::add);

@@ -81,7 +81,7 @@ public final class Gateway {
     this.services = services;
   }
 
-  /** The routes by path. */
+  /** Returns a map from each URL path to its route. */
   public static Map<String, Route> routes() {
     return Collections.unmodifiableMap(Routes.BY_PATH);
   }

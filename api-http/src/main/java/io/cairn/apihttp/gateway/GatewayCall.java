@@ -45,10 +45,10 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   /** Reading from a stream pauses when this many of its requests are queued. */
   private static final int WAITING_MAX = 16;
 
-  /** The memory for the objects of a queued request, without its bytes. */
+  /** The memory overhead of a queued request, excluding its payload. */
   private static final int REQUEST_BYTES = 64;
 
-  /** The methods whose calls wait for other clients. */
+  /** The methods that may block until another client acts, for example by releasing a lock. */
   private static final Set<String> AWAITING_OTHERS =
       Set.of(
           ElectionGrpc.getCampaignMethod().getFullMethodName(),
@@ -59,7 +59,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   private enum Input {
     /** No request has arrived yet. */
     EMPTY,
-    /** A stream has had a request, and more may follow. */
+    /** The stream has received at least one request, and more may follow. */
     OPEN,
     /** No further request will be read. */
     ENDED,
@@ -84,7 +84,8 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   private final long deadlineNanos;
   private Input input = Input.EMPTY;
   private int asked;
-  // Whether delivery is blocked. It is true at first, until the listener is set.
+  // Whether the delivery of requests to the service is blocked. The flag starts as true and is
+  // cleared once the listener is set.
   private boolean delivering = true;
   private boolean closed;
   private boolean cancelled;
@@ -117,7 +118,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     this.timer = timeoutNanos > 0 ? response.schedule(this::timeOut, timeoutNanos) : null;
   }
 
-  /** The length of the longest JSON object that is read. */
+  /** Returns the maximum accepted size of a JSON request object. */
   static int objectBytesMax(GatewayServices services) {
     return (int) Math.min((long) JSON_PER_BYTE * services.messageBytesMax(), 1 << 30);
   }
@@ -137,8 +138,8 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     if (hasInputEnded()) {
       var _ = body.rest(); // As in etcd, input after the one request is ignored.
       if (route.isStream() || awaitsOthers()) {
-        // Release the reservation. The call may never end, and would block the large requests of
-        // other clients.
+        // Release the memory reservation now. This call may never end, so its reservation could
+        // block other clients' large requests forever.
         bodyMemory.release();
         response.read(true);
       } else {

@@ -23,7 +23,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the messages of a gateway call as text, a piece at a time and only while the client reads.
+ * Writes the response messages of a gateway call as text. The text is produced incrementally, and
+ * only as fast as the client reads it.
  *
  * <p>A message is queued in its protobuf encoding, and its text is never in memory as a whole. A
  * unary call reserves the memory for its single response. The messages of a stream are charged to
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 final class GatewayResponse {
-  /** After this many pieces, the response yields to the other connections of the event loop. */
+  /** After this many writes, the response yields the event loop to other connections. */
   private static final int PIECES_PER_TURN = 32;
 
   private static final HttpHeaders HEADERS =
@@ -50,23 +51,25 @@ final class GatewayResponse {
   private final MemoryCharge charge;
   private final ArrayDeque<Part> parts = new ArrayDeque<>(2);
 
-  /** The text of a unary call's response; null for a stream. */
+  /** The JSON encoder for a unary call's response; null for a streaming call. */
   private final @Nullable ResponseJson single;
 
   /** Whether only a part of the current message has been sent. */
   private boolean isInMessage;
 
-  /** Whether {@link #write} is on the stack, or has queued itself on the event loop. */
+  /** Whether {@link #write} is running, or has scheduled itself to continue on the event loop. */
   private boolean isWriting;
 
-  /** The action that ends the response after the queued parts; null while the call continues. */
+  /** The action that ends the response once the queued output has been written; null while the call
+   * is still running. */
   private @Nullable Runnable ending;
 
-  /** A message of a stream, or some fields of a unary call's response. */
+  /** A unit of queued output: either one message of a stream, or some fields of a unary response.
+   */
   private record Part(ByteBuf encoded, MessageText text, boolean endsMessage, Runnable written) {}
 
   /**
-   * The response of a call of {@code route}.
+   * Creates the response for a call to {@code route}.
    *
    * @param whenReady runs when {@link #isReady} has become true again
    */
@@ -128,7 +131,7 @@ final class GatewayResponse {
     });
   }
 
-  /** Ends the response with the error of its call. */
+  /** Ends the response with the error that made the call fail. */
   void fail(ApiError error) {
     if (single == null && !response.hasBegun() && parts.isEmpty()) {
       error.send(response, format.refusal(error));
@@ -156,7 +159,7 @@ final class GatewayResponse {
     }
   }
 
-  /** Called when the client accepts more output. */
+  /** Called when the client is ready for more output. */
   void writable() {
     writeUnlessBusy();
     notifyIfReady();

@@ -12,15 +12,16 @@ public interface StreamFormat {
   /** The content type of the response. */
   String contentType();
 
-  /** The text of an encoded message of {@code type}. */
+  /** Converts an encoded protobuf message of the given {@code type} to text. */
   MessageText text(Descriptor type, ByteBuffer message) throws IOException;
 
-  /** The text of an error that ends the stream. */
+  /** Formats an error that ends the stream. */
   String error(ApiError error);
 
   /** The JSON body of a response that fails before its first message. */
   String refusal(ApiError error);
 
-  /** Whether nothing can follow {@code message}, although the call itself continues. */
+  /** Whether the HTTP response must end after {@code message}, even though the gRPC call is still
+   * open. */
   boolean isLast(ByteBuffer message) throws IOException;
 }

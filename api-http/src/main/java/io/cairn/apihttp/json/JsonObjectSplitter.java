@@ -16,7 +16,7 @@ public final class JsonObjectSplitter {
 
   private final int bytesMax;
 
-  /** The incomplete object. A stream keeps no buffer between its objects. */
+  /** The bytes of the partly received JSON object. The buffer is released after each object. */
   private byte[] buffer = NONE;
 
   private int size;
@@ -57,12 +57,12 @@ public final class JsonObjectSplitter {
     return true;
   }
 
-  /** The bytes received of the incomplete object. */
+  /** Returns how many bytes of the current JSON object have been received so far. */
   public int size() {
     return size;
   }
 
-  /** The memory that the incomplete object takes. */
+  /** Returns the size of the buffer that holds the partly received JSON object. */
   public int capacity() {
     return buffer.length;
   }
@@ -95,7 +95,7 @@ public final class JsonObjectSplitter {
         return depth <= 0;
       }
       default -> {
-        // Part of a name, a number or punctuation.
+        // Any other byte belongs to a name, a number or punctuation, and cannot end the object.
       }
     }
     return false;

@@ -8,7 +8,8 @@ import java.io.IOException;
 @FunctionalInterface
 public interface MessageText {
   /**
-   * Appends to {@code piece} until it has about {@link HttpResponder#PIECE_BYTES}.
+   * Appends text to {@code piece} until that buffer holds about {@link HttpResponder#PIECE_BYTES}
+   * bytes.
    *
    * @return whether the text is complete
    * @throws IOException if the message is malformed

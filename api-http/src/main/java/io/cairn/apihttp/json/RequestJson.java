@@ -43,16 +43,17 @@ import org.jspecify.annotations.Nullable;
  * refuses: a number in place of bytes, names without quotation marks, a duplicate field.
  */
 public final class RequestJson {
-  /** The fields of each message type, by the names that JSON may use for them. */
+  /** For each message type, maps every accepted JSON field name to its protobuf field. */
   private static final Map<Descriptor, Map<String, FieldDescriptor>> FIELDS =
       new ConcurrentHashMap<>();
 
   private static final Pattern POSITION = Pattern.compile(" at line \\d+ column \\d+");
 
-  /** The digits of the largest 64-bit number. */
+  /** The number of decimal digits in the largest 64-bit integer. */
   private static final int DIGITS_MAX = 20;
 
-  /** The longest number that is parsed, and the longest part of a value that an error quotes. */
+  /** The maximum length of a JSON number. Values that are quoted in error messages are also
+   * truncated to this length. */
   private static final int NUMBER_CHARS_MAX = 64;
 
   /** The nesting limit. Each of up to 128 nested transactions takes two objects and an array. */
@@ -85,7 +86,8 @@ public final class RequestJson {
     } catch (CharacterCodingException e) {
       throw new IOException("invalid JSON: invalid UTF-8", e);
     } catch (MalformedJsonException | EOFException e) {
-      // Keep only the position. The rest of the library's message is about its Java classes.
+      // Keep only the position from the JSON library's error message. The rest refers to Java
+      // classes and would not help the client.
       Matcher position = POSITION.matcher(String.valueOf(e.getMessage()));
       throw new IOException("invalid JSON" + (position.find() ? position.group() : ""), e);
     }
@@ -207,7 +209,7 @@ public final class RequestJson {
     out.writeByte((int) rest);
   }
 
-  /** Reads Base64 in either alphabet, with or without padding and line breaks. */
+  /** Reads standard or URL-safe Base64. Padding and line breaks are optional. */
   private byte[] readBase64(FieldDescriptor field) throws IOException {
     require(JsonToken.STRING, field);
     String text = json.nextString().replace("\n", "").replace("\r", "");
@@ -220,8 +222,8 @@ public final class RequestJson {
   }
 
   /**
-   * Reads a string as UTF-8. An escape sequence can produce an unpaired surrogate, which UTF-8
-   * cannot encode.
+   * Reads a string and encodes it as UTF-8. An escape sequence that produces an unpaired surrogate
+   * is rejected, because UTF-8 cannot encode it.
    */
   private byte[] readUtf8(FieldDescriptor field) throws IOException {
     require(JsonToken.STRING, field);
@@ -259,7 +261,8 @@ public final class RequestJson {
       if (number.signum() == 0) {
         return BigInteger.ZERO;
       }
-      // Checked first, because converting 1e999999999 would take minutes.
+      // Check the number of digits first, because converting 1e999999999 to an integer would take
+      // minutes.
       long digits = (long) number.precision() - number.scale();
       return digits < 1 || digits > DIGITS_MAX ? null : number.toBigIntegerExact();
     } catch (NumberFormatException | ArithmeticException e) {

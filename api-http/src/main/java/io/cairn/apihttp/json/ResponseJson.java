@@ -28,12 +28,13 @@ public final class ResponseJson {
   /** The text is produced in pieces of about this size. */
   private static final int PIECE_BYTES = 64 * 1024;
 
-  /** The bytes that are encoded at a time; a multiple of three, so that no padding is needed. */
+  /** The number of bytes to encode as Base64 at a time. It is a multiple of three, so that no
+   * padding is needed. */
   private static final int BASE64_BYTES = 3 * 4096;
 
   private final boolean isStreamed;
 
-  /** The objects that have begun, innermost first. */
+  /** The JSON objects that have been opened but not yet closed, innermost first. */
   private final ArrayDeque<OpenObject> open = new ArrayDeque<>();
 
   private boolean hasBegun;
@@ -53,7 +54,7 @@ public final class ResponseJson {
   }
 
   /**
-   * The JSON of one message.
+   * Creates a JSON encoder for one message.
    *
    * @param isStreamed whether the message is a line of a stream; such a message is wrapped in an
    *     object
@@ -64,7 +65,8 @@ public final class ResponseJson {
   }
 
   /**
-   * The text of the message's next fields. The text of the previous fields must be complete.
+   * Returns the JSON text for the next fields of the message. The text from the previous call must
+   * have been consumed completely.
    *
    * @param isLast whether these are the last fields of the message
    */
@@ -74,9 +76,9 @@ public final class ResponseJson {
   }
 
   /**
-   * {@code text} as a JSON string.
+   * Quotes {@code text} as a JSON string.
    *
-   * @param isStreamed whether to escape the characters of HTML too, as etcd does in streams only
+   * @param isStreamed whether to escape HTML special characters too, as etcd does in streams only
    */
   public static String quoted(String text, boolean isStreamed) {
     StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');

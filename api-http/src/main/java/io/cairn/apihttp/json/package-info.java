@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Converts between protobuf and the JSON of etcd's gateway. This package knows nothing of HTTP.
+ * Converts between protobuf and the JSON of etcd's gateway. This package does not deal with HTTP.
  * Start reading at {@code RequestJson} and {@code ResponseJson}.
  */
 @NullMarked

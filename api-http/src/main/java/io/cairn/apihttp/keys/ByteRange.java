@@ -8,16 +8,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a value that a client wants (RFC 9110, section 14).
+ * The byte range of a value that a client requests (RFC 9110, section 14).
  *
- * @param from the first byte
- * @param to the byte after the last
+ * @param from the start offset, inclusive
+ * @param to the end offset, exclusive
  */
 record ByteRange(int from, int to) {
   private static final Pattern ONE = Pattern.compile("bytes=(\\d{0,18})-(\\d{0,18})");
 
   /**
-   * Returns the part of {@code size} bytes that {@code request} asks for, or null for all bytes.
+   * Returns the requested range within a value of {@code size} bytes, or null for the whole value.
    * Malformed and multiple ranges are ignored, as the RFC permits. The range is empty if it begins
    * after the end of the value.
    *

@@ -23,7 +23,7 @@ final class KeyConditions {
   }
 
   /**
-   * Checks the headers before the request does anything.
+   * Validates the conditional headers before the request is executed.
    *
    * @throws ApiError.Failure if a condition is malformed
    */
@@ -32,7 +32,7 @@ final class KeyConditions {
   }
 
   /**
-   * A transaction that applies {@code change} if the conditions of {@code request} hold, and
+   * Builds a transaction that applies {@code change} if the conditions of {@code request} hold, and
    * otherwise reads the key.
    */
   static TxnRequest guard(HttpRequest request, ByteString key, RequestOp change) {

@@ -31,8 +31,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys as resources, for plain HTTP clients: {@code /kv/<key>} is a value, {@code /kv?prefix=...} a
- * list, and both can be watched.
+ * Exposes keys as resources for plain HTTP clients. {@code /kv/<key>} addresses one value, and
+ * {@code /kv?prefix=...} lists keys. Both can be watched.
  */
 public final class KeyEndpoints {
   private static final String LIST = "/kv";
@@ -77,7 +77,8 @@ public final class KeyEndpoints {
   }
 
   private Exchange key(HttpRequest request, HttpResponder response) {
-    // Keys are bytes: each %XX escape and each character of this charset stands for one byte.
+    // Decode as ISO-8859-1, because keys are raw bytes. Each %XX escape and each character then
+    // stands for exactly one byte.
     String path = new QueryStringDecoder(request.uri(), ISO_8859_1).path();
     ByteString key = ByteString.copyFrom(path.substring(HttpRouter.KEY_PATH.length()), ISO_8859_1);
     return switch (request.method().name()) {
@@ -87,7 +88,7 @@ public final class KeyEndpoints {
             ? KeyEvents.begin(gateway, query, request, response)
             : read(query.range(), request, response);
       }
-      // HEAD reads like GET, and the responder omits the body.
+      // HEAD is handled like GET, except that the responder omits the body.
       case "HEAD" -> read(KeyQuery.ofKey(request, key).range(), request, response);
       case "PUT" -> new KeyWrite(services, key, request, response);
       case "DELETE" -> delete(key, request, response);
@@ -112,7 +113,7 @@ public final class KeyEndpoints {
             response.send(HttpResponseStatus.NOT_MODIFIED, "", new byte[0], headers);
             return;
           }
-          // A browser must not guess a type from the content of a value.
+          // Prevent browsers from guessing the content type from the stored value.
           headers.set("X-Content-Type-Options", "nosniff");
           sendValue(
               kv.getValue(), ByteRange.of(request, kv.getValue().size(), tag), headers, response);
@@ -213,7 +214,7 @@ public final class KeyEndpoints {
     };
   }
 
-  /** Makes a call. */
+  /** Starts a call to the store. */
   private interface Start<T> {
     CompletableFuture<T> begin(StoreCalls calls);
   }

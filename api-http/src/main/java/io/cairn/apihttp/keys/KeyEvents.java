@@ -23,7 +23,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of keys as server-sent events, which browsers and many tools understand.
+ * Streams key changes as server-sent events, which browsers and many tools understand.
  *
  * <p>The last event of a revision carries that revision as its id. A client that reconnects sends
  * the last id that it saw, and resumes after that revision. The client also gets an id before the
@@ -91,7 +91,7 @@ final class KeyEvents implements StreamFormat {
     return bytes;
   }
 
-  /** The text of a message without events. */
+  /** Formats a watch response that contains no events. */
   private String notice(WatchResponse news) {
     if (news.getCanceled()) {
       return news.getCompactRevision() > 0
@@ -125,7 +125,8 @@ final class KeyEvents implements StreamFormat {
     return "id: " + revision + "\n";
   }
 
-  /** Formats an event. Neither JSON nor the store's error messages contain line breaks. */
+  /** Formats a server-sent event. The data needs no escaping, because neither the JSON nor the
+   * store's error messages contain line breaks. */
   private static String event(String name, String data) {
     return "event: " + name + "\ndata: " + data + "\n\n";
   }

@@ -35,7 +35,7 @@ record KeyQuery(
 
   private static final Pattern DURATION = Pattern.compile("(\\d{1,9})(s|m|h|)");
 
-  /** The query for one key. */
+  /** Parses the query of a request for a single key. */
   static KeyQuery ofKey(HttpRequest request, ByteString key) {
     Map<String, List<String>> parameters = parameters(request);
     return new KeyQuery(
@@ -49,7 +49,7 @@ record KeyQuery(
         watches(parameters));
   }
 
-  /** The query for the keys with a prefix. */
+  /** Parses the query of a request that lists keys by prefix. */
   static KeyQuery ofList(HttpRequest request) {
     Map<String, List<String>> parameters = parameters(request);
     ByteString prefix = bytes(parameters, "prefix");
@@ -76,7 +76,8 @@ record KeyQuery(
     return page.build();
   }
 
-  /** The time to live that a write requests; 0 for none. */
+  /** Returns the TTL in seconds from the request's {@code ttl} parameter, or 0 if the parameter is
+   * absent. */
   static long ttlSeconds(HttpRequest request) {
     List<String> ttl = parameters(request).get("ttl");
     if (ttl == null) {
@@ -100,7 +101,7 @@ record KeyQuery(
     return new QueryStringDecoder(request.uri(), ISO_8859_1).parameters();
   }
 
-  /** Both {@code &watch} and {@code &watch=true} ask for changes. */
+  /** Whether the query asks for a watch. Both {@code &watch} and {@code &watch=true} do so. */
   private static boolean watches(Map<String, List<String>> parameters) {
     List<String> given = parameters.get("watch");
     return given != null && !given.getFirst().equals("false");
@@ -115,7 +116,8 @@ record KeyQuery(
     return given == null ? absent : number(name, given.getFirst());
   }
 
-  /** Parses {@code text}, the value of the parameter or header {@code name}. */
+  /** Parses {@code text} as a number. {@code name} is the parameter or header that the text came
+   * from. */
   static long number(String name, String text) {
     try {
       return Long.parseLong(text);

@@ -134,12 +134,13 @@ final class StoreCalls {
 
     @Override
     public void request(int count) {
-      // The only request is delivered regardless of flow control.
+      // There is nothing to do here. The call's single request is delivered regardless of flow
+      // control.
     }
 
     @Override
     public void sendHeaders(Metadata headers) {
-      // The headers contain nothing for the client.
+      // Ignore the gRPC response headers, because the HTTP client does not need them.
     }
 
     @Override

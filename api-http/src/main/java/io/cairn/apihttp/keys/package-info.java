@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Keys as resources below {@code /kv}, for plain HTTP clients. Start reading at {@code
+ * Exposes keys as resources under {@code /kv}, for plain HTTP clients. Start reading at {@code
  * KeyEndpoints}.
  */
 @NullMarked

@@ -56,7 +56,7 @@ public final class HealthEndpoints {
   private final Map<String, Check> live = new LinkedHashMap<>();
   private final Map<String, Check> ready = new LinkedHashMap<>();
 
-  /** Completes with null, or with the reason for the failure. */
+  /** A health check. Its result is null on success, and otherwise the reason for the failure. */
   private interface Check {
     CompletionStage<@Nullable String> run(StoreService store);
   }
@@ -88,7 +88,8 @@ public final class HealthEndpoints {
         : probe("/livez", path, live, excluded, verbose);
   }
 
-  /** The checks of the store, followed by those of plugins. A warning does not fail a check. */
+  /** Returns the readiness checks: first the store's, then the plugins'. A plugin's warning does
+   * not count as a failure. */
   private Map<String, Check> readiness() {
     Map<String, Check> checks = new LinkedHashMap<>(ready);
     plugins
@@ -169,7 +170,8 @@ public final class HealthEndpoints {
   }
 
   /**
-   * Checks alarms, then the leader, then a read. The first failure is the reason in the response.
+   * Checks that there are no alarms, that there is a leader, and that a read succeeds. The response
+   * reports the first check that fails.
    */
   private void health(List<String> excluded, boolean serializable, HttpResponder response) {
     GatewayServices services = startup.services();

@@ -14,7 +14,8 @@ final class HealthMetrics implements MetricSource {
   private final LongAdder healthy = new LongAdder();
   private final LongAdder unhealthy = new LongAdder();
 
-  /** The checks by probe and name, such as {@code readyz/linearizable_read}. */
+  /** The counters of each check, keyed by probe and check name, such as {@code
+   * readyz/linearizable_read}. */
   private final Map<String, Check> checks = new ConcurrentSkipListMap<>();
 
   private static final class Check {
@@ -37,7 +38,7 @@ final class HealthMetrics implements MetricSource {
     (isHealthy ? healthy : unhealthy).increment();
   }
 
-  /** Counts the result of a check of the probe at {@code path}. */
+  /** Records the result of the check {@code name}, which ran for the probe at {@code path}. */
   void checked(String path, String name, boolean passes) {
     String type = path.startsWith("/livez") ? "livez" : "readyz";
     Check check = checks.computeIfAbsent(type + "/" + name, _ -> new Check(type, name));

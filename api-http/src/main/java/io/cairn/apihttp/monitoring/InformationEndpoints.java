@@ -27,7 +27,7 @@ public final class InformationEndpoints {
   private final StoreService store;
   private final boolean gateway;
 
-  /** The endpoints of a server with or without the JSON gateway. */
+  /** Creates the endpoints. {@code gateway} says whether the JSON gateway is enabled. */
   public InformationEndpoints(StoreService store, boolean gateway) {
     this.store = store;
     this.gateway = gateway;

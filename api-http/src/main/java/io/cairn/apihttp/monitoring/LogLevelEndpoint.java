@@ -27,8 +27,9 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes the log level at run time, with etcd's request: {@code PUT /config/local/log} with {@code
- * {"Level":"DEBUG"}}. While authentication is enabled, only root may do that.
+ * Changes the log level at run time. As in etcd, the request is {@code PUT /config/local/log} with
+ * a body such as {@code {"Level":"DEBUG"}}. While authentication is enabled, only root may change
+ * the level.
  */
 public final class LogLevelEndpoint {
   private static final String PATH = "/config/local/log";

@@ -38,7 +38,8 @@ public final class MetricsEndpoint implements MetricSource {
   private static final String HAS_LEADER = "etcd_server_has_leader";
 
   /**
-   * The limit of concurrent scrapes. Each holds its response in memory, even after its client has
+   * The maximum number of concurrent scrapes. Each scrape holds its response in memory, even after
+   * its client has
    * disconnected.
    */
   static final int SCRAPES_MAX = 64;

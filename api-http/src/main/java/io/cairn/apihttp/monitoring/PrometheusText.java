@@ -21,14 +21,14 @@ final class PrometheusText implements MetricSink {
       "text/plain; version=0.0.4; charset=utf-8; escaping=underscores";
 
   /**
-   * The smallest exponent that Go prints in plain notation. From {@link #EXPONENT_MIN} on, Go uses
-   * scientific notation.
+   * The smallest exponent that Go prints in plain notation. Go uses scientific notation for smaller
+   * exponents, and for exponents of {@link #EXPONENT_MIN} or more.
    */
   private static final int PLAIN_MIN = -4;
 
   private static final int EXPONENT_MIN = 6;
 
-  /** The lines of each metric. */
+  /** Maps each metric name to its output lines. */
   private final Map<String, StringBuilder> metrics = new TreeMap<>();
 
   @Override
@@ -116,7 +116,8 @@ final class PrometheusText implements MetricSink {
     return text.replace("\\", "\\\\").replace("\n", "\\n");
   }
 
-  /** The shortest decimal that represents {@code value}, as Go's verb {@code %g} writes it. */
+  /** Formats {@code value} as the shortest decimal that represents it, like Go's {@code %g} format.
+   */
   static String number(double value) {
     if (value == 0) {
       return "0";

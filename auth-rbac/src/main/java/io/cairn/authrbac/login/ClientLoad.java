@@ -4,9 +4,10 @@ package io.cairn.authrbac.login;
 import io.cairn.spi.store.Caller;
 
 /**
- * Counts the waiting and recently failed attempts of each host, connection and user name.
+ * Counts the queued and recently failed login attempts for each host, connection and user name.
  *
- * <p>The counters are a fixed hash table without keys, so invented names take no memory. A
+ * <p>The counters are in a fixed-size hash table that does not store keys, so made-up user names
+ * use no extra memory. A
  * collision only changes the order in which two attempts are served. The owner provides the
  * locking.
  */
@@ -16,7 +17,7 @@ final class ClientLoad {
   private static final int FAILURE_WEIGHT = 4;
   private static final long HALF_LIFE_NANOS = 60_000_000_000L;
 
-  /** The positions of a client's counters. */
+  /** The table indexes of the counters for a client's host, connection and user name. */
   record Client(int host, int connection, int user) {
     static Client of(Caller caller, String user) {
       String address = caller.call().remoteAddress();

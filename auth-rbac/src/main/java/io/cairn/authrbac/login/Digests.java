@@ -18,7 +18,7 @@ final class Digests {
     }
   }
 
-  /** Computes hashes that only the owner of {@code key} can compute. */
+  /** Returns an HMAC-SHA256 instance that is initialized with {@code key}. */
   static Mac keyedBy(byte[] key) {
     try {
       Mac mac = Mac.getInstance("HmacSHA256");

@@ -68,7 +68,7 @@ final class ExpiringCache<V> {
     }
   }
 
-  /** The memory that is charged for the entries. */
+  /** Returns the total memory that the cached entries account for. */
   synchronized long bytes() {
     return bytes;
   }

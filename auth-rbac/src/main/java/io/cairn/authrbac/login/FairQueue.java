@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 
 /**
  * Runs slow work for unauthenticated clients, on a lane that is created on first use. The queue is
- * bounded in bytes, and clients that ask for the same job share one run.
+ * bounded in bytes, and clients that ask for the same job share one execution of it.
  *
  * <p>A flood of requests must not starve other clients. The lane therefore alternates between the
  * client with the least {@link ClientLoad} and the client that has waited longest. When the queue
@@ -26,7 +26,8 @@ import java.util.function.Supplier;
  */
 @ThreadSafe
 final class FairQueue<V> {
-  /** The memory of a waiter, its future, and the stages that depend on the future. */
+  /** The memory overhead of one waiting client, including its future and the stages that depend on
+   * that future. */
   private static final int WAITER_BYTES = 160;
 
   /**
@@ -38,7 +39,7 @@ final class FairQueue<V> {
   private static final long SWEEP_NANOS = 50_000_000;
 
   /**
-   * Work for a client.
+   * A job that a client submits to the queue.
    *
    * @param id the deduplication key, which is equal for jobs that have the same result; its memory
    *     is charged once for all such jobs
@@ -66,7 +67,8 @@ final class FairQueue<V> {
   private final TimeSource time;
   private final long bytesMax;
 
-  // Guarded by this. The waiters are in order of arrival, and stay until their run has ended.
+  // The waiting clients in order of arrival. Each stays in the list until its job has finished.
+  // Guarded by this.
   private final List<Waiter<V>> waiters = new ArrayList<>();
   private final Map<String, Run<V>> runs = new HashMap<>();
   private final ClientLoad load;
@@ -83,7 +85,7 @@ final class FairQueue<V> {
     this.load = new ClientLoad(sweptNanos);
   }
 
-  /** Queues a job. The result fails with {@link Reason.TooManyRequests} if there is no space. */
+  /** Queues a job. The result fails with {@link Reason.TooManyRequests} if the queue is full. */
   CompletableFuture<V> submit(Caller caller, Job<V> job) {
     CompletableFuture<V> result = new CompletableFuture<>();
     Client client = Client.of(caller, job.user);
@@ -98,7 +100,8 @@ final class FairQueue<V> {
       bytes += waiter.bytes + (run.waiters++ == 0 ? run.id.length() : 0);
       waiters.add(waiter);
       load.arrived(client);
-      // A single job may exceed the limit, so that a large token works with a small heap too.
+      // A single job may exceed the memory limit, so that a large token can be verified even with a
+      // small heap.
       while (waiters.size() > WAITERS_MAX || (bytes > bytesMax && waiters.size() > 1)) {
         Waiter<V> heaviest = waiters.remove(indexOfHeaviest());
         release(heaviest);
@@ -111,7 +114,7 @@ final class FairQueue<V> {
     return result;
   }
 
-  /** The memory that is charged for the waiting clients. */
+  /** Returns the memory used by the waiting clients. */
   synchronized long bytes() {
     return bytes;
   }
@@ -178,8 +181,8 @@ final class FairQueue<V> {
   }
 
   /**
-   * The index of the waiter to evict. Each KiB of a waiter's memory counts like one attempt. In a
-   * tie, the newest waiter is evicted.
+   * Returns the index of the waiter with the highest load, which is the one to evict. Each KiB of a
+   * waiter's memory counts as one login attempt. In a tie, the newest waiter is chosen.
    */
   private int indexOfHeaviest() {
     int heaviest = 0;

@@ -18,7 +18,7 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
   /** The allowed clock skew between issuer and member. */
   private static final long SKEW_MILLIS = 30_000;
 
-  /** The claims of a token, or null if the token is not a JSON Web Token. */
+  /** Parses the claims of a token. Returns null if the token is not a JSON Web Token. */
   static @Nullable IssuerClaims parse(String token, IssuerOptions options) {
     try {
       return new IssuerClaims(JwtClaims.parse(TokenJson.payloadOf(token)), options);
@@ -33,11 +33,12 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
   }
 
   /**
-   * Checks the audience and the period of validity. The claim {@code azp} does not replace the
-   * audience. That claim only names the client that obtained the token, and the client may have
+   * Checks the audience and the period of validity. The {@code azp} claim is not accepted in place
+   * of the audience. That claim only names the client that obtained the token, and the client may
+   * have
    * sent the token to any service.
    *
-   * @return when the token expires
+   * @return the token's expiry time
    */
   long validate(long nowMillis) throws MalformedClaimException {
     List<String> audience = claims.getAudience();
@@ -60,7 +61,8 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
     return until.getValueInMillis() + SKEW_MILLIS;
   }
 
-  /** The token's user, with the token's roles that exist in {@code users}. */
+  /** Returns the user and roles that the token names. Roles that do not exist in {@code users} are
+   * omitted. */
   Identity identity(AccessDirectory users) {
     Map<String, Object> all = claims.getClaimsMap();
     IssuerOptions.Claim user = options.user();

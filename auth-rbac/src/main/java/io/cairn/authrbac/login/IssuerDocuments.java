@@ -15,14 +15,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 
-/** Reads documents from an issuer, with a limit on their size and on the total time. */
+/** Fetches documents from an OpenID Connect issuer, with limits on the document size and the total
+ * time. */
 final class IssuerDocuments {
   static final int BYTES_MAX = 1 << 20;
 
   private IssuerDocuments() {}
 
   /**
-   * The document at {@code url}.
+   * Downloads the document at {@code url}.
    *
    * @param timeout the time limit for everything from the name lookup to the last byte, redirects
    *     included

@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 final class IssuerKeys {
   private static final long SECOND = 1_000_000_000L;
 
-  /** The pause between attempts, so that tokens with invented keys cannot flood the issuer. */
+  /** The minimum time between attempts to fetch the issuer's keys. It prevents tokens with made-up
+   * keys from causing a flood of requests to the issuer. */
   private static final long PAUSE_NANOS = 10 * SECOND;
 
   private static final long REFRESH_NANOS = 60 * SECOND;
@@ -61,7 +62,7 @@ final class IssuerKeys {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * The keys after an attempt to read them.
+   * The issuer's keys as of the most recent attempt to fetch them.
    *
    * @param generation a number that changes when the keys change
    * @param readNanos when the last successful attempt ended
@@ -75,7 +76,8 @@ final class IssuerKeys {
   private final EventLog log;
   private final FairQueue<KeySet> queue;
 
-  // Set by the thread that starts a read in the background, and cleared when the read is complete.
+  // Whether a background refresh of the keys is in progress. The thread that starts the refresh
+  // sets this flag.
   private final AtomicBoolean isRefreshing = new AtomicBoolean();
 
   // Written by the lane, read by any thread.
@@ -97,7 +99,8 @@ final class IssuerKeys {
     this.latest = new KeySet(List.of(), 0, longAgo, longAgo);
   }
 
-  /** The keys, or null if they are too old and the caller has to {@link #refresh} them. */
+  /** Returns the cached keys, or null if they are stale and the caller must {@link #refresh} them.
+   */
   @Nullable KeySet findFresh() {
     KeySet set = latest;
     long now = time.nanos();
@@ -112,7 +115,7 @@ final class IssuerKeys {
     return set;
   }
 
-  /** The keys that were read last, whatever their age. */
+  /** Returns the most recently fetched keys, however old they are. */
   KeySet latest() {
     return latest;
   }
@@ -177,7 +180,8 @@ final class IssuerKeys {
     return IssuerOptions.isUrl(place) ? fetch(place) : Files.readString(Path.of(place));
   }
 
-  /** OpenID Connect Discovery 1.0, section 4. */
+  /** Looks up the URL of the key set in the issuer's discovery document (OpenID Connect Discovery
+   * 1.0, section 4). */
   private String discovered() throws IOException, GeneralSecurityException, JoseException {
     String issuer = options.issuer();
     String base = issuer.endsWith("/") ? issuer.substring(0, issuer.length() - 1) : issuer;
@@ -195,7 +199,8 @@ final class IssuerKeys {
     return IssuerDocuments.fetch(url, tls.clientContext(trustedCas()), TIMEOUT);
   }
 
-  /** The CAs in the operator's file; none if the system's CAs are to be trusted. */
+  /** Reads the CA certificates from the configured file. Returns an empty list if no file is
+   * configured, in which case the system's CAs are trusted. */
   private List<X509Certificate> trustedCas() throws IOException, GeneralSecurityException {
     if (options.authorities().isEmpty()) {
       return List.of();

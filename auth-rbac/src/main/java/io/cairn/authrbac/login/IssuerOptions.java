@@ -36,7 +36,7 @@ public record IssuerOptions(
   /**
    * Validates the options.
    *
-   * @throws IllegalArgumentException naming what is wrong
+   * @throws IllegalArgumentException if an option is invalid; the message describes the problem
    */
   public IssuerOptions {
     requireSecure("the issuer's URL", issuer);

@@ -24,7 +24,8 @@ import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tokens of an OpenID Connect issuer. Signature, audience and validity are checked on a lane,
+ * Verifies tokens from an OpenID Connect issuer. Signature, audience and validity are checked on a
+ * lane,
  * once for each token and set of keys.
  *
  * <p>The cache holds only the roles that exist, because a token may name hundreds of groups. After
@@ -88,8 +89,8 @@ final class IssuerTokens {
   }
 
   /**
-   * Returns the identity that {@code token} proves, or null if the token may have been issued by
-   * the cluster instead.
+   * Verifies {@code token} and returns its identity. Returns null if the token is not from this
+   * issuer and may have been issued by the cluster itself.
    */
   @Nullable CompletableFuture<Identity> identify(
       Caller caller, String token, AccessDirectory users) {
@@ -118,7 +119,7 @@ final class IssuerTokens {
         .thenApply(verified -> identity(token, verified, users));
   }
 
-  /** The memory that is charged for the cache and the queue. */
+  /** Returns the memory used by the cache and the queue. */
   long bytes() {
     return verifier.bytes();
   }

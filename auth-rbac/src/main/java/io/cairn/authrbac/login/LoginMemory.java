@@ -4,7 +4,8 @@ package io.cairn.authrbac.login;
 /**
  * Divides 1/64 of the heap among the caches and queues of logins and tokens.
  *
- * <p>That memory is divided into 32 shares. This class assigns 27 of them, four belong to the
+ * <p>That memory is divided into 32 shares. This class assigns 27 shares. Another four belong to
+ * the
  * kernel's queue of logins, and one is left for the fixed tables of the queues.
  *
  * @param passwordCache recently verified passwords
@@ -16,8 +17,8 @@ package io.cairn.authrbac.login;
 record LoginMemory(
     long passwordCache, long passwordQueue, long tokens, long issuerTokens, long issuerKeyQueue) {
   /**
-   * The memory limit, which is enough for 150,000 simple tokens. Finding the expired entries
-   * requires a scan of all entries.
+   * The upper limit on login memory, which is enough for 150,000 simple tokens. The limit exists
+   * because finding expired entries requires a scan of all entries.
    */
   private static final long BYTES_MAX = 40 << 20;
 

@@ -4,7 +4,7 @@ package io.cairn.authrbac.login;
 import java.util.Optional;
 
 /**
- * How users log in.
+ * The options that control how users log in.
  *
  * @param tokens the kind of token that a password login returns
  * @param idleNanos how long a simple token is valid without being used
@@ -29,18 +29,18 @@ public record LoginOptions(
   public static final LoginOptions DEFAULT =
       new LoginOptions(new TokenKind.Simple(), 300_000_000_000L, 10);
 
-  /** Options for the heap of a server with the default memory budget. */
+  /** Creates options that assume the heap size of a server with the default memory budget. */
   public LoginOptions(
       TokenKind tokens, long idleNanos, int bcryptCost, Optional<IssuerOptions> issuer) {
     this(tokens, idleNanos, bcryptCost, issuer, 192 << 20);
   }
 
-  /** Options without a token issuer. */
+  /** Creates options without an external token issuer. */
   public LoginOptions(TokenKind tokens, long idleNanos, int bcryptCost) {
     this(tokens, idleNanos, bcryptCost, Optional.empty());
   }
 
-  /** These options for a heap of {@code bytes}. */
+  /** Returns a copy of these options with the heap size set to {@code bytes}. */
   public LoginOptions withHeapBytes(long bytes) {
     return new LoginOptions(tokens, idleNanos, bcryptCost, issuer, bytes);
   }

@@ -55,7 +55,8 @@ final class Passwords {
   // increment the counter.
   private final AtomicLong hashes = new AtomicLong();
 
-  // Guarded by this. Computes the cache keys of logins, so that the cache holds no password.
+  // The HMAC that derives cache keys from login credentials, so that the cache holds no passwords.
+  // Guarded by this.
   private final Mac fingerprints;
 
   @Inject
@@ -114,7 +115,7 @@ final class Passwords {
             () -> verify(stored, password));
   }
 
-  /** The memory that is charged for the cache and the queue. */
+  /** Returns the memory used by the cache and the queue. */
   long bytes() {
     return verifier.bytes();
   }
@@ -130,7 +131,8 @@ final class Passwords {
     try {
       return OpenBSDBCrypt.checkPassword(stored, password.getBytes(StandardCharsets.UTF_8));
     } catch (RuntimeException e) {
-      // The hash is empty, or came from a backup and is not bcrypt. The exception types vary.
+      // The stored hash is empty, or is a non-bcrypt hash from a backup. The library throws various
+      // exception types for such hashes.
       var _ = hashDummy(cost);
       return false;
     }
@@ -140,7 +142,7 @@ final class Passwords {
     return OpenBSDBCrypt.generate("2a", new byte[0], new byte[SALT_BYTES], cost);
   }
 
-  /** A keyed hash of {@code parts}, from which a password cannot be recovered. */
+  /** Computes a keyed hash of {@code parts}. A password cannot be recovered from the hash. */
   synchronized String fingerprint(String... parts) {
     for (String part : parts) {
       byte[] bytes = part.getBytes(StandardCharsets.UTF_8);

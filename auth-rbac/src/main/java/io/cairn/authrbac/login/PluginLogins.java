@@ -28,7 +28,7 @@ public final class PluginLogins {
   /** The failure that was logged last. Only the lane uses this field. */
   private String logged = "";
 
-  /** Runs {@code checks} in this order. */
+  /** Creates an instance that tries {@code checks} in list order. */
   public PluginLogins(
       List<PasswordCheck> checks,
       LoginOptions options,
@@ -49,7 +49,8 @@ public final class PluginLogins {
   }
 
   /**
-   * Finds the account. Results are not cached, so a change of the accounts takes effect at once.
+   * Asks the plugins for the account that matches the credentials. Results are not cached, so
+   * account changes take effect at once.
    *
    * @param fingerprint the deduplication key; logins with the same name and password share one
    *     check

@@ -82,7 +82,8 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
           : identity.exceptionallyCompose(failure -> explained(caller, failure));
     }
     String name = caller.certificateName();
-    // Ignore the gateway's certificate, which does not identify the gateway's clients.
+    // Ignore the certificate on calls from the gateway, because it identifies the gateway and not
+    // the gateway's client.
     return CompletableFuture.completedFuture(
         name == null || caller.viaGateway()
             ? Identity.ANONYMOUS
@@ -108,8 +109,8 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
     return plugins
         .check(caller, name, request.password(), passwords.fingerprint(name, request.password()))
         .thenApply(account -> {
-          // An account of a login plugin must not obtain the roles of a stored user with the same
-          // name.
+          // Reject a plugin account that has the name of a stored user, because the account would
+          // otherwise get that user's roles.
           if (users.findUser(account.user()) != null) {
             throw new StoreException(new Reason.AuthenticationFailed());
           }
@@ -144,7 +145,8 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
       return CompletableFuture.failedFuture(failure);
     }
     refusals.refused(caller, refusal);
-    // etcd returns the same error when a request on keys has an outdated signed token.
+    // Report an outdated signed token with the error that etcd returns when such a token is used to
+    // access keys.
     return CompletableFuture.failedFuture(
         new StoreException(
             refusal.why() == TokenRefusal.Why.OUTDATED

@@ -161,7 +161,7 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
     return SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(open);
   }
 
-  /** Omits the keys. */
+  /** Returns a description that omits the key material. */
   @Override
   public String toString() {
     return "SigningKey[method=" + method + ", signs=" + signing.isPresent() + "]";

@@ -49,23 +49,26 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private static final int LETTERS = 16;
   private static final int FINGERPRINT_BYTES = 16;
 
-  /** The memory per token: the object, its letters, and its key and node in the map. */
+  /** The memory used per token, including the token object, its random letters, and its map key and
+   * node. */
   private static final int TOKEN_BYTES = 136;
 
   private static final int ROLE_BYTES = 48;
 
   private static final class Token {
-    // The first 128 bits of the SHA-256 of the fingerprint.
+    // The upper half of the token's 128-bit digest. The digest is the SHA-256 hash of the
+    // fingerprint, truncated.
     private final long high;
     private final long low;
     private final String user;
     private final Bytes password;
-    // The roles of a login plugin's account; null for a stored user.
+    // The user's roles if a login plugin authenticated the user; null for a stored user.
     private final @Nullable List<String> roles;
-    // Written by any thread that uses the token. It does not matter which concurrent write wins.
+    // The time of the token's last use. Any thread may write this field, and it does not matter
+    // which concurrent write wins.
     private volatile long usedNanos;
-    // The letters of the token, cached to avoid computing a hash for each request. Any thread may
-    // set this field, always to the same value.
+    // The random part of the token, cached to avoid computing a hash for each request. Any thread
+    // may set this field, always to the same value.
     private volatile byte @Nullable [] letters;
 
     private Token(ByteBuffer digest, UserRecord user, long nowNanos) {
@@ -102,7 +105,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private final long ttlNanos;
   private final long bytesMax;
 
-  /** The tokens by log index. Writers hold the lock; readers do not. */
+  /** Maps the index of each issuing log entry to its token. Writers hold the lock; readers do not.
+   */
   private final Map<Long, Token> issued = new ConcurrentHashMap<>();
 
   // Guarded by this.
@@ -195,7 +199,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     bytes = 0;
   }
 
-  /** The memory that is charged for the tokens. */
+  /** Returns the memory used by the tokens. */
   synchronized long bytes() {
     return bytes;
   }
@@ -213,8 +217,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     }
     UserRecord user = users.findUser(token.user);
     if (token.roles != null && user == null) {
-      // Using a plugin account's token does not extend its life. The token therefore expires
-      // eventually, even if a client keeps using it after the plugin has deleted the account.
+      // Do not extend the lifetime of a token that belongs to a plugin account. This ensures that
+      // the token expires even if a client keeps using it after the plugin has deleted the account.
       return CompletableFuture.completedFuture(
           new Identity(token.user, users.revision(), token.roles));
     }
@@ -225,7 +229,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     return CompletableFuture.completedFuture(new Identity(token.user, users.revision()));
   }
 
-  /** Compares in constant time, so that timing does not reveal how many letters are right. */
+  /** Checks the token's random letters against {@code text}. The comparison takes constant time, so
+   * timing does not reveal how many letters match. */
   private static boolean hasLetters(Token token, String text) {
     byte[] letters = token.letters;
     if (letters != null) {

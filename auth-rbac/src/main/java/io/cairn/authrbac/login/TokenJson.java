@@ -5,7 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * Decodes the JSON of a signed token before jose4j reads it. The library prints unexpected values
+ * Decodes the JSON of a signed token and checks its nesting depth before jose4j reads it. The
+ * library prints unexpected values
  * recursively in its error messages, so deeply nested JSON would overflow the stack.
  */
 final class TokenJson {

@@ -10,7 +10,7 @@ final class TokenRefusal extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final int DETAIL_MAX = 200;
 
-  /** The reasons. The log has a separate rate limit for each. */
+  /** The reasons for refusing a token. Log messages are rate-limited separately for each reason. */
   enum Why {
     MALFORMED("the token is not a well-formed JSON Web Token with an accepted algorithm"),
     NO_TOKENS("this member neither issues nor accepts tokens, because --auth-token is empty"),
@@ -53,7 +53,8 @@ final class TokenRefusal extends RuntimeException {
     this(why, "");
   }
 
-  /** The detail is the value of one claim or header, never the token or its signature. */
+  /** Creates a refusal. {@code detail} is the value of one claim or header, and must never be the
+   * token or its signature. */
   TokenRefusal(Why why, String detail) {
     super(why.text, null, false, false);
     this.why = why;

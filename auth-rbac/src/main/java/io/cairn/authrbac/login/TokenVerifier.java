@@ -65,7 +65,7 @@ final class TokenVerifier<V> {
     return entry.value();
   }
 
-  /** The memory that is charged for the cache and the queue. */
+  /** Returns the memory used by the cache and the queue. */
   long bytes() {
     return queue.bytes() + byDigest.bytes() + recent.bytes();
   }

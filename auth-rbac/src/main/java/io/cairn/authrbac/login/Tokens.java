@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 @ThreadSafe
 interface Tokens {
   /**
-   * The identity that {@code token} proves. Fails with a {@link TokenRefusal} if the token is
+   * Verifies {@code token} and returns its identity. The result fails with a {@link TokenRefusal}
+   * if the token is
    * invalid.
    */
   CompletableFuture<Identity> identify(Caller caller, String token, AccessDirectory users);
@@ -21,7 +22,7 @@ interface Tokens {
   /** Creates a token for a user that has logged in. */
   Login issue(String user, AccessDirectory users);
 
-  /** Creates a token for an account of a login plugin. */
+  /** Creates a token for an account that a login plugin has authenticated. */
   Login issue(Account account, AccessDirectory users);
 
   /** The log index of the command that issued {@code token}; 0 if no command issued the token. */

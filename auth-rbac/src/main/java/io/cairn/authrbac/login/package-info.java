@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Passwords and tokens. They are local to a member and never affect the result of applying an
+ * Checks passwords and tokens. This work is local to a member and never affects the result of
+ * applying an
  * entry. Start at {@link io.cairn.authrbac.login.RbacAuthenticator}.
  */
 @NullMarked

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 final class Admission {
   /**
-   * The maximum size of a row. Every change copies the row, and the row has to fit into one message
-   * of a snapshot.
+   * The maximum size of the row that stores a user or role. The size is limited because every
+   * change copies the row, and because the row must fit into one snapshot message.
    */
   static final int ROW_BYTES_MAX = 8 << 20;
 
@@ -43,8 +43,8 @@ final class Admission {
       if (state.bytes() + reservedBytes + growth > bytesMax) {
         throw new StoreException(new Reason.AuthStoreFull());
       }
-      // The growth counts each byte of a row twice, so divide by two. Include commands in flight,
-      // which may extend the same row.
+      // The memory estimate counts each byte of a row twice, so divide it by two. Include commands
+      // in flight, because they may extend the same row.
       if (rowBytes(state, command) + (reservedBytes + growth) / 2 > ROW_BYTES_MAX) {
         throw new StoreException(
             rowBytes(state, command) + growth / 2 > ROW_BYTES_MAX
@@ -61,7 +61,8 @@ final class Admission {
   }
 
   /**
-   * The memory that a command adds. The root user and the root role are not counted, so that
+   * Estimates the additional memory that applying {@code command} would use. The root user and the
+   * root role are not counted, so that
    * authentication can always be enabled.
    */
   private static long growth(RbacState state, AuthRequest command) {

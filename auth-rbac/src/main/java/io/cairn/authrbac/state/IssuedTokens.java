@@ -11,12 +11,12 @@ import io.cairn.spi.environment.ThreadSafe;
 @ThreadSafe
 public interface IssuedTokens {
   /**
-   * Called when the entry {@code index} has issued a token to {@code user}. A user without a
-   * password stands for an account of a login plugin.
+   * Called when the log entry at {@code index} has issued a token to {@code user}. A user record
+   * without a password represents an account that a login plugin authenticated.
    */
   void issued(String fingerprint, long index, UserRecord user);
 
-  /** Invalidates all tokens that were issued before. */
+  /** Invalidates all tokens issued so far. */
   void clear();
 
   /**

@@ -58,8 +58,8 @@ final class KeyRanges {
   }
 
   /**
-   * The end of the interval that contains {@code key}; empty if that interval is unbounded, null if
-   * there is no such interval.
+   * Returns the end of the interval that contains {@code key}. The result is empty if that interval
+   * is unbounded, and null if no interval contains the key.
    */
   @Nullable Bytes endAround(Bytes key) {
     int found = Arrays.binarySearch(begins, key);

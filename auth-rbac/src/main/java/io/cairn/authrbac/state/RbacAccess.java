@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Users with roles, and roles with permissions, as in etcd. */
+/** Implements etcd's role-based access control, in which users have roles and roles have
+ * permissions. */
 @ThreadSafe
 public final class RbacAccess implements AccessControl {
   private static final ResponseHeader NO_HEADER = ResponseHeader.ofRevision(0);
@@ -36,13 +37,13 @@ public final class RbacAccess implements AccessControl {
   // Written by the apply lane, read by any thread. Each state is immutable.
   private volatile RbacState state = RbacState.empty();
 
-  /** Access control without a limit on the memory of users and roles. */
+  /** Creates an instance with no memory limit for users and roles. */
   public RbacAccess(IssuedTokens tokens) {
     this(tokens, Long.MAX_VALUE);
   }
 
   /**
-   * Creates empty access control.
+   * Creates an instance that has no users or roles.
    *
    * @param tokens the listener for the tokens that commands issue
    * @param bytesMax the memory limit for admitting new users, roles and permissions
@@ -80,7 +81,7 @@ public final class RbacAccess implements AccessControl {
         loaded = withRow(loaded, rows.key(), rows.value());
       }
     }
-    // The rows do not record token invalidations, so drop all tokens that might be invalid.
+    // Drop all tokens, because the loaded rows do not record which tokens have been invalidated.
     tokens.clear();
     state = loaded.withoutOlderTokens();
     if (loaded.enabled()) {
@@ -89,7 +90,8 @@ public final class RbacAccess implements AccessControl {
   }
 
   /**
-   * Reuses unchanged users and roles, so that installing a snapshot does not double their memory.
+   * Returns {@code loaded} with one stored row added. Unchanged user and role objects are reused,
+   * so that installing a snapshot does not double their memory.
    */
   private RbacState withRow(RbacState loaded, Bytes key, Bytes value) {
     try {

@@ -45,7 +45,7 @@ record RbacState(
     return new RbacState(enabled, next, users, roles, bytes, tokensSince);
   }
 
-  /** This state with all tokens of earlier revisions invalidated. */
+  /** Returns a copy of this state in which all tokens from earlier auth revisions are invalid. */
   RbacState withoutOlderTokens() {
     return new RbacState(enabled, revision, users, roles, bytes, revision);
   }
@@ -103,8 +103,8 @@ record RbacState(
   }
 
   /**
-   * The roles of the stored user plus the roles in the credential; null if the user is not stored
-   * and the credential has no roles.
+   * Returns the stored user's roles together with the roles in the credential. Returns null if
+   * there is no such stored user and the credential has no roles.
    */
   private @Nullable List<String> rolesOf(Identity identity) {
     User user = users.get(identity.user());
@@ -199,7 +199,8 @@ record RbacState(
     return names.stream().sorted(RbacState::compareInUtf8).toList();
   }
 
-  /** UTF-8 sorts by code point. {@link String#compareTo} differs from that for surrogate pairs. */
+  /** Compares strings in UTF-8 byte order, which is code point order. {@link String#compareTo}
+   * orders surrogate pairs differently. */
   private static int compareInUtf8(String one, String other) {
     int common = Math.min(one.length(), other.length());
     for (int i = 0; i < common; i++) {

@@ -22,10 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class Role {
-  /** The memory of a role's objects and its node in the map. */
+  /** The fixed memory overhead of a role, including its map node. */
   private static final int ROLE_BYTES = 208;
 
-  /** The memory of a permission's offset and of its interval in {@link KeyRanges}. */
+  /** The memory overhead of one permission, which consists of its entry in {@link #offsets} and its
+   * interval in {@link KeyRanges}. */
   private static final int PERMISSION_BYTES = 112;
 
   private record Ranges(KeyRanges readable, KeyRanges writable) {}
@@ -151,8 +152,8 @@ final class Role {
   }
 
   /**
-   * The position of the first permission for {@code range}, or else of the first permission with a
-   * greater key.
+   * Returns the index of the first permission for {@code range}. If there is none, returns the
+   * index of the first permission with a greater key.
    */
   private int positionOf(KeyRange range) {
     int low = 0;

@@ -14,7 +14,7 @@ record User(UserRecord stored, long passwordSince) {
   /** The name of the administrator, and of the role that permits everything. */
   static final String ROOT = "root";
 
-  /** The memory of a user's objects, its node in the map, and a bcrypt hash. */
+  /** The fixed memory overhead of a user, including the map node and a bcrypt hash. */
   private static final int USER_BYTES = 224;
 
   private static final int ROLE_BYTES = 8;
@@ -30,7 +30,8 @@ record User(UserRecord stored, long passwordSince) {
   }
 
   /**
-   * The memory of a user. Names of users and roles are counted twice, because rows and responses
+   * Estimates the memory used by a user. Names of users and roles are counted twice, because rows
+   * and responses
    * hold a copy.
    */
   static long bytesOfUser(String name) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Users, roles and permissions as replicated state: a pure function of the commands. Start at
+ * Holds users, roles and permissions as replicated state. The state depends only on the applied
+ * commands. Start at
  * {@link io.cairn.authrbac.state.RbacAccess}.
  */
 @NullMarked
