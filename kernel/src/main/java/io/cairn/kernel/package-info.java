@@ -3,9 +3,10 @@
  * The core of every distribution: the replicated state machine and the services on top of it.
  *
  * <p>The kernel is assembled from a storage engine, a consensus engine and an environment, and
- * knows only their interfaces. Start at {@link io.cairn.kernel.Kernel}. The path of a write: {@code
- * kv} checks and proposes, {@code apply} changes {@code index} and {@code records} and publishes,
- * {@code state} flushes the published state to the engine.
+ * knows only their interfaces. Start at {@link io.cairn.kernel.Kernel}. A write passes through
+ * three packages. First, {@code kv} validates and proposes the write. Then {@code apply} updates
+ * {@code index} and {@code records}, and publishes a new state. Finally, {@code state} flushes the
+ * published state to the engine.
  */
 @NullMarked
 package io.cairn.kernel;

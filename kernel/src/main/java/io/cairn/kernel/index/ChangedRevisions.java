@@ -6,8 +6,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the revisions that changed a range, from the history of each key. It gives up if the
- * range has too many keys and records, so that the caller can scan all revisions instead.
+ * Collects the revisions that changed a key range by reading the history of each key. The search
+ * gives up if the range has too many keys and records, so that the caller can scan all revisions
+ * instead.
  */
 @OnLane("owner")
 final class ChangedRevisions {

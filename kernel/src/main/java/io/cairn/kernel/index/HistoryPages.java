@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * parent.
  */
 final class HistoryPages {
-  /** The bits of an id that give the slot within its page. */
+  /** The number of bits in a record id that select the slot within a page. */
   static final int SLOT_BITS = 8;
 
   private static final int SLOT_BYTES = 16;
@@ -35,26 +35,27 @@ final class HistoryPages {
   // The first slot of a page holds the number of slots in use.
   private static final int AT_USED = 0;
 
-  // The offsets in the first slot of a record.
+  // The byte offsets of the fields in a record's first slot.
   private static final int AT_LINK = 0;
   private static final int AT_MAIN = 4;
   private static final int AT_CREATE = 8;
   private static final int AT_PACKED = 12;
 
-  // The offsets in the second slot of a waypoint.
+  // The byte offsets of the fields in a waypoint's second slot.
   private static final int AT_VERSION = 16;
   private static final int AT_SUB = 20;
   private static final int AT_PARENT = 24;
   private static final int AT_JUMP = 28;
 
-  // The offsets in the third slot, which holds the upper halves of the numbers.
+  // The byte offsets of the fields in a waypoint's third slot, which holds the upper 32 bits of
+  // each number.
   private static final int AT_MAIN_HIGH = 32;
   private static final int AT_CREATE_HIGH = 36;
   private static final int AT_VERSION_HIGH = 40;
 
-  // The packed word has the record's slot count (2 bits), a small field (8) and a large one (22).
-  // The fields hold the sub revision and the version; in a waypoint, they hold the level of its
-  // jump and the length of its chain.
+  // The packed word consists of the record's slot count (2 bits), a small field (8 bits) and a
+  // large field (22 bits). In a plain record, the two fields hold the sub revision and the version.
+  // In a waypoint, they hold the jump level and the chain length.
   private static final int SMALL_MAX = (1 << 8) - 1;
   private static final int LARGE_BITS = 22;
   private static final int LARGE_MAX = (1 << LARGE_BITS) - 1;
@@ -99,7 +100,8 @@ final class HistoryPages {
     return id;
   }
 
-  /** Puts a copy of the record {@code id} on top of the chain {@code link}. */
+  /** Prepends a copy of the record {@code id} to the chain {@code link}, and returns the new chain.
+   */
   int pushCopy(int id, int link) {
     return push(create(slab, id), main(slab, id), version(slab, id), sub(slab, id), link);
   }
@@ -164,7 +166,7 @@ final class HistoryPages {
     return filling;
   }
 
-  /** Marks the record as unused by the newest tree. */
+  /** Releases the slots of a record that the newest tree no longer uses. */
   void release(int id) {
     int page = id >>> SLOT_BITS;
     int used = used(slab, page) - slots(slab, id);
@@ -181,13 +183,15 @@ final class HistoryPages {
     return page != filling && used(slab, page) < SLOTS / 4;
   }
 
-  /** The record of a chain that was current at {@code revision}; null if the key was absent. */
+  /** Searches a key's history chain for the record that was current at {@code revision}. Returns
+   * null if the key did not exist then. */
   static @Nullable KeyRecord find(PageSlab slab, int chain, long revision) {
     int id = seek(slab, chain, revision);
     return id == 0 || version(slab, id) == 0 ? null : record(slab, id);
   }
 
-  /** The newest record of a chain with a main revision of at most {@code revision}, 0 if none. */
+  /** Returns the newest record in the chain whose main revision is at most {@code revision}, or 0
+   * if there is none. */
   static int seek(PageSlab slab, int chain, long revision) {
     int id = chain;
     while (isNewer(slab, id, revision)) {
@@ -250,7 +254,7 @@ final class HistoryPages {
     return slots(slab, id) == PLAIN ? small(slab, id) : get(slab, id, AT_SUB);
   }
 
-  /** The next older record, 0 at the end. */
+  /** Returns the id of the next older record, or 0 at the end of the chain. */
   static int link(PageSlab slab, int id) {
     return get(slab, id, AT_LINK);
   }
@@ -260,7 +264,7 @@ final class HistoryPages {
     return get(slab, id, AT_PACKED) >>> SLOTS_SHIFT;
   }
 
-  /** The number of slots of a page that are in use. */
+  /** Returns the number of used slots in a page. */
   static int used(PageSlab slab, int page) {
     return get(slab, page << SLOT_BITS, AT_USED);
   }

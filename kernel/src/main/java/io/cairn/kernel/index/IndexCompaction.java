@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 public final class IndexCompaction {
 
   /**
-   * A chain with more records than this counts as long. For comparison, a page has at most about
-   * two hundred keys.
+   * A history chain with more records than this is considered long, and is compacted over several
+   * steps. For comparison, a page has at most about two hundred keys.
    */
   static final int LONG = 256;
 
@@ -43,12 +43,12 @@ public final class IndexCompaction {
   private @Nullable Bytes position = Bytes.EMPTY;
 
   /**
-   * A long chain on the page at {@link #position}. It must be compacted before the rest of that
-   * page.
+   * A long history chain whose key is in the leaf at {@link #position}. This chain must be
+   * compacted before the rest of the leaf.
    */
   private @Nullable LongChain longChain;
 
-  /** The records of the current chain, newest first. */
+  /** The records that survive in the history chain being compacted, newest first. */
   private int[] kept = new int[16];
 
   private int keptCount;
@@ -66,7 +66,7 @@ public final class IndexCompaction {
     this.longFrom = longFrom;
   }
 
-  /** The oldest revision that can still be read afterwards. */
+  /** The oldest revision that can still be read after this compaction. */
   public long compactRevision() {
     return compactRevision;
   }
@@ -78,7 +78,8 @@ public final class IndexCompaction {
 
   /**
    * Processes about {@code records} records, and reports those that it drops. A step may process
-   * more records, because it always finishes the current page, except for that page's long chains.
+   * more records, because it always finishes the current page. Only long history chains are spread
+   * over several steps.
    *
    * @return whether anything is left to do
    */
@@ -134,8 +135,8 @@ public final class IndexCompaction {
   }
 
   /**
-   * Starts compacting the leaf's first long chain with a record to drop. Returns null if there is
-   * no such chain.
+   * Finds the first long history chain in the leaf that has a record to drop, and starts compacting
+   * that chain. Returns null if there is no such chain.
    */
   private @Nullable LongChain findLongChain(int leaf) {
     PageMemory s = slab.memory(leaf);
@@ -223,7 +224,7 @@ public final class IndexCompaction {
     visited += keptCount + goneCount;
   }
 
-  /** Compacts an unpacked row; returns whether the key stays. */
+  /** Compacts the history of an unpacked row. Returns whether the key remains in the index. */
   private boolean compactRow(int i, DroppedRecords sink) {
     int link = rows.link[i];
     boolean superseded = rows.mod[i] <= compactRevision;
@@ -240,8 +241,8 @@ public final class IndexCompaction {
   }
 
   /**
-   * Writes the kept records of a chain again, reports the dropped ones, and releases the old
-   * records.
+   * Copies the surviving records into a new chain, reports the dropped records to {@code sink}, and
+   * releases the old chain.
    */
   private int rewriteChain(DroppedRecords sink) {
     int link = 0;

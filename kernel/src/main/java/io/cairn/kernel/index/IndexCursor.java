@@ -68,7 +68,8 @@ public final class IndexCursor {
     end = range.isSingle() ? (found >= 0 ? found + 1 : 0) : endOfLeaf();
   }
 
-  /** Goes to the next key that existed at the revision; false at the end of the range. */
+  /** Advances to the next key that existed at the cursor's revision. Returns false at the end of
+   * the range. */
   public boolean next() {
     while (nextRow(revision == IndexReader.LATEST)) {
       if (read(Page.row(memory, base, index))) {
@@ -78,7 +79,8 @@ public final class IndexCursor {
     return false;
   }
 
-  /** Goes to the next key that has records, whether it existed at the revision or not. */
+  /** Advances to the next key in the index, even if that key did not exist at the cursor's
+   * revision. */
   boolean nextRow() {
     return nextRow(false);
   }
@@ -87,7 +89,7 @@ public final class IndexCursor {
    * Goes to the next key that has records.
    *
    * @param livingOnly whether to skip pages that have only deleted keys. Such pages are common when
-   *     clients consume keys in order
+   *     clients delete keys in order, as in a queue
    */
   private boolean nextRow(boolean livingOnly) {
     while (true) {
@@ -104,12 +106,12 @@ public final class IndexCursor {
     }
   }
 
-  /** The revision of the newest change of the current key, a put or a deletion. */
+  /** Returns the revision at which the current key was last put or deleted. */
   long newestChange() {
     return Page.mod(memory, base, Page.row(memory, base, index));
   }
 
-  /** The older changes of the current key: a chain in {@link HistoryPages}. */
+  /** Returns the chain in {@link HistoryPages} that holds the current key's older changes. */
   int history() {
     return Page.link(memory, base, Page.row(memory, base, index));
   }
@@ -201,7 +203,8 @@ public final class IndexCursor {
     return main;
   }
 
-  /** The position of that put within its revision. */
+  /** Returns the sub revision of the put that wrote the key's value, that is, the put's position
+   * within its revision. */
   public int sub() {
     return sub;
   }

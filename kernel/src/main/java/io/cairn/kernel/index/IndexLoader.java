@@ -42,15 +42,17 @@ public final class IndexLoader {
   private final List<Partition> partitions = new ArrayList<>();
 
   /**
-   * The empty runs of closed partitions, for reuse. Only one is needed per partition that is being
-   * filled.
+   * Empty sort buffers that closed partitions have released for reuse. A partition needs one
+   * buffer, and only while the partition is being filled.
    */
   private final Queue<LoadRun> spareRuns = new ConcurrentLinkedQueue<>();
 
-  // Written while only one thread is loading, and read by the threads that are started afterwards.
+  // The memory use above which the sorted runs should be merged. The field is written while only
+  // one thread is loading, and is read by threads that start afterwards.
   private long crowdedBytes;
 
-  // Set by any partition that has packed a run, and polled by all.
+  // Whether the sorted runs use too much memory. Any partition may set this flag after packing a
+  // run, and all partitions poll it.
   private volatile boolean isCrowded;
 
   IndexLoader(
@@ -76,7 +78,8 @@ public final class IndexLoader {
     return partitions.get(i);
   }
 
-  /** Whether the runs take so much memory that they should be merged before more are added. */
+  /** Whether the sorted runs use so much memory that they should be merged before more runs are
+   * added. */
   public boolean isCrowded() {
     return isCrowded;
   }
@@ -92,7 +95,8 @@ public final class IndexLoader {
     return index.writer().publish(revision);
   }
 
-  /** Builds both trees from {@code leaves}, as part of the writer's current batch. */
+  /** Builds the main tree and the tree of leased keys from {@code leaves}, as part of the writer's
+   * current batch. */
   void install(PageRows leaves) {
     if (leaves.count > 0) {
       editor.replaceRoot(PagePacker.raise(slab, batch, leaves));
@@ -103,7 +107,8 @@ public final class IndexLoader {
     }
   }
 
-  /** Packs the keys of {@code leaves} that are attached to leases, in the order of the leases. */
+  /** Collects the leased keys from {@code leaves} and packs them into new leaves, ordered by lease.
+   */
   private PageRows leasedKeys(PageRows leaves) {
     Partition attached = new Partition();
     for (int i = 0; i < leaves.count; i++) {
@@ -161,7 +166,7 @@ public final class IndexLoader {
     private final PageRows out = packer.rows();
 
     void add(RunCursor cursor) {
-      // The last row may still get newer records.
+      // Newer records may still arrive for the key in the last row.
       int i = out.count - 1;
       if (i >= 0 && compareKeys(slab, out, i, cursor.rows, cursor.row) == 0) {
         freeTail(cursor.tailPage());
@@ -213,7 +218,7 @@ public final class IndexLoader {
     }
   }
 
-  /** Compares keys in place, because copying one large key per run could fill the heap. */
+  /** Compares keys in place, because copying one large key per sorted run could fill the heap. */
   private static int compareKeys(PageSlab slab, PageRows a, int i, PageRows b, int j) {
     int byHead =
         Arrays.compareUnsigned(
@@ -224,7 +229,7 @@ public final class IndexLoader {
             slab, a.tailPage[i], a.tailLength[i], b.tailPage[j], b.tailLength[j]);
   }
 
-  /** Walks the rows of a run in key order and frees each page after reading it. */
+  /** Walks the rows of a sorted run in key order and frees each page after reading it. */
   private static final class RunCursor implements Comparable<RunCursor> {
     final PageRows rows = new PageRows(false);
     int row = -1;
@@ -285,7 +290,7 @@ public final class IndexLoader {
     }
   }
 
-  /** Takes the records of a range of revisions. */
+  /** Loads the records that belong to one range of revisions. */
   @OnLane("loader")
   public final class Partition implements AutoCloseable {
     private final HistoryPages history = new HistoryPages(slab, slab::free);
@@ -326,7 +331,7 @@ public final class IndexLoader {
       }
     }
 
-    /** Adds a key of the tree of leased keys. */
+    /** Adds an entry for the tree of leased keys. */
     private void add(Bytes entry) {
       add(entry, 0, 0, 0, 1, 0);
     }
@@ -356,8 +361,8 @@ public final class IndexLoader {
     }
 
     /**
-     * Packs all records of the key that starts at {@code first}. Returns the position of the next
-     * key.
+     * Packs all records of one key, starting at position {@code first} in the sorted run. Returns
+     * the position of the next key.
      */
     private int packKey(LoadRun run, PagePacker packer, int first) {
       int record = run.order[first];
@@ -388,7 +393,8 @@ public final class IndexLoader {
     }
 
     /**
-     * Merges the runs of this partition and of all earlier partitions. The earlier partitions must
+     * Merges the sorted runs of this partition and of all earlier partitions. The earlier
+     * partitions must
      * be closed. No other thread may be loading.
      */
     public void consolidate() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface IndexReader permits IndexView, IndexWriter {
 
-  /** A revision that no record exceeds. */
+  /** The largest possible revision. A read at this revision sees the newest state. */
   long LATEST = Long.MAX_VALUE;
 
   /**
@@ -30,8 +30,9 @@ public sealed interface IndexReader permits IndexView, IndexWriter {
   IndexCursor scan(KeyRange range, long revision);
 
   /**
-   * The number of keys of {@code range} that existed at {@code revision}. O(log n) at the newest
-   * revision, otherwise proportional to the keys in the range.
+   * Counts the keys in {@code range} that existed at {@code revision}. At the newest revision this
+   * takes O(log n) time. At older revisions the time is proportional to the number of keys in the
+   * range.
    */
   long count(KeyRange range, long revision);
 

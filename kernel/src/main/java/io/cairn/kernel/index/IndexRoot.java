@@ -2,12 +2,12 @@
 package io.cairn.kernel.index;
 
 /**
- * Names a published state of the index; {@link KeyIndex#tryView} pins it for reading.
+ * Identifies a published state of the index; {@link KeyIndex#tryView} pins it for reading.
  *
  * @param page the root page
  * @param revision the newest revision in this state
- * @param alive the number of keys that exist in it
+ * @param alive the number of keys that exist in this state
  * @param epoch the sequence number of this publication, starting at 1
- * @param leasedPage the root page of the keys attached to leases
+ * @param leasedPage the root page of the tree of leased keys
  */
 public record IndexRoot(int page, long revision, long alive, long epoch, int leasedPage) {}

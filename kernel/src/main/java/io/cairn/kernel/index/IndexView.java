@@ -59,7 +59,8 @@ public final class IndexView implements IndexReader, AutoCloseable {
   }
 
   /**
-   * A cursor that is on the key at {@code position} of {@code range} in the newest state. Takes
+   * Returns a cursor that points to the key at {@code position} within {@code range}, as of the
+   * newest revision. Takes
    * O(log n).
    *
    * @param position the zero-based position of the key; it must be less than the {@link #count} of
@@ -78,8 +79,9 @@ public final class IndexView implements IndexReader, AutoCloseable {
   }
 
   /**
-   * The revisions from {@code from} to {@code to} that changed a key of {@code range}, deletions
-   * included, ascending. The result is complete for revisions at or above the compact revision.
+   * Returns the revisions from {@code from} to {@code to} that put or deleted a key in {@code
+   * range}, in ascending order. The result is complete for revisions at or above the compact
+   * revision.
    *
    * @param stepsMax how many keys and changes may be visited
    * @return null if more than {@code stepsMax} would have to be visited
@@ -89,7 +91,8 @@ public final class IndexView implements IndexReader, AutoCloseable {
         .of(new IndexCursor(slab, root.page(), range, LATEST));
   }
 
-  /** The memory of the keys that {@code revision} deleted. Visits the whole index. */
+  /** Returns the index memory occupied by the keys that were deleted at {@code revision}. This
+   * method scans the whole index. */
   public long tombstoneBytes(long revision) {
     return Tree.tombstoneBytes(slab, root.page(), revision);
   }

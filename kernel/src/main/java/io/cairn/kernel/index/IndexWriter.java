@@ -65,7 +65,7 @@ public final class IndexWriter implements IndexReader {
     return LeasedKeys.scan(slab, leased.root(), lease);
   }
 
-  /** Whether the newest change of {@code key} is the change (main, sub) or a later one. */
+  /** Whether {@code key} was last changed at or after revision (main, sub). */
   public boolean hasReached(Bytes key, long main, int sub) {
     int leaf = Tree.leaf(slab, editor.root(), key.array(), key.offset(), key.length());
     PageMemory s = slab.memory(leaf);

@@ -54,7 +54,7 @@ public final class KeyIndex implements AutoCloseable {
     reclamation.nextBatch();
   }
 
-  /** The only writer. */
+  /** Returns the single writer of this index. */
   public IndexWriter writer() {
     return writer;
   }
@@ -98,7 +98,8 @@ public final class KeyIndex implements AutoCloseable {
    * Pins {@code root}, a state that this index has published.
    *
    * @return null if the index is retired, or if two or more states were published after {@code
-   *     root}, whose pages may then have been reused. The caller should retry with a newer root
+   * root}. The pages of such an old root may have been reused. The caller should retry with a newer
+   * root
    */
   public @Nullable IndexView tryView(IndexRoot root) {
     ReaderSlots.Block block = reclamation.readers().first();
@@ -117,14 +118,14 @@ public final class KeyIndex implements AutoCloseable {
   }
 
   /**
-   * Refuses new pins from now on. The apply lane calls this method once the lane has stopped
-   * writing to this index and has published a state of another index.
+   * Prevents new views of this index from being opened. The apply lane calls this method after it
+   * has stopped writing to this index and has published a state that uses another index.
    */
   public void retire() {
     reclamation.retireAll();
   }
 
-  /** Whether any view is open. */
+  /** Whether any view of this index is open. */
   public boolean isRead() {
     return reclamation.readers().open() > 0;
   }
@@ -140,12 +141,13 @@ public final class KeyIndex implements AutoCloseable {
     return limitBytes;
   }
 
-  /** The memory of the newest published state, without replaced pages. Takes no lock. */
+  /** Returns the memory used by the newest published state, excluding pages that the writer has
+   * replaced. This method takes no lock. */
   public long publishedBytes() {
     return publishedBytes;
   }
 
-  /** The memory taken from the system. */
+  /** The number of bytes that the index has allocated from the operating system. */
   public long reservedBytes() {
     return slab.bytesReserved();
   }

@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("start")
 public final class LeafDecoder {
-  /** The pieces of the encoder, unchanged and in order. */
+  /** Supplies the buffers ("pieces") that {@link LeafEncoder} filled, unchanged and in their
+   * original order. */
   @FunctionalInterface
   public interface Pieces {
-    /** Returns the next non-empty piece in an array-backed buffer; null after the last piece. */
+    /** Returns the next non-empty piece of the encoded index in an array-backed buffer, or null
+     * after the last piece. */
     @Nullable ByteBuffer next() throws IOException;
   }
 
@@ -31,7 +33,8 @@ public final class LeafDecoder {
    */
   private final HistoryPages reversed;
 
-  /** One row for each leaf: its number and, except for the first, its separator. */
+  /** Holds one row for each leaf, with the leaf's page number and separator key. The first leaf has
+   * no separator. */
   private final PageRows leaves = new PageRows(true);
 
   private final PageRows neighbours = new PageRows(false);
@@ -110,7 +113,8 @@ public final class LeafDecoder {
     }
   }
 
-  /** Moves the reversed chain that starts with {@code oldest} on top of {@code below}. */
+  /** Moves the records of a reversed chain onto the chain {@code below}, starting with the record
+   * {@code oldest}. */
   private int pushAll(int oldest, int below) {
     int chain = below;
     for (int id = oldest; id != 0; ) {

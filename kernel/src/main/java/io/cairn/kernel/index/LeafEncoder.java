@@ -29,15 +29,16 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("owner")
 public final class LeafEncoder {
-  /** Identifies the encoding, which includes the layout of {@link Page}. */
+  /** The version of the encoding. It also covers the layout of {@link Page}. */
   public static final int VERSION = 1;
 
-  /** The size of the largest item. */
+  /** The maximum size of one encoded item: a leaf, a page of a long key, or a history record. */
   public static final int ITEM_BYTES_MAX = Page.SIZE;
 
   private final PageSlab slab;
 
-  /** A copy of the current leaf, because the writer may replace the original between two pieces. */
+  /** A copy of the current leaf, because the writer may replace the original between two calls to
+   * {@link #encode}. */
   private final PageMemory leaf = new PageMemory(MemorySegment.ofArray(new byte[Page.SIZE]));
 
   /** The lower bound of the next leaf; null after the last leaf. */
@@ -48,7 +49,7 @@ public final class LeafEncoder {
   private int tailBytes;
   private int chain;
 
-  /** Starts before the first leaf of {@code index}. */
+  /** Creates an encoder that is positioned before the first leaf of {@code index}. */
   public LeafEncoder(KeyIndex index) {
     this.slab = index.slab();
   }
@@ -113,7 +114,8 @@ public final class LeafEncoder {
     out.position(out.position() + length);
   }
 
-  /** Appends seven bits per byte, the lowest first; the high bit says that more bytes follow. */
+  /** Appends a variable-length integer with seven bits per byte, lowest bits first. A byte has its
+   * high bit set if more bytes follow. */
   private static void appendNumber(long number, ByteBuffer out) {
     long rest = number;
     for (; rest >>> 7 != 0; rest >>>= 7) {

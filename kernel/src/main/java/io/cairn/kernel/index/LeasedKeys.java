@@ -24,7 +24,7 @@ final class LeasedKeys {
     this.editor = new TreeEditor(slab, reclamation);
   }
 
-  /** The root of the batch that is being written. */
+  /** Returns the root page of this tree in the batch that is being written. */
   int root() {
     return editor.root();
   }
@@ -34,7 +34,7 @@ final class LeasedKeys {
     editor.replaceRoot(loaded);
   }
 
-  /** The key of this tree for a key attached to a lease. */
+  /** Builds the tree entry for a leased key: the lease id followed by the key. */
   static Bytes entry(long lease, Bytes key) {
     byte[] entry = new byte[Long.BYTES + key.length()];
     for (int i = 0; i < Long.BYTES; i++) {
@@ -44,7 +44,8 @@ final class LeasedKeys {
     return Bytes.of(entry);
   }
 
-  /** A cursor over the keys of a lease, in the tree of {@code root}. */
+  /** Returns a cursor over the keys attached to a lease, using the tree whose root page is {@code
+   * root}. */
   static IndexCursor scan(PageSlab slab, int root, long lease) {
     KeyRange range = KeyRange.prefix(entry(lease, Bytes.EMPTY));
     return new IndexCursor(slab, root, range, IndexReader.LATEST, Long.BYTES);
@@ -70,8 +71,8 @@ final class LeasedKeys {
   }
 
   private void detach(Bytes entry) {
-    // Check first that the entry exists, because descending for a change copies pages. The entry is
-    // missing if its lease is being revoked, because take() has already removed the entry.
+    // Check first that the entry exists, because descending the tree for a write copies pages. If
+    // the lease is being revoked, take() has already removed the entry.
     if (Tree.get(slab, editor.root(), entry, IndexReader.LATEST) != null) {
       int i = find(descend(entry), entry);
       editor.remove(i, i + 1);
@@ -79,8 +80,8 @@ final class LeasedKeys {
   }
 
   /**
-   * Detaches the first keys of a lease, up to {@code keysMax} keys or {@code bytesMax} bytes. A
-   * page is changed once for all of its keys.
+   * Detaches the first keys of a lease, up to {@code keysMax} keys or {@code bytesMax} bytes. Keys
+   * on the same page are removed in a single change.
    *
    * @return the keys, in byte order; none if the lease has no more
    */
@@ -112,7 +113,8 @@ final class LeasedKeys {
   }
 
   /**
-   * The row of an entry in its leaf, or its insertion point as {@link PageKeys#find} encodes it.
+   * Returns the row number of an entry in its leaf. If the entry is absent, returns the insertion
+   * point, encoded as in {@link PageKeys#find}.
    */
   private int find(int leaf, Bytes entry) {
     PageMemory s = slab.memory(leaf);

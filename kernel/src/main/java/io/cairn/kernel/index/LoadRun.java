@@ -18,7 +18,8 @@ import java.util.Arrays;
 final class LoadRun {
 
   /**
-   * The maximum number of records in a run. A full run takes about 5 MB of arrays. The limit is
+   * The maximum number of records in a sorted run. A full run takes about 5 MB of arrays. The limit
+   * is
    * small because heap pages that are touched during startup stay resident.
    */
   static final int RECORDS_MAX = 1 << 16;
@@ -28,7 +29,7 @@ final class LoadRun {
   private static final int DIGIT = Long.BYTES;
 
   /**
-   * From this depth of recursion on, records are sorted by comparing whole keys. Keys that are
+   * The recursion depth at which the radix sort falls back to comparing whole keys. Keys that are
    * prefixes of each other need one level of recursion for every eight bytes, and threads have
    * small stacks.
    */
@@ -128,7 +129,7 @@ final class LoadRun {
     return common;
   }
 
-  /** Sorts records that agree in their first {@code known} bytes. */
+  /** Sorts records whose keys share their first {@code known} bytes. */
   private void sort(int from, int to, int known, int level) {
     if (to - from <= INSERTION_SORT_MAX) {
       insertionSort(from, to, known);
@@ -235,8 +236,8 @@ final class LoadRun {
     }
   }
 
-  // Each loop is a separate method, because on-stack replacement would compile the whole method
-  // again for each loop in it.
+  // Each loop of the radix sort is a separate method. If the loops shared a method, on-stack
+  // replacement would recompile that whole method for each loop.
 
   private void count(int from, int to, int shift, int[] counts) {
     for (int i = from; i < to; i++) {
@@ -257,7 +258,8 @@ final class LoadRun {
   }
 
   /**
-   * Sorts stably, like the other sorts. At this depth the keys are long, and there are few of them.
+   * Performs a stable comparison sort. It is used deep in the recursion, where only a few long keys
+   * remain.
    */
   private void sortByComparing(int from, int to, int depth) {
     Integer[] records = new Integer[to - from];

@@ -16,7 +16,7 @@ import java.util.Arrays;
 @OnLane("apply")
 final class LongChain {
   private enum Phase {
-    /** Lists the records of a round. */
+    /** Lists the records to copy in the current round of copying. */
     LIST,
     /** Copies the listed records, oldest first. */
     COPY,
@@ -35,7 +35,8 @@ final class LongChain {
   private final long compactRevision;
   private final byte[] key;
 
-  /** The originals of the records that stay, round by round, newest first within a round. */
+  /** The ids of the original records that survive the compaction. They are grouped by round of
+   * copying, newest first within each round. */
   private final RecordIds kept = new RecordIds();
 
   /** The dropped records, newest first. */
@@ -44,14 +45,14 @@ final class LongChain {
   private Phase phase;
 
   /**
-   * The key's chain at the start of the round. The records from there down to {@link #copied} are
-   * new.
+   * The head of the key's history chain when the current round of copying began. The records from
+   * this head down to {@link #copied} are new in this round.
    */
   private int chain;
 
   private int copied;
 
-  /** Where the round begins in {@link #kept}. */
+  /** The position in {@link #kept} where the current round of copying begins. */
   private int round;
 
   /** The next record to list. */
@@ -60,7 +61,8 @@ final class LongChain {
   /** The next position in {@link #kept} or {@link #gone}. */
   private int at;
 
-  /** This record and all older records are dropped; 0 if there is no such record. */
+  /** The record at which the chain is cut: it is dropped together with all older records. The value
+   * is 0 if there is no such record. */
   private int tail;
 
   private int copy;
@@ -97,8 +99,8 @@ final class LongChain {
   }
 
   /**
-   * Whether a record stays. {@code found} says that a newer record is at or below the compact
-   * revision.
+   * Whether a record survives the compaction. {@code found} is true if the key has a newer record
+   * at or below the compact revision.
    */
   static boolean stays(PageSlab slab, int id, long compactRevision, boolean found) {
     long main = HistoryPages.main(slab, id);
@@ -142,8 +144,8 @@ final class LongChain {
   }
 
   /**
-   * Separates the records from {@link #next} on into kept and dropped ones. All these records are
-   * at or below the compact revision.
+   * Decides which records to keep and which to drop, starting at {@link #next}. All these records
+   * are at or below the compact revision.
    */
   private void sortOlder(boolean superseded) {
     boolean found = superseded;
@@ -211,7 +213,7 @@ final class LongChain {
     return Phase.DROP;
   }
 
-  /** The position of the key in its leaf, and its chain. */
+  /** The key's position in its leaf, and the link to the key's history chain. */
   private record Row(int position, int link) {}
 
   private Row row() {

@@ -15,7 +15,7 @@ final class OverflowKeys {
 
   private OverflowKeys() {}
 
-  /** Stores the tail of a key; returns its first page. */
+  /** Stores the tail of a long key in a chain of overflow pages, and returns the first page. */
   static int write(PageSlab slab, byte[] key, int at, int length) {
     int first = slab.allocate();
     int page = first;
@@ -92,7 +92,7 @@ final class OverflowKeys {
     return Integer.compare(lengthA, lengthB);
   }
 
-  /** The page that follows in the chain, 0 at its end. */
+  /** Returns the next page in the chain, or 0 at the end of the chain. */
   static int next(PageSlab slab, int page) {
     return slab.memory(page).getInt(PageSlab.base(page));
   }

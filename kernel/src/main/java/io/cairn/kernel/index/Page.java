@@ -41,18 +41,19 @@ final class Page {
   static final int HEADER = 24;
   static final int HEAP_END = SIZE - 8;
 
-  /** The bytes that are available for rows, heap and prefix together. */
+  /** The total number of bytes that a page has for its rows, its key heap and its common key
+   * prefix. */
   static final int CAPACITY = HEAP_END - HEADER;
 
   static final int HEAD_MAX = 1000;
 
   /**
-   * The longest prefix of a page. It is below {@link #HEAD_MAX}, so that a key with a tail has at
-   * least four bytes in its page.
+   * The maximum length of a page's common key prefix. It is less than {@link #HEAD_MAX}, so that a
+   * key with an overflow tail has at least four bytes in the page after the prefix.
    */
   static final int PREFIX_MAX = 512;
 
-  /** The bytes of a row that belong to the key. */
+  /** The number of bytes in each row that describe the key. */
   static final int ROW_KEY = 8;
 
   /** The number of leading key bytes that are stored in the row itself. */
@@ -60,7 +61,8 @@ final class Page {
 
   static final int INNER_ROW = ROW_KEY + 12;
 
-  /** The bytes that the link to a tail takes in the heap: page and length. */
+  /** The size of the link to a long key's tail. The link is stored in the key heap and holds the
+   * tail's first page and length. */
   static final int TAIL_LINK = 8;
 
   static final int AT_INNER = 0;
@@ -76,7 +78,8 @@ final class Page {
   static final int AT_LEASE_WIDTH = 14;
   static final int AT_EPOCH = 16;
 
-  /** The offsets within a row of the key's heap position and of its length. */
+  /** The offsets of two fields within a row: the key's position in the heap, and the key's length.
+   */
   static final int AT_KEY_HEAP = 4;
 
   static final int AT_KEY_LENGTH = 6;
@@ -129,7 +132,7 @@ final class Page {
     return s.getShort(b + AT_COUNT) & 0xffff;
   }
 
-  /** Where the heap begins. */
+  /** Returns the offset at which the page's key heap begins. */
   static int heap(PageMemory s, long b) {
     return s.getShort(b + AT_HEAP) & 0xffff;
   }
@@ -138,7 +141,7 @@ final class Page {
     return s.getShort(b + AT_PREFIX) & 0xffff;
   }
 
-  /** The number of rows of a leaf that are not tombstones. */
+  /** Returns the number of rows in a leaf, excluding tombstones. */
   static int alive(PageMemory s, long b) {
     return s.getShort(b + AT_ALIVE) & 0xffff;
   }
@@ -159,7 +162,7 @@ final class Page {
     s.setLong(b + AT_EPOCH, epoch);
   }
 
-  /** The bytes taken by rows, heap and prefix. */
+  /** Returns the number of bytes used by the page's rows, key heap and common key prefix. */
   static int used(PageMemory s, long b) {
     return count(s, b) * rowSize(s, b) + HEAP_END - heap(s, b);
   }
@@ -195,7 +198,7 @@ final class Page {
     return linkWidth(s, b) == 0 ? 0 : s.getInt(row + rowSize(s, b) - 4L);
   }
 
-  /** Replaces a history link that is not 0. */
+  /** Replaces a row's history link. The existing link must not be 0. */
   static void setLink(PageMemory s, long b, long row, int link) {
     s.setInt(row + rowSize(s, b) - 4L, link);
   }
@@ -253,7 +256,7 @@ final class Page {
     }
   }
 
-  /** The number of bytes that {@code number} needs, 0 for 0. */
+  /** Returns the number of bytes needed to store {@code number}. Zero needs no bytes. */
   static int width(long number) {
     return (71 - Long.numberOfLeadingZeros(number)) >>> 3;
   }

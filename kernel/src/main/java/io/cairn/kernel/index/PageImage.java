@@ -193,7 +193,7 @@ final class PageImage {
     return n;
   }
 
-  /** Writes a number and returns where it ends. */
+  /** Writes a number and returns the offset just after it. */
   private int set(int at, int width, long number) {
     int end = at + width;
     long left = number;

@@ -15,7 +15,8 @@ final class PageKeys {
 
   private PageKeys() {}
 
-  /** The length of row {@code row}'s key without the prefix and the tail. */
+  /** Returns the length of a row's key, excluding the page's common prefix and any overflow tail.
+   */
   static int suffixLength(PageMemory s, long row) {
     return s.getShort(row + Page.AT_KEY_LENGTH) & (Page.TAIL_MARK - 1);
   }
@@ -24,7 +25,7 @@ final class PageKeys {
     return (s.getShort(row + Page.AT_KEY_LENGTH) & Page.TAIL_MARK) != 0;
   }
 
-  /** The first page of the tail of row {@code row}'s key, 0 if it has none. */
+  /** Returns the first overflow page of a row's key, or 0 if the key has no tail. */
   static int tailPage(PageMemory s, long b, long row) {
     return hasTail(s, row) ? s.getInt(tailLink(s, b, row)) : 0;
   }
@@ -46,7 +47,8 @@ final class PageKeys {
     s.read(b + Page.HEAP_END - length, target, at, length);
   }
 
-  /** Copies the key's head without the prefix. */
+  /** Copies a row's key into {@code target}, excluding the page's common prefix and any overflow
+   * tail. */
   static void readSuffix(PageMemory s, long b, long row, byte[] target, int at) {
     int length = suffixLength(s, row);
     if (length >= Page.START) {
@@ -64,14 +66,15 @@ final class PageKeys {
     }
   }
 
-  /** The heap bytes of a key whose head has {@code suffix} bytes after the prefix. */
+  /** Returns the space that a key needs in the page's key heap. {@code suffix} is the key's length,
+   * excluding the common prefix and any overflow tail. */
   static int heapNeed(int suffix, boolean tail) {
     return Math.max(0, suffix - Page.START) + (tail ? Page.TAIL_LINK : 0);
   }
 
   /**
-   * Whether the key begins with the page's prefix, and the page has space for the key as another
-   * row.
+   * Whether the key can be inserted into the page: the key must begin with the page's prefix, and
+   * the page must have enough free space.
    */
   static boolean takes(PageMemory s, long b, byte[] key, int at, int headLength, boolean tail) {
     int prefix = Page.prefixLength(s, b);
@@ -114,7 +117,8 @@ final class PageKeys {
   /**
    * Finds a key.
    *
-   * @return its row; otherwise, as {@code -row - 1}, the row before which it would be inserted. The
+   * @return the key's row number. If the key is absent, the result is {@code -row - 1}, where
+   * {@code row} is the insertion point. The
    *     first row of an inner page has no key and is not considered.
    */
   static int find(PageSlab slab, PageMemory s, long b, byte[] key, int at, int length) {
@@ -153,7 +157,7 @@ final class PageKeys {
     return -low - 1;
   }
 
-  /** The row of an inner page whose subtree covers {@code key}. */
+  /** Searches an inner page for the row whose subtree covers {@code key}. */
   static int findChild(PageSlab slab, PageMemory s, long b, byte[] key, int at, int length) {
     int found = find(slab, s, b, key, at, length);
     return found >= 0 ? found : -found - 2;
@@ -189,7 +193,7 @@ final class PageKeys {
         length - rowLength);
   }
 
-  /** The first four bytes as a number, padded with zeros. */
+  /** Returns the first four bytes of a key as a number. A shorter key is padded with zeros. */
   private static int start(byte[] key, int at, int length) {
     if (length >= Page.START) {
       return (int) ARRAY_INT_SORTED.get(key, at);

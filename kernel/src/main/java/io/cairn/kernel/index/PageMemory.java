@@ -39,12 +39,12 @@ final class PageMemory {
     return bytes.getLong((int) at);
   }
 
-  /** Four bytes of a key, big endian, so that numbers compare as the bytes do. */
+  /** Reads four key bytes as a big-endian number, so that numeric order matches byte order. */
   int getSortedInt(long at) {
     return Integer.reverseBytes(getInt(at));
   }
 
-  /** Eight bytes of a key, big endian, so that numbers compare as the bytes do. */
+  /** Reads eight key bytes as a big-endian number, so that numeric order matches byte order. */
   long getSortedLong(long at) {
     return Long.reverseBytes(getLong(at));
   }

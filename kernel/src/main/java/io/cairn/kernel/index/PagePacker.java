@@ -20,7 +20,8 @@ final class PagePacker {
   private final long batch;
   private final PageRows rows;
 
-  /** One row for each page written: its number and, except for the first, its separator. */
+  /** Holds one row for each written page, with the page's number and separator key. The first page
+   * has no separator. */
   private final PageRows pages = new PageRows(true);
 
   /**
@@ -42,7 +43,8 @@ final class PagePacker {
     this.rows = new PageRows(inner);
   }
 
-  /** The caller appends the next row here, and then calls {@link #added}. */
+  /** Returns the buffer of pending rows. The caller appends the next row to it and then calls
+   * {@link #added}. */
   PageRows rows() {
     return rows;
   }
@@ -63,7 +65,8 @@ final class PagePacker {
     }
   }
 
-  /** Adds the row at {@code i}, the last one, to the totals that determine the size. */
+  /** Adds row {@code i}, which is the last row, to the running totals from which the packed size is
+   * computed. */
   private void note(int i) {
     int shared = rows.prefix(0, rows.count);
     if (shared == prefix && i > 0) {

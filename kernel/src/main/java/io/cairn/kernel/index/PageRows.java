@@ -20,7 +20,8 @@ final class PageRows {
   final boolean inner;
   int count;
 
-  /** The heads of all keys, in no particular order. */
+  /** The head (the leading bytes, which are stored in tree pages) of every key, in no particular
+   * order. */
   byte[] heads = new byte[1024];
 
   private int headsUsed;
@@ -51,8 +52,8 @@ final class PageRows {
   }
 
   /**
-   * Appends a row whose key has {@code headLength} bytes and no tail; the caller fills in
-   * everything.
+   * Appends a row whose key has {@code headLength} bytes and no tail. The caller fills in the key
+   * and the columns.
    */
   int append(int headLength) {
     int i = open(count);
@@ -69,13 +70,15 @@ final class PageRows {
     setKey(i, key, from, headLength, tail, tailBytes);
   }
 
-  /** Inserts row {@code i} with the key of {@code other}'s row {@code j}. */
+  /** Inserts a row at position {@code i}, and copies its key from row {@code j} of {@code other}.
+   */
   void insert(int i, PageRows other, int j) {
     open(i);
     setKey(i, other, j);
   }
 
-  /** Gives row {@code i} the key of {@code other}'s row {@code j}, its tail included. */
+  /** Copies the key from row {@code j} of {@code other} to row {@code i}, including the link to the
+   * key's tail. */
   void setKey(int i, PageRows other, int j) {
     setKey(i, other.heads, other.at[j], other.length[j], other.tailPage[j], other.tailLength[j]);
   }
@@ -173,7 +176,8 @@ final class PageRows {
     return from;
   }
 
-  /** The length of the common prefix of the heads of two rows. */
+  /** Returns how many leading bytes the keys of two rows have in common. Overflow tails are
+   * ignored. */
   int common(int i, int j) {
     int n = Math.min(length[i], length[j]);
     int differs = Arrays.mismatch(heads, at[i], at[i] + n, heads, at[j], at[j] + n);
@@ -185,7 +189,8 @@ final class PageRows {
     return inner ? from + 1 : from;
   }
 
-  /** The prefix that rows {@code from} (inclusive) to {@code to} (exclusive) would share. */
+  /** Returns the length of the key prefix that rows {@code from} (inclusive) to {@code to}
+   * (exclusive) would share in a page. */
   int prefix(int from, int to) {
     int first = firstKeyed(from);
     return first >= to ? 0 : Math.min(Page.PREFIX_MAX, common(first, to - 1));
@@ -197,7 +202,8 @@ final class PageRows {
     return prefix + (to - from) * rowSize(from, to) + heapBytes(from, to, prefix);
   }
 
-  /** The heap bytes that the keys of the rows need when they share {@code prefix} bytes. */
+  /** Returns the space that these rows need in a page's key heap, given a common prefix of {@code
+   * prefix} bytes. */
   int heapBytes(int from, int to, int prefix) {
     int bytes = 0;
     for (int i = firstKeyed(from); i < to; i++) {
@@ -206,7 +212,7 @@ final class PageRows {
     return bytes;
   }
 
-  /** The heap bytes that the key of row {@code i} needs. The row must have a key. */
+  /** Returns the space that row {@code i} needs in a page's key heap. The row must have a key. */
   int heapNeed(int i, int prefix) {
     return PageKeys.heapNeed(length[i] - prefix, tailPage[i] != 0);
   }
@@ -240,7 +246,7 @@ final class PageRows {
     image.pack(this, from, to, epoch, s, b);
   }
 
-  /** The number of live keys in or below the rows. */
+  /** Counts the live keys in these rows or, for an inner page, in their subtrees. */
   long alive() {
     long alive = 0;
     for (int i = 0; i < count; i++) {

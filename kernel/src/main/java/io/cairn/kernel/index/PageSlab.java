@@ -61,7 +61,7 @@ final class PageSlab implements AutoCloseable {
     return chunks[page >>> CHUNK_BITS];
   }
 
-  /** Where {@code page} begins in its chunk. */
+  /** Returns the offset of {@code page} within its memory chunk. */
   static long base(int page) {
     return (long) (page & (PAGES_PER_CHUNK - 1)) * Page.SIZE;
   }

@@ -27,7 +27,7 @@ final class ReaderSlots {
 
   private final Block first = new Block();
 
-  /** A group of slots. */
+  /** A fixed-size group of reader slots. */
   static final class Block {
     private static final VarHandle NEXT;
 
@@ -41,10 +41,11 @@ final class ReaderSlots {
 
     private final long[] slots = new long[(PER_BLOCK + 1) * STRIDE];
 
-    /** Written once, by compare-and-set; read by any thread. */
+    /** The next block. It is set once, by compare-and-set, and any thread may read it. */
     private volatile @Nullable Block next;
 
-    /** Claims a free slot for {@code epoch}; -1 if there is none. */
+    /** Claims a free slot for {@code epoch} and returns its index, or -1 if all slots in this block
+     * are taken. */
     int claim(long epoch) {
       for (int i = 1; i <= PER_BLOCK; i++) {
         int slot = i * STRIDE;
@@ -76,7 +77,8 @@ final class ReaderSlots {
     return first;
   }
 
-  /** The minimum of {@code none} and the epochs of all open views. */
+  /** Returns the oldest epoch of any open view, or the argument {@code none} if no view is older
+   * than that. */
   long oldest(long none) {
     long oldest = none;
     for (Block block = first; block != null; block = block.next) {

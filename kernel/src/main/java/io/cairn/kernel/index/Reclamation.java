@@ -60,7 +60,7 @@ final class Reclamation {
     pinnable = Long.MAX_VALUE;
   }
 
-  /** Retires a page that published states may contain. */
+  /** Queues a page to be freed later, because readers of published states may still use it. */
   void retire(int page) {
     if (count == pages.length) {
       grow();

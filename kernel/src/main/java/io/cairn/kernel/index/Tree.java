@@ -5,7 +5,8 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a tree, published or being written, from its root. */
+/** Read operations on a tree, given its root page. The tree may be published or still being
+ * written. */
 final class Tree {
 
   private Tree() {}
@@ -51,8 +52,8 @@ final class Tree {
   }
 
   /**
-   * Estimates the bytes that the tombstones of {@code revision} take in the subtree of {@code
-   * page}.
+   * Estimates the bytes occupied by tombstones that were written at {@code revision}, in the
+   * subtree under {@code page}.
    */
   static long tombstoneBytes(PageSlab slab, int page, long revision) {
     PageMemory s = slab.memory(page);
@@ -72,13 +73,14 @@ final class Tree {
   }
 
   /**
-   * A leaf and where the next one begins.
+   * A leaf page and the upper bound of its keys.
    *
    * @param fence the smallest key that the next leaf may hold; null after the last leaf
    */
   record Place(int leaf, @Nullable Bytes fence) {}
 
-  /** The leaf that covers {@code key}, and its upper bound. */
+  /** Finds the leaf that covers {@code key}, and returns it with the upper bound of the leaf's
+   * keys. */
   static Place place(PageSlab slab, int root, Bytes key) {
     int page = root;
     int fencePage = 0;
@@ -98,7 +100,7 @@ final class Tree {
     }
   }
 
-  /** The number of live keys in the tree's newest state. */
+  /** Counts the live keys in {@code range} at the tree's newest revision. */
   static long count(PageSlab slab, int root, KeyRange range) {
     if (range.isVoid()) {
       return 0;
@@ -136,7 +138,8 @@ final class Tree {
     }
   }
 
-  /** The live key that has {@code rank} smaller live keys; the inverse of {@link #rank}. */
+  /** Returns the live key at the zero-based position {@code rank} in key order. This is the inverse
+   * of {@link #rank}. */
   static Bytes select(PageSlab slab, int page, long rank) {
     PageMemory s = slab.memory(page);
     long b = PageSlab.base(page);
@@ -153,7 +156,7 @@ final class Tree {
     throw new IndexOutOfBoundsException(rank);
   }
 
-  /** The number of live keys in or below a page. */
+  /** Returns the number of live keys in the subtree whose root is {@code page}. */
   static long alive(PageSlab slab, int page) {
     PageMemory s = slab.memory(page);
     long b = PageSlab.base(page);

@@ -77,7 +77,7 @@ final class TreeEditor {
     }
   }
 
-  /** Adds {@code change} to the count of live keys in each page on the path. */
+  /** Adds {@code change} to the count of live keys in each page on the path to the current leaf. */
   void addAlive(int change) {
     for (int level = 0; level < depth; level++) {
       PageMemory s = memory(path[level]);
@@ -89,7 +89,8 @@ final class TreeEditor {
     Page.setAlive(s, base(leaf), Page.alive(s, base(leaf)) + change);
   }
 
-  /** Sets the columns of a row of the current leaf; the path may become invalid. */
+  /** Sets the columns of row {@code i} in the current leaf. This may invalidate the saved path to
+   * the leaf. */
   void update(int i, long create, long mod, long version, int sub, long lease, int link) {
     int leaf = path[depth];
     PageMemory s = memory(leaf);
@@ -104,7 +105,8 @@ final class TreeEditor {
     pack(depth, leafRows, -1);
   }
 
-  /** Adds a row with a live key to the current leaf; the path may become invalid. */
+  /** Adds a row with a live key to the current leaf. This may invalidate the saved path to the
+   * leaf. */
   void insert(int i, byte[] key, int at, int length, long main, int sub, long lease) {
     addAlive(1);
     int head = Math.min(length, Page.HEAD_MAX);
@@ -127,7 +129,8 @@ final class TreeEditor {
     pack(depth, leafRows, i);
   }
 
-  /** Replaces the content of the path's page at {@code level}, splitting it where needed. */
+  /** Writes {@code rows} to the page at {@code level} on the saved path, and splits the page if
+   * they do not fit. */
   private void pack(int level, PageRows rows, int inserted) {
     PageRows promoted = new PageRows(true);
     spread(rows, 0, rows.count, path[level], inserted, promoted);
@@ -207,8 +210,8 @@ final class TreeEditor {
   }
 
   /**
-   * Removes the rows from {@code from}, inclusive, to {@code to}, exclusive, of the current leaf.
-   * All these rows must be live. The path becomes invalid.
+   * Removes rows {@code from} (inclusive) to {@code to} (exclusive) from the current leaf. All
+   * these rows must be live. This invalidates the saved path to the leaf.
    */
   void remove(int from, int to) {
     addAlive(from - to);
@@ -224,7 +227,7 @@ final class TreeEditor {
 
   /**
    * Replaces the rows of the current leaf with {@code rows}. The new rows must be a subset of the
-   * old rows, and may take less space. The path becomes invalid.
+   * old rows, and may take less space. This invalidates the saved path to the leaf.
    */
   void shrink(PageRows rows) {
     int leaf = path[depth];
@@ -257,7 +260,8 @@ final class TreeEditor {
     }
   }
 
-  /** If the path's page at {@code level} has become small, merges that page with a neighbour. */
+  /** Merges the page at {@code level} on the saved path with a neighbour, if the page has become
+   * small. */
   private void merge(int level) {
     if (level == 0) {
       lowerRoot();
@@ -297,7 +301,7 @@ final class TreeEditor {
     merge(level - 1);
   }
 
-  /** Drops roots that have a single child. */
+  /** Replaces the root with its child for as long as the root has only one child. */
   private void lowerRoot() {
     while (true) {
       PageMemory s = memory(root);
@@ -311,7 +315,8 @@ final class TreeEditor {
     }
   }
 
-  /** The page itself if it belongs to this batch, otherwise a copy that replaces it. */
+  /** Returns a writable version of the page. A page from an earlier batch is copied first, and the
+   * copy replaces it. */
   private int own(int page) {
     long batch = reclamation.batch();
     if (Page.epoch(memory(page), base(page)) == batch) {

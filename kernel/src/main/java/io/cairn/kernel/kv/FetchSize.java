@@ -5,7 +5,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scale;
 
 /**
- * How many records one read fetches at a time.
+ * Decides how many records a read fetches at a time.
  *
  * <p>Each fetch costs a view of the engine and a seek, so there should be few fetches. But the size
  * of records is known only once they are in memory. So the first fetch is small, and each later
@@ -14,7 +14,7 @@ import io.cairn.spi.environment.Scale;
  */
 @OnLane("owner")
 final class FetchSize {
-  /** The number of records that are fetched regardless of their size. */
+  /** A fetch of up to this many records has no byte limit. */
   private static final int RECORDS_MIN = 4;
 
   private static final int RECORDS_MAX = 256;
@@ -22,7 +22,7 @@ final class FetchSize {
 
   private int recordsMax = RECORDS_MAX;
 
-  /** The average record size of the last fetch; 0 before the first. */
+  /** The average record size in the last fetch, or 0 if nothing has been fetched yet. */
   private long recordBytes;
 
   /** The maximum number of bytes that a fetch of {@code records} may read from the engine. */
@@ -30,7 +30,8 @@ final class FetchSize {
     return records <= RECORDS_MIN ? Long.MAX_VALUE : 4 * Scale.bytes(BYTES_WANTED);
   }
 
-  /** The number of records for the next fetch, if the read needs only {@code bytes} more bytes. */
+  /** Returns how many records to fetch next, given that the read needs only {@code bytes} more
+   * bytes. */
   int next(long bytes) {
     return recordBytes == 0
         ? RECORDS_MIN

@@ -105,8 +105,8 @@ public final class KvFacade implements KvService {
   private <R> CompletableFuture<R> checkedRange(
       Caller caller, RangeRequest request, Supplier<CompletableFuture<R>> read) {
     try {
-      // A learner serves reads from its own process, because the process uses such reads to check
-      // whether the member is ready.
+      // Even a learner serves reads that come from its own process, because the readiness check
+      // uses such reads.
       Reason refusal =
           request.serializable() || caller == Caller.LOCAL
               ? memberStatus.rejectionWithoutLeader(caller)
@@ -193,7 +193,8 @@ public final class KvFacade implements KvService {
 
   @Override
   public int txnElementsMax() {
-    // The comparisons and both branches may each have the configured number of elements.
+    // A transaction has three lists (comparisons, success branch and failure branch), and the
+    // configured limit applies to each.
     return Math.clamp(3L * options.maxTxnOps(), TXN_ELEMENTS_MAX, Integer.MAX_VALUE);
   }
 
@@ -269,7 +270,7 @@ public final class KvFacade implements KvService {
     return future;
   }
 
-  /** Proposes a write if the key index has memory for it. */
+  /** Proposes a write, unless the key index lacks the memory for that write. */
   private <R> CompletableFuture<R> admit(Caller caller, Operation write, Command<R> command) {
     long cost = MemoryAdmission.cost(write);
     return admission.admitsWrite(cost)
@@ -286,8 +287,8 @@ public final class KvFacade implements KvService {
   }
 
   /**
-   * Reads with the permissions of {@code caller}; a linearizable read waits for all committed
-   * entries.
+   * Executes a read with the permissions of {@code caller}. A linearizable read first waits until
+   * all committed entries have been applied.
    */
   private <R> CompletableFuture<R> read(
       Caller caller,

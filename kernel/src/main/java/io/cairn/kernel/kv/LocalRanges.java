@@ -10,7 +10,7 @@ import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.ResponseHeader;
 import org.jspecify.annotations.Nullable;
 
-/** A range request on a published state. */
+/** Executes range requests against a published state of this member. */
 final class LocalRanges {
   private LocalRanges() {}
 

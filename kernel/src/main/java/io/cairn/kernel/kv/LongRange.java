@@ -28,7 +28,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A range of any length, read in parts on the read lanes, all at the revision of the first part.
+ * Reads a key range of any size in several parts on the read lanes. All parts are read at the same
+ * revision as the first part.
  *
  * <p>The records are kept while there is memory for them, and then form the response. Otherwise
  * they are dropped, and the remaining parts are only measured; all parts are read a second time
@@ -65,12 +66,13 @@ final class LongRange implements LongRangeResult {
   private long takenBytes;
   private long fieldBytes;
 
-  // The header of the first part.
+  // The response header, which is fixed when the first part of the range is read.
   private @Nullable ResponseHeader header;
   private RevisionPins.@Nullable Pin pin;
   private long count;
 
-  // The first key of the next part, and the number of keys from there on.
+  // The key at which the next part of the range begins, and the number of keys that remain to be
+  // read.
   private Bytes place;
   private long left;
 
@@ -92,7 +94,8 @@ final class LongRange implements LongRangeResult {
         && request.order() != RangeRequest.SortOrder.DESCEND;
   }
 
-  /** Reads the range. If there is not enough memory for its records, only measures their size. */
+  /** Reads the range. If its records do not fit into the available memory, this method only
+   * measures their size. */
   CompletableFuture<RangeAnswer> read() {
     readNext();
     return result;
@@ -132,7 +135,7 @@ final class LongRange implements LongRangeResult {
     return kvs;
   }
 
-  /** Moves the position past the last of {@code kvs}. */
+  /** Advances the read position past the last key in {@code kvs}. */
   private void pass(List<Bytes> kvs) {
     left -= kvs.size();
     if (left > 0) {
@@ -193,7 +196,8 @@ final class LongRange implements LongRangeResult {
       readNext();
       return;
     }
-    // The size of the range is known. From now on the transport requests the parts.
+    // The response size is now known. Rewind to the first key, because the transport will request
+    // the range part by part.
     place = request.range().key();
     left = request.limit() > 0 ? Math.min(request.limit(), count) : count;
     result.complete(this);
@@ -239,7 +243,8 @@ final class LongRange implements LongRangeResult {
   }
 
   /**
-   * The prefix of {@code kvs} that may be held in memory while the client reads the previous part.
+   * Truncates {@code kvs} to the records that may be held in memory while the client reads the
+   * previous part of the response.
    */
   private static List<Bytes> bounded(List<Bytes> kvs) {
     long bytes = 0;

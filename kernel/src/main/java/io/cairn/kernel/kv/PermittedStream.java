@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Returns the parts of a stream only while the caller has permission to read them. */
+/** A range stream that returns results only while the caller still has permission to read them. */
 @OnLane("caller")
 final class PermittedStream implements RangeStream {
   private final RangeStream parts;
@@ -19,7 +19,7 @@ final class PermittedStream implements RangeStream {
   /**
    * Creates a stream that checks the permission after each part has been read.
    *
-   * @param rejection returns why the caller may not read any more, or null
+   * @param rejection returns the reason to refuse further reads, or null if the caller may continue
    */
   PermittedStream(RangeStream parts, Supplier<@Nullable Reason> rejection) {
     this.parts = parts;

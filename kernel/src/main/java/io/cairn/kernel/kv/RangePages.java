@@ -24,8 +24,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a range, all read at the revision of the first part. The size of the previous part
- * determines how many keys the next one has, as in etcd.
+ * Streams a key range in parts, which are all read at the same revision. As in etcd, the number of
+ * keys in each part depends on the size of the previous part.
  */
 @OnLane("caller")
 final class RangePages implements RangeStream {
@@ -41,7 +41,8 @@ final class RangePages implements RangeStream {
     }
   }
 
-  /** A part, the stream's position after the part, and the memory reserved for the part. */
+  /** One part of the response, the stream position after that part, and the memory reserved for the
+   * part. */
   private record Step(Part part, Place after, long taken) {}
 
   private final ReadExecutor reads;
@@ -51,10 +52,11 @@ final class RangePages implements RangeStream {
   private final int maxRequestBytes;
   // Only one thread uses this field at a time, because the caller requests one part at a time.
   private Place place;
-  // The memory reserved for the previous part. Only one thread uses this field at a time.
+  // The memory reserved for the previous part of the response. Only one thread uses this field at a
+  // time.
   private long taken;
-  // The revision of all parts, pinned when the first part is read. Only one thread uses this field
-  // at a time.
+  // Pins the revision at which the whole range is read. The pin is acquired during the first read.
+  // Only one thread uses this field at a time.
   private RevisionPins.@Nullable Pin pin;
 
   RangePages(
@@ -163,8 +165,8 @@ final class RangePages implements RangeStream {
   }
 
   /**
-   * The part of {@code request} from {@code key} on. The request must be in key order and have no
-   * filters.
+   * Returns a request for the rest of the range, starting at {@code key}. The original request must
+   * be in key order and have no filters.
    */
   static RangeRequest rest(RangeRequest request, Bytes key, long limit) {
     return new RangeRequest(

@@ -54,14 +54,14 @@ final class ReadExecutor {
    */
   private static final int ATTEMPTS = 3;
 
-  /** A read of one state. */
+  /** A read operation that runs against a single published state. */
   @FunctionalInterface
   interface Read<R> {
     /**
      * Executes the read. This method may run more than once, each time from the start.
      *
-     * @return null if {@code records} gave up, or if the read is long although {@link
-     *     Records#isShort} is true
+     * @return null if {@code records} gave up, or if the read is too long for a thread that must
+     * not block ({@link Records#isShort})
      */
     @Nullable R run(StateView view, Records records);
   }
@@ -126,7 +126,7 @@ final class ReadExecutor {
   }
 
   /**
-   * Keeps {@code revision} readable for a response in several parts, until the pin is closed or the
+   * Keeps {@code revision} readable for a multi-part response until the pin is closed or the
    * call ends.
    *
    * @throws StoreException if the revision has been compacted already
@@ -137,15 +137,16 @@ final class ReadExecutor {
     return pin;
   }
 
-  /** Receives the outcome of reading a part. Either the part or the failure is null. */
+  /** Receives the outcome of reading one part of a response. Either {@code part} or {@code failure}
+   * is null. */
   @FunctionalInterface
   interface PartTaker<R> {
     void take(@Nullable R part, @Nullable StoreException failure);
   }
 
   /**
-   * Reads a part. Its size is bounded, so no memory is reserved; {@code taker} is called on the
-   * lane.
+   * Reads one part of a response on a read lane, and calls {@code taker} on that lane. No memory is
+   * reserved, because the size of a part is bounded.
    */
   <R> void readPart(Caller caller, Read<R> read, PartTaker<R> taker) {
     lanes
@@ -284,7 +285,7 @@ final class ReadExecutor {
       return taken;
     }
 
-    /** Releases the memory, because the read has failed. */
+    /** Releases the reserved memory after the read has failed. */
     void giveBack() {
       caller.call().room().giveBack(taken);
       taken = 0;

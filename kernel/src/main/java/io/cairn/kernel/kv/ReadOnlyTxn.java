@@ -76,7 +76,7 @@ final class ReadOnlyTxn {
     return new TxnResult(header, succeeded, results);
   }
 
-  /** How many keys the comparisons with ranges may visit. */
+  /** Returns how many keys the transaction's range comparisons may visit. */
   private long comparedKeys() {
     long keys = 0;
     for (Compare compare : txn.compares()) {

@@ -12,7 +12,7 @@ final class ReadRevision {
   private ReadRevision() {}
 
   /**
-   * The revision to pass to the index.
+   * Validates the requested revision and returns the revision at which to read the index.
    *
    * @param asked the requested revision; zero or negative means the latest
    * @throws StoreException if that revision does not exist yet, or was compacted
@@ -28,9 +28,9 @@ final class ReadRevision {
   }
 
   /**
-   * The revision to pass to the index for a revision that was pinned earlier.
+   * Converts a pinned revision to the revision at which to read the index.
    *
-   * @param state a state taken after the pin
+   * @param state a state that was obtained after the pin was acquired
    * @throws StoreException if the pin has been revoked
    */
   static long of(RevisionPins.Pin pin, State state) {

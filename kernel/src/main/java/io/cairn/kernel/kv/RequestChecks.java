@@ -105,7 +105,8 @@ final class RequestChecks {
   }
 
   /**
-   * Whether both branches only read. A transaction that contains nested transactions counts as a
+   * Whether both branches of the transaction contain only reads. A transaction that contains nested
+   * transactions counts as a
    * write.
    */
   static boolean isReadOnly(TxnRequest txn) {

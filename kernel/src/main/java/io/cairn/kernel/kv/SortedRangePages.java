@@ -11,11 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The parts of a range that is sorted by a field other than the key. The first part is known only
+ * Streams a range in parts, sorted by a field other than the key. The first part is known only
  * after all keys have been read.
  *
  * <p>etcd sorts each part on its own and continues after its last key, so that keys are repeated or
- * missing as soon as there is more than one part. Here the parts form the sorted range.
+ * missing as soon as there is more than one part. This class instead sorts the whole range and then
+ * splits it into parts.
  */
 @OnLane("caller")
 final class SortedRangePages implements RangeStream {

@@ -24,7 +24,8 @@ final class TxnOverlaps {
   // The keys that are put. When two sets are merged, the smaller is added to the larger, because
   // deeply nested transactions may have most operations in the innermost one.
   private TreeSet<Bytes> puts = new TreeSet<>();
-  // Disjoint intervals, from start (inclusive) to end (exclusive).
+  // The deleted key ranges, which are disjoint. Each entry maps a start key (inclusive) to an end
+  // key (exclusive).
   private TreeMap<Bytes, Bytes> deletes = new TreeMap<>();
 
   private TxnOverlaps() {}
@@ -71,7 +72,7 @@ final class TxnOverlaps {
     return false;
   }
 
-  /** Adds a key that is put; true if it has been put or deleted before. */
+  /** Records a put of {@code key}. Returns true if the key has already been put or deleted. */
   private boolean collides(Bytes key) {
     return !puts.add(key) || deletes(key);
   }
@@ -81,7 +82,7 @@ final class TxnOverlaps {
     return near != null && key.compareTo(near.getValue()) < 0;
   }
 
-  /** Whether a key that {@code other} puts has been deleted. */
+  /** Whether {@code other} puts any key that lies in this object's deleted ranges. */
   private boolean deletesAny(TxnOverlaps other) {
     TreeSet<Bytes> keys = other.puts;
     if (keys.size() < deletes.size()) {
@@ -98,7 +99,7 @@ final class TxnOverlaps {
 
   /**
    * Adds the puts of {@code other}, and returns true if any of those keys was already put. This
-   * object may take over the set of {@code other}.
+   * object may take ownership of the key set in {@code other}.
    */
   private boolean addPuts(TxnOverlaps other) {
     TreeSet<Bytes> fewer = other.puts;
@@ -113,7 +114,8 @@ final class TxnOverlaps {
     return any;
   }
 
-  /** Adds the deletes of {@code other}, and may take over its map. */
+  /** Adds the deleted ranges of {@code other}. This object may take ownership of the map in {@code
+   * other}. */
   private void addDeletes(TxnOverlaps other) {
     TreeMap<Bytes, Bytes> fewer = other.deletes;
     if (fewer.size() > deletes.size()) {

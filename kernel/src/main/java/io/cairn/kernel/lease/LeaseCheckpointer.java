@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("lease")
 final class LeaseCheckpointer {
-  /** The interval of checkpoints. Only leases with more time left than this are recorded. */
+  /** The interval between lease checkpoints. A lease is checkpointed only if its remaining time
+   * exceeds this interval. */
   static final long INTERVAL_SECONDS = 300;
 
-  /** How many leases one entry holds. */
+  /** The maximum number of leases in one checkpoint log entry. */
   static final int LEASES_PER_ENTRY = 1000;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000;

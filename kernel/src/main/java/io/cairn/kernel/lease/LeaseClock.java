@@ -50,7 +50,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
   /** The outcome of a renewal. */
   sealed interface Renewal {
     /**
-     * The lease lasts for another {@code ttlSeconds}.
+     * The lease was renewed for another {@code ttlSeconds}.
      *
      * @param checkpointed whether the log has a checkpoint that would let a later leader give the
      *     lease less time; the checkpoint has to be reverted before the renewal is confirmed
@@ -60,10 +60,11 @@ final class LeaseClock implements LeaseRegistry.Listener {
     /** The lease does not exist in the state that this member has applied. */
     record Unknown() implements Renewal {}
 
-    /** The lease is due. The stage completes with the final outcome of the renewal. */
+    /** The lease has passed its deadline. The stage completes with the final outcome of the
+     * renewal. */
     record Due(CompletionStage<Renewal> outcome) implements Renewal {}
 
-    /** This member does not keep the deadlines. */
+    /** This member is not tracking lease deadlines, which only the leader does. */
     record NotLeading() implements Renewal {}
   }
 
@@ -73,7 +74,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
     private final long grantIndex;
     private boolean checkpointed;
     private long atMillis;
-    // The renewals that wait while the lease is due.
+    // The future on which renewals wait once the lease has passed its deadline.
     private @Nullable CompletableFuture<Renewal> waiting;
 
     private Deadline(Lease lease, long atMillis) {
@@ -99,8 +100,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
 
   private final TimeSource time;
   private final Object lock = new Object();
-  // Guarded by the lock, like all fields below. The map's order is undefined, so code that iterates
-  // over it sorts the result.
+  // Maps each lease ID to its deadline. The lock guards this field and all fields below. The map's
+  // order is undefined, so code that iterates over it sorts the result.
   private final Map<Long, Deadline> deadlines = new HashMap<>();
   private final PriorityQueue<Check> checks = new PriorityQueue<>(BY_TIME);
   // The term in which this member tracks deadlines; 0 if it is not tracking them.
@@ -119,7 +120,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * Starts to keep deadlines. Every lease gets its full TTL, or the time that a checkpoint
+   * Starts tracking lease deadlines. Every lease gets its full TTL, or the time that a checkpoint
    * recorded, plus {@code extensionMillis}, so that its client has time to find this leader. If
    * there are many leases, their deadlines are spread, so that leases that expired while there was
    * no leader are not all revoked at once.
@@ -248,8 +249,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * Returns up to {@code max} due leases, the longest overdue first. Each is returned again after
-   * {@code retryMillis} if it still exists then.
+   * Returns up to {@code max} expired leases, in order of their deadlines. A lease that still
+   * exists after {@code retryMillis} is returned again.
    */
   List<Long> takeDue(int max, long retryMillis) {
     long now = nowMillis();
@@ -294,8 +295,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * Returns the command that revokes a lease, if the lease is past its deadline and this member
-   * still keeps the deadlines in {@code sinceTerm}; otherwise null.
+   * Returns the command that revokes an expired lease. Returns null if the lease has not expired,
+   * or if this member is no longer tracking deadlines in the term {@code sinceTerm}.
    */
   @Nullable LeaseRevoke revokeIfDue(long id, long sinceTerm) {
     long now = nowMillis();
@@ -321,7 +322,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * The ids of all leases, by ascending deadline; null if this member does not keep the deadlines.
+   * Returns the IDs of all leases, earliest deadline first, or null if this member is not tracking
+   * deadlines.
    */
   @Nullable List<Long> idsByDeadline() {
     List<Check> all;

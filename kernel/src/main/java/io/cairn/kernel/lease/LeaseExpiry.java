@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("lease")
 final class LeaseExpiry {
-  /** The interval at which the clock is checked. */
+  /** The interval between two checks for expired leases. */
   static final int PASS_MILLIS = 500;
 
   /** The maximum number of expired leases that one pass takes from the lease clock. */
@@ -33,7 +33,8 @@ final class LeaseExpiry {
   /** The maximum number of revokes in flight. */
   static final int OUTSTANDING_MAX = 16;
 
-  /** A probe that delays the proposal of a revoke until long after the decision. */
+  /** The name of a test probe that delays proposing a revoke until long after the lease was found
+   * expired. */
   static final String REVOKE_LATE = "lease.revoke-late";
 
   private final LeaseClock clock;
@@ -67,14 +68,14 @@ final class LeaseExpiry {
     this.probe = probe;
   }
 
-  /** Starts. */
+  /** Starts the periodic check for expired leases. */
   void start() {
     if (!stopped) {
       nextPass = scheduler.after(PASS_MILLIS * 1_000_000L, lane, this::pass);
     }
   }
 
-  /** Stops; revokes in flight are not affected. */
+  /** Stops checking for expired leases. Revokes that are already in flight are not affected. */
   void stop() {
     stopped = true;
     backlog.clear();
@@ -83,7 +84,7 @@ final class LeaseExpiry {
     }
   }
 
-  /** The number of expired leases; any thread. */
+  /** Returns the number of leases that have expired. Any thread may call this method. */
   long expired() {
     return expired.sum();
   }
@@ -112,8 +113,8 @@ final class LeaseExpiry {
       if (revoke != null) {
         outstanding++;
         if (probe.hit(REVOKE_LATE)) {
-          // Another member may lead by then. In that case the command has no effect, because it
-          // carries the old term.
+          // Another member may be the leader by the time the delayed revoke is proposed. In that
+          // case the command has no effect, because it carries the old term.
           scheduler.after(lateNanos(), lane, () -> propose(revoke));
         } else {
           propose(revoke);
@@ -122,7 +123,8 @@ final class LeaseExpiry {
     }
   }
 
-  /** Returns half of the time after which the clock reports an expired lease again. */
+  /** Returns the delay for a late revoke, which is half of the retry interval for expired leases.
+   */
   private long lateNanos() {
     return TimeUnit.MILLISECONDS.toNanos(retryMillis) / 2;
   }

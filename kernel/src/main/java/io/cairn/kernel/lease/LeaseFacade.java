@@ -136,12 +136,12 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     noLeaderNotifier.start();
   }
 
-  /** Reports the counters. */
+  /** Reports the lease metrics to {@code sink}. */
   public void collect(MetricSink sink) {
     metrics.collect(sink, clock.renewals(), expiry.expired());
   }
 
-  /** Revokes no more leases and refuses requests that wait for a leader. */
+  /** Stops revoking expired leases, and refuses the requests that are waiting for a leader. */
   @Override
   public void close() {
     leaderForwarder.stop();
@@ -269,8 +269,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   }
 
   /**
-   * Handles a request that another member forwards to this member, the leader, on behalf of a
-   * client.
+   * Handles a client's keep-alive that another member has forwarded to this member as the leader.
    */
   public CompletionStage<PeerResponse> serve(PeerRequest.KeepAlive request) {
     return renewer.serve(request);
@@ -360,8 +359,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   }
 
   /**
-   * Refuses the caller if the member's status or access control requires it; otherwise continues
-   * with the caller's identity.
+   * Runs {@code action} with the caller's identity, unless the request is refused because of the
+   * member's status or by access control.
    */
   private <R> CompletableFuture<R> identify(
       Caller caller, Function<Identity, CompletableFuture<R>> action) {

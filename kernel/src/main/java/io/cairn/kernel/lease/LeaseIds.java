@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Generates lease IDs for clients that do not choose one, as etcd does. An ID has 16 bits of the
  * member ID and a 48-bit counter, which starts at the wall time in milliseconds, shifted left by
- * eight bits. IDs are therefore unique across members and restarts, unless a run generates more
- * than 256 per millisecond.
+ * eight bits. IDs are therefore unique across members and restarts, unless a member generates more
+ * than 256 IDs per millisecond.
  */
 @ThreadSafe
 final class LeaseIds {
@@ -24,7 +24,7 @@ final class LeaseIds {
     this.counter = new AtomicLong(time.wallMillis() << 8);
   }
 
-  /** The next id: positive. */
+  /** Returns the next lease ID, which is always positive. */
   long next() {
     long id = (memberBits | (counter.incrementAndGet() & LOW_48_BITS)) & Long.MAX_VALUE;
     return id == 0 ? next() : id;

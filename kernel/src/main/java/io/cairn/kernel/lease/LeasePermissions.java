@@ -30,7 +30,8 @@ public final class LeasePermissions {
   private final LeaseRegistry leases;
   private final AttachedKeys attached;
 
-  /** Checks the leases of {@code registry}, whose keys {@code attached} finds. */
+  /** Creates a permission checker for the leases in {@code registry}. It uses {@code attached} to
+   * find the keys of a lease. */
   public LeasePermissions(LeaseRegistry registry, AttachedKeys attached) {
     this.leases = registry;
     this.attached = attached;
@@ -68,7 +69,8 @@ public final class LeasePermissions {
   }
 
   /**
-   * Makes the check of {@link #rejectionToWrite} on the apply lane, before {@code identity}
+   * Performs the same check as {@link #rejectionToWrite}. The apply lane calls this method before
+   * {@code identity}
    * attaches another key to the lease. The permission to write that key is checked separately.
    */
   public @Nullable Reason rejectionToAttach(AccessView access, Identity identity, long lease) {
@@ -107,7 +109,8 @@ public final class LeasePermissions {
   }
 
   /**
-   * The reason why {@code identity} lacks the access {@code wanted} to one of the keys, or null.
+   * Checks that {@code identity} has the {@code wanted} access to every key. Returns the reason for
+   * refusal, or null.
    *
    * @param keys tells whether all keys pass a test; called only if needed
    */

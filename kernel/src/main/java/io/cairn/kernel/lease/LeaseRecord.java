@@ -9,8 +9,8 @@ import io.cairn.spi.store.WireCursor;
 
 /**
  * The stored form of a lease. The key is its ID (8 bytes, big endian). The value is a protobuf
- * message with the granted TTL (1), the remaining time (2), both in seconds, and the index of the
- * granting entry (3).
+ * message with three fields: the granted TTL in seconds (field 1), the remaining seconds (field 2),
+ * and the index of the log entry that granted the lease (field 3).
  */
 public final class LeaseRecord {
   private static final int TAG_TTL = 0x08;
@@ -19,7 +19,7 @@ public final class LeaseRecord {
 
   private LeaseRecord() {}
 
-  /** The row of a lease. */
+  /** Returns the mutation that stores a lease. */
   public static Mutation put(Lease lease) {
     byte[] value = new byte[3 * (1 + 10)];
     int end = writeField(value, 0, TAG_TTL, lease.ttlSeconds());
@@ -32,7 +32,7 @@ public final class LeaseRecord {
     return new Mutation.Delete(Tables.LEASES, key(id));
   }
 
-  /** Fails with {@link IllegalArgumentException} if the bytes are not a stored lease. */
+  /** Decodes a stored lease. Throws {@link IllegalArgumentException} if the bytes are malformed. */
   public static Lease decode(Bytes key, Bytes value) {
     if (key.length() != Long.BYTES) {
       throw new IllegalArgumentException(

@@ -17,7 +17,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated leases: ids and times, stored in {@link Tables#LEASES}. The keys attached to a
+ * The replicated registry of lease IDs and TTLs, stored in {@link Tables#LEASES}. The keys attached
+ * to a
  * lease are known to the key index ({@link AttachedKeys}), because every stored key-value names its
  * lease.
  *
@@ -42,7 +43,8 @@ public final class LeaseRegistry {
    */
   public record Lease(long id, long ttlSeconds, long remainingSeconds, long grantIndex) {}
 
-  /** A user that may write every key of a lease, as of a revision of access control. */
+  /** A user that was allowed to write every key of a lease when access control was at {@code
+   * accessRevision}. */
   record Writer(String user, long accessRevision) {}
 
   /** Called on the apply lane for each change, before the change is published. */
@@ -50,7 +52,8 @@ public final class LeaseRegistry {
     /** Called when a lease was granted. */
     void granted(Lease lease);
 
-    /** Called when a lease was revoked; the same entry deletes its keys. */
+    /** Called when a lease has been revoked. The log entry that revokes the lease also deletes the
+     * attached keys. */
     void revoked(long id);
 
     /** Called when the remaining time of a lease was recorded, or a checkpoint was reverted. */
@@ -67,7 +70,7 @@ public final class LeaseRegistry {
   }
 
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  // Guarded by its own lock.
+  // Maps each lease ID to its entry. Access is synchronized on the map itself.
   private final TreeMap<Long, Entry> leases = new TreeMap<>();
 
   /** Adds a listener. Call it before the first entry is applied. */
@@ -90,8 +93,9 @@ public final class LeaseRegistry {
   }
 
   /**
-   * Takes over the content of {@code other}, which is not used afterwards. Runs on the apply lane
-   * of a member that does not lead. A follower keeps no deadlines, and a later leader resets every
+   * Replaces all leases with those in {@code other}, which must not be used afterwards. This method
+   * runs on the apply lane, and never on the leader. A follower keeps no deadlines, and a later
+   * leader resets every
    * lease to its TTL.
    */
   public void replaceWith(LeaseRegistry other) {
@@ -115,7 +119,7 @@ public final class LeaseRegistry {
     }
   }
 
-  /** The lease of that id, or null. */
+  /** Returns the lease with the given ID, or null if it does not exist. */
   public @Nullable Lease findLease(long id) {
     synchronized (leases) {
       Entry entry = leases.get(id);
@@ -123,7 +127,7 @@ public final class LeaseRegistry {
     }
   }
 
-  /** Whether {@code writer} is the last writer that was stored for the lease. */
+  /** Whether {@code writer} is the user that {@link #noteWriter} last stored for the lease. */
   boolean isWriter(long id, Writer writer) {
     synchronized (leases) {
       Entry entry = leases.get(id);
@@ -144,7 +148,7 @@ public final class LeaseRegistry {
     }
   }
 
-  /** All leases, by ascending id. */
+  /** Returns all leases in ascending order of ID. */
   public List<Lease> listLeases() {
     synchronized (leases) {
       List<Lease> all = new ArrayList<>(leases.size());

@@ -48,8 +48,7 @@ final class LeaseRenewer {
   private static final int KEY_BYTES = 64;
 
   /**
-   * The minimum limit on the bytes of keys in a response. It applies however small the memory
-   * budget is.
+   * A response may always contain this many bytes of keys, however small the memory budget is.
    */
   private static final long KEYS_BYTES_MIN = 4 << 20;
 
@@ -84,7 +83,7 @@ final class LeaseRenewer {
     this.keysBytesMax = Math.max(KEYS_BYTES_MIN, context.options().memory().cacheBytes());
   }
 
-  /** Whether this member keeps the deadlines. */
+  /** Whether this member is tracking lease deadlines, which only the leader does. */
   boolean isKeeping() {
     return clock.term() != 0;
   }
@@ -102,8 +101,8 @@ final class LeaseRenewer {
   }
 
   /**
-   * Handles another member's request for the remaining time. That member checks the permission to
-   * see the keys.
+   * Handles another member's request for the remaining time of a lease. The requesting member
+   * checks whether its client may see the keys.
    */
   CompletionStage<PeerResponse> serve(PeerRequest.TimeToLive request) {
     CompletableFuture<TimeToLive> found = new CompletableFuture<>();
@@ -221,7 +220,8 @@ final class LeaseRenewer {
       long id, long revision, long ttl, CompletableFuture<KeptAlive> result) {
     Command.LeaseCheckpoint taking =
         new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(id, 0)));
-    // Propose on the lane that proposes checkpoints, because the checkpoint may still be in flight.
+    // Propose the reset on the lane that proposes checkpoints, so that the reset follows any
+    // checkpoint that is still in flight.
     lane.execute(() -> {
       CompletionStage<HeaderResult> takenBack = context.proposer().propose(taking);
       takenBack.whenComplete((done, failure) -> {
@@ -241,16 +241,16 @@ final class LeaseRenewer {
     if (lease == null) {
       return CompletableFuture.completedFuture(unknown);
     }
-    // Read the keys before the deadline. A revoke during the read is then detected, because the
-    // deadline is missing.
+    // Read the keys first, and look up the deadline afterwards. If the lease is revoked during the
+    // read, the missing deadline reveals the revoke.
     List<Bytes> keys = withKeys ? findKeys(id) : List.of();
     Long left = clock.remainingMillis(id);
     if (left != null) {
       return CompletableFuture.completedFuture(
           new TimeToLive(header, id, left / 1000, lease.ttlSeconds(), keys));
     }
-    // No deadline: the lease was revoked between the two look-ups, unless this member no longer
-    // leads.
+    // The lease has no deadline. Either it was revoked between the two look-ups, or this member is
+    // no longer the leader.
     return isKeeping()
         ? CompletableFuture.completedFuture(unknown)
         : StoreFutures.refused(new Reason.LeaderChanged());

@@ -7,7 +7,7 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.OnLane;
 
 /**
- * Decides when this member starts and stops keeping the deadlines of leases.
+ * Decides when this member starts and stops tracking lease deadlines.
  *
  * <p>Being the leader is not enough: entries of earlier terms may still have to be applied,
  * including revokes by the former leader. Such a revoke would break the promise of a keep-alive

@@ -16,7 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The raised alarms: replicated, persistent, and cleared only by command.
+ * The registry of raised alarms. Alarms are replicated and persistent, and only a command can clear
+ * them.
  *
  * <p>The apply lane owns the registry. Methods that change the registry run on that lane and add
  * their mutations to the caller's list. Any thread may read.
@@ -41,7 +42,7 @@ public final class AlarmRegistry {
     }
   }
 
-  // Written by the apply lane only; any thread reads one immutable value.
+  // Only the apply lane writes this field. The value is immutable, so any thread may read it.
   private volatile Raised raised = Raised.of(List.of());
 
   /** Loads the alarms from {@code view}. */
@@ -49,12 +50,12 @@ public final class AlarmRegistry {
     raised = Raised.of(StoredRows.decode(Tables.ALARMS, () -> read(view)));
   }
 
-  /** Takes over the content of {@code other}. */
+  /** Replaces all alarms with those in {@code other}. */
   public void replaceWith(AlarmRegistry other) {
     raised = other.raised;
   }
 
-  /** The alarms in {@code view}, by kind and member. */
+  /** Reads the alarms from {@code view}, sorted by kind and then by member. */
   @OnLane("any")
   public static List<Alarm> read(StorageView view) {
     List<Alarm> alarms = new ArrayList<>();
@@ -70,7 +71,7 @@ public final class AlarmRegistry {
     return alarms;
   }
 
-  /** Whether any member has reached its quota. Any thread. */
+  /** Whether any member has reached its quota. Any thread may call this method. */
   @OnLane("any")
   public boolean isNoSpace() {
     return raised.noSpace;
@@ -100,15 +101,16 @@ public final class AlarmRegistry {
   /**
    * Executes an alarm command.
    *
-   * @return the affected alarms: those listed, raised (possibly again) or cleared
+   * @return the alarms that the command listed, raised or cleared. Raising an alarm that is already
+   * active also returns that alarm
    */
   public List<Alarm> apply(Alarm.Action action, Alarm alarm, List<Mutation> batch) {
     return switch (action) {
       case GET -> list(alarm.kind());
       case ACTIVATE -> raise(alarm, batch);
       case DEACTIVATE -> end(alarm, batch);
-      // An unknown action is refused before it is proposed. A later release may have more actions,
-      // but not at this feature level.
+      // An unknown action is refused before it is proposed. A later release may add actions, but it
+      // cannot use them at this feature level.
       case UNKNOWN -> List.of();
     };
   }

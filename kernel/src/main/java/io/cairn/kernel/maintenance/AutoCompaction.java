@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compacts automatically while this member leads: everything older than a period, or all but the
- * newest revisions.
+ * Compacts the history automatically while this member is the leader. It retains either a period of
+ * time or a number of revisions.
  *
  * <p>With a period T, the revision is sampled every six minutes, or every T/10 if that is shorter.
  * Once T has passed since the start, the store is compacted to the revision that was current T
@@ -37,7 +37,7 @@ public final class AutoCompaction {
   /** A policy that chooses the compact revision. */
   @OnLane("maintenance")
   private interface Policy {
-    /** The name of the policy in the log. */
+    /** The policy's name, as it appears in log messages. */
     String name();
 
     /** The time until {@link #wanted} is called again. */
@@ -46,7 +46,7 @@ public final class AutoCompaction {
     /** Records the current revision, whether this member leads or not. */
     void sample(long revision);
 
-    /** The compact revision to propose now, 0 for none. */
+    /** Returns the revision to compact to now, or 0 if no compaction is due. */
     long wanted(long revision);
 
     /** Records that the compact revision is at least {@code revision}. */
@@ -65,7 +65,7 @@ public final class AutoCompaction {
   private final Lane lane;
   private final EventLog log;
 
-  // Owned by the lane.
+  // Whether a compaction proposal is in flight. Only the lane accesses this field.
   private boolean proposing;
   private boolean stopped;
 
@@ -89,7 +89,7 @@ public final class AutoCompaction {
     this.log = log;
   }
 
-  /** Starts. */
+  /** Starts automatic compaction. */
   public void start() {
     lane.execute(() -> {
       switch (retention) {
@@ -100,7 +100,7 @@ public final class AutoCompaction {
     });
   }
 
-  /** Stops. */
+  /** Stops automatic compaction. */
   public void stop() {
     lane.execute(() -> stopped = true);
   }
@@ -189,7 +189,7 @@ public final class AutoCompaction {
       if (time.nanos() - reachedNanos < waitNanos || oldest == reachedRevision) {
         return 0;
       }
-      // Only the first compaction waits for the whole period.
+      // Only the first compaction waits for the whole retention period.
       waitNanos = Math.min(periodNanos, HOUR_NANOS);
       return oldest;
     }

@@ -26,7 +26,7 @@ final class CompactionHashes {
     }
   }
 
-  /** The hash of the last compaction, null before the first. */
+  /** Returns the hash from the latest compaction, or null if no hash has been stored yet. */
   synchronized @Nullable Outcome newest() {
     return hashes.peekLast();
   }

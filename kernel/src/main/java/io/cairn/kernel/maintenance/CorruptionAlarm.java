@@ -24,7 +24,7 @@ public final class CorruptionAlarm {
   // Written by the thread that stops the member, read by the background lane.
   private volatile boolean stopped;
 
-  /** The alarm of the member that {@code context} describes. */
+  /** Creates a handle for the corruption alarm of the member that {@code context} describes. */
   public CorruptionAlarm(ServiceContext context, AlarmRegistry alarms) {
     this.context = context;
     this.alarms = alarms;
@@ -32,10 +32,11 @@ public final class CorruptionAlarm {
   }
 
   /**
-   * Clears the alarm, and retries until the member stops. The member must be up to date.
+   * Clears the alarm. A failed attempt is retried unless the member has stopped. The member must be
+   * up to date.
    *
    * @param whenCleared runs at once if the alarm is not raised, and otherwise on the background
-   *     lane
+   * lane after the alarm has been cleared
    */
   public void clear(Runnable whenCleared) {
     if (alarms.list(Alarm.Kind.CORRUPT).contains(own)) {
@@ -45,7 +46,7 @@ public final class CorruptionAlarm {
     }
   }
 
-  /** Stops the retries. */
+  /** Stops retrying to clear the alarm. */
   public void stop() {
     stopped = true;
   }

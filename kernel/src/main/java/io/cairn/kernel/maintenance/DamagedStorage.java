@@ -52,21 +52,23 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   private final Lane lane;
   private final EventLog log;
 
-  // Set by any lane that finds damage; the first finding wins.
+  // The first damage that was found. Any lane may set it, and later findings are ignored.
   private final AtomicReference<StorageException.@Nullable Damaged> found = new AtomicReference<>();
 
-  // Written before the member starts; null if the member does not rebuild its engine.
+  // The action to run when the engine has to be rebuilt, or null if rebuilding is disabled. It is
+  // set before the member starts.
   private volatile @Nullable Runnable distrust;
 
-  // Written before the member starts, read by the lane.
+  // The callback for when this member's data differs from the majority's. It is set before the
+  // member starts, and is read by the lane.
   private volatile Consumer<StorageException.Damaged> whenDiverged = _ -> {};
 
   // Written by the thread that stops the member, read by the lane.
   private volatile boolean stopped;
 
   /**
-   * The responses of the other voters: those whose engines are sound, and those whose release is
-   * too old to support the request.
+   * The result of polling the other voters. {@code sound} lists the voters with no known engine
+   * damage. {@code older} lists the voters whose release is too old to support the request.
    */
   private record Census(List<Long> sound, List<Long> older, int voters) {
     boolean hasMajority() {
@@ -74,7 +76,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     }
   }
 
-  /** Creates an instance that stops the member on {@code lane}. */
+  /** Creates the damage handler. If the member has to be stopped, the handler stops it from {@code
+   * lane}. */
   public DamagedStorage(
       MemberStatus member,
       Consensus consensus,
@@ -91,10 +94,11 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   }
 
   /**
-   * Declares that the member rebuilds its engine after it has stopped.
+   * Enables rebuilding: a member that stops because of damage will rebuild its engine.
    *
    * @param whenFound runs at most once, when the engine has to be rebuilt
-   * @param whenDiverged runs on the lane each time a majority contradicts this member
+   * @param whenDiverged runs on the lane each time this member's data is found to differ from the
+   * majority's
    */
   public void enableRebuild(Runnable whenFound, Consumer<StorageException.Damaged> whenDiverged) {
     this.whenDiverged = whenDiverged;
@@ -144,7 +148,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
             });
   }
 
-  /** The failure with which a member stops if a majority has different data at {@code revision}. */
+  /** Creates the exception that stops a member whose data at {@code revision} differs from the
+   * majority's. */
   public static StorageException.Damaged divergence(long revision) {
     return new StorageException.Damaged(
         "this member's data differs from the majority's at revision " + revision);
@@ -162,8 +167,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   }
 
   /**
-   * Reports whether this member's engine is sound. Another member asks for this when it has found
-   * damage.
+   * Reports whether this member's engine is free of known damage. Another member asks after it has
+   * found damage in its own engine.
    */
   public PeerResponse soundness() {
     return found.get() == null ? new PeerResponse.Sound() : new PeerResponse.NotNow();
@@ -215,7 +220,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     });
   }
 
-  /** If this member leads, transfers leadership to the sound voter with the longest log. */
+  /** If this member is the leader, transfers leadership to the voter with the longest log among
+   * those with no known damage. */
   private CompletionStage<Void> handOver(Census census) {
     return (census.sound().isEmpty() ? census.older() : census.sound())
         .stream()

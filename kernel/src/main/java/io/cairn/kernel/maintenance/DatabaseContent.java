@@ -116,7 +116,7 @@ public final class DatabaseContent {
     return entries;
   }
 
-  /** The users or the roles. Their values are in etcd's format. */
+  /** Reads either the users or the roles, keyed by name. The values are in etcd's format. */
   private NavigableMap<Bytes, Bytes> named(AccessTable.Kind kind, Function<Bytes, String> name) {
     NavigableMap<Bytes, Bytes> entries = new TreeMap<>();
     try (Cursor rows = view.scan(AccessTable.TABLE, Bytes.EMPTY, Bytes.EMPTY)) {
@@ -197,7 +197,8 @@ public final class DatabaseContent {
     return Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
   }
 
-  /** A protobuf message of varint fields, numbered from 1, without zero fields. */
+  /** Encodes the arguments as a protobuf message with varint fields numbered from 1. Fields whose
+   * value is zero are omitted. */
   private static Bytes message(long... fields) {
     byte[] target = new byte[fields.length * (1 + 10)];
     int end = 0;

@@ -18,9 +18,9 @@ final class Downgrades {
 
   private Downgrades() {}
 
-  /** The major and minor number of a version; the rest does not matter here. */
+  /** The major and minor numbers of a version. The patch level is irrelevant to downgrades. */
   record Version(int major, int minor) {
-    /** The version in the format of the cluster version. */
+    /** Formats the version as "major.minor", like the cluster version. */
     String text() {
       return major + "." + minor;
     }
@@ -35,7 +35,8 @@ final class Downgrades {
         : Optional.empty();
   }
 
-  /** The reason why the cluster may not prepare a downgrade to {@code target}, or null. */
+  /** Checks whether the cluster may prepare a downgrade to {@code target}. Returns the reason for
+   * refusal, or null. */
   static @Nullable Reason rejectionFor(Membership membership, Version target) {
     Version present = parse(membership.clusterVersion()).orElse(null);
     if (present == null) {

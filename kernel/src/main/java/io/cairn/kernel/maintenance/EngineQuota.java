@@ -56,7 +56,7 @@ public final class EngineQuota implements Quota {
   // The proposal in flight that raises the alarm; guarded by this.
   private @Nullable CompletableFuture<Void> raising;
 
-  /** Samples on {@code lane}, starting now. */
+  /** Creates the quota and immediately starts sampling the engine's size on {@code lane}. */
   public EngineQuota(
       KernelOptions options,
       AlarmRegistry alarms,

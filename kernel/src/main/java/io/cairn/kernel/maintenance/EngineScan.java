@@ -15,11 +15,12 @@ interface EngineScan<R> extends AutoCloseable {
   /** Starts a scan of a view. The caller is responsible for closing the view. */
   @FunctionalInterface
   interface Opener<R> {
-    /** Throws {@link io.cairn.spi.store.StoreException} if the view cannot serve the request. */
+    /** Opens the scan. Throws {@link io.cairn.spi.store.StoreException} if the view cannot serve
+     * the request. */
     EngineScan<R> open(StorageView view);
   }
 
-  /** The outcome of a step. */
+  /** The outcome of one call to {@link EngineScan#step}. */
   sealed interface Progress<R> {
     /** There is more to read. */
     record More<R>() implements Progress<R> {}
@@ -28,7 +29,7 @@ interface EngineScan<R> extends AutoCloseable {
     record Done<R>(R result) implements Progress<R> {}
   }
 
-  /** Reads a bounded piece. */
+  /** Advances the scan by reading a bounded amount of data. */
   Progress<R> step();
 
   /** Closes the cursors. */

@@ -52,7 +52,7 @@ final class EngineScans {
     this.log = log;
   }
 
-  /** Runs the scan of {@code opener}; completes on the background lane. */
+  /** Runs the scan that {@code opener} creates. The future completes on the background lane. */
   <R> CompletableFuture<R> read(Caller.Call call, EngineScan.Opener<R> opener) {
     CompletableFuture<R> future = new CompletableFuture<>();
     Reason refusal = admit();
@@ -64,7 +64,7 @@ final class EngineScans {
     return future;
   }
 
-  /** Opens a backup of the current state; completes on the background lane. */
+  /** Opens a backup of the current state. The future completes on the background lane. */
   CompletableFuture<BackupStream> backup(Caller.Call call) {
     CompletableFuture<BackupStream> future = new CompletableFuture<>();
     Reason refusal = admit();
@@ -128,7 +128,7 @@ final class EngineScans {
     }
   }
 
-  /** The reason to end the scan, or null. */
+  /** Returns the reason to abort the scan, or null if the scan may continue. */
   private synchronized @Nullable Reason ends(Caller.Call call) {
     if (stopping) {
       return new Reason.Stopped();
@@ -183,7 +183,7 @@ final class EngineScans {
     return new StoreException(new Reason.Internal(e.toString()));
   }
 
-  /** One scan and its view. */
+  /** A running scan and the engine view that it reads. */
   @OnLane("background")
   private final class Run<R> {
     private final Caller.Call call;

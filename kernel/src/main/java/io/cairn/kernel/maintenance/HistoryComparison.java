@@ -57,16 +57,18 @@ public final class HistoryComparison {
   private final DamagedStorage damage;
   private final Comparisons intervals;
 
-  // Owned by the lane.
+  // The latest compact revision for which all members reported the same hash. Only the lane
+  // accesses this field.
   private long comparedRevision;
   private boolean stopped;
 
-  // The latest finding for a compaction, owned by the lane. A finding is reported once, so that an
-  // alarm that an operator has disarmed stays disarmed.
+  // The latest compact revision for which a hash mismatch was reported. Only the lane accesses this
+  // field. Each mismatch is reported once, so an alarm is not raised again after an operator
+  // disarms it.
   private long reportedRevision;
   private final Set<Long> reportedMembers = new TreeSet<>();
 
-  /** Compares after {@link #start}. */
+  /** Creates the task, which begins comparing members once {@link #start} is called. */
   public HistoryComparison(
       ServiceContext context,
       MaintenanceFacade maintenance,
@@ -82,7 +84,7 @@ public final class HistoryComparison {
     this.intervals = context.options().cluster().comparisons();
   }
 
-  /** Starts. */
+  /** Starts the periodic comparisons. */
   public void start() {
     context.scheduler().after(intervals.freedNanos(), context.background(), this::due);
     if (intervals.contentNanos() > 0) {
@@ -90,12 +92,12 @@ public final class HistoryComparison {
     }
   }
 
-  /** Stops. */
+  /** Stops the periodic comparisons. */
   public void stop() {
     context.background().execute(() -> stopped = true);
   }
 
-  /** Serves a request of the leader. */
+  /** Responds to the leader's request for the hash that this member computed at a compaction. */
   public CompletionStage<PeerResponse> serve(PeerRequest.CompactionHash request) {
     Outcome hash = hashes.find(request.revision());
     return CompletableFuture.completedFuture(
@@ -251,8 +253,10 @@ public final class HistoryComparison {
   }
 
   /**
-   * The responding members whose data differs from this member's. The stage fails with {@link
-   * io.cairn.spi.storage.StorageException.Damaged} if a majority contradicts this member, and this
+   * Compares data with the other members, and returns those that respond with a different hash. The
+   * stage fails with {@link
+   * io.cairn.spi.storage.StorageException.Damaged} if this member's data differs from the
+   * majority's and this
    * member's engine can be rebuilt.
    */
   public CompletableFuture<List<Long>> findDifferingMembers() {
@@ -273,7 +277,7 @@ public final class HistoryComparison {
         });
   }
 
-  /** Responds with the hash of all data, once this member has applied that revision. */
+  /** Responds with the hash of all data, once this member has applied the requested revision. */
   public CompletionStage<PeerResponse> serve(PeerRequest.ContentHash request) {
     return context
         .barrier()
@@ -316,7 +320,8 @@ public final class HistoryComparison {
         });
   }
 
-  /** Logs that the hashes differ, and raises an alarm for each member at fault if requested. */
+  /** Logs that the hashes differ. If {@code raisesAlarms} is true, also raises an alarm for each
+   * member at fault. */
   private void report(long revision, Hashes hashes, boolean raisesAlarms) {
     List<Long> atFault = hashes.atFault();
     boolean isUnknown = atFault.equals(List.of(UNKNOWN_MEMBER));
@@ -355,7 +360,7 @@ public final class HistoryComparison {
                     : atFault.stream().map(Long::toHexString).toList().toString()));
     if (raisesAlarms) {
       for (long member : atFault) {
-        // If this proposal fails, a difference at a later revision raises the alarm.
+        // If this proposal fails, the alarm is raised when a mismatch is found at a later revision.
         var _ =
             context
                 .proposer()
@@ -366,7 +371,7 @@ public final class HistoryComparison {
     }
   }
 
-  /** Tells the members at fault to rebuild their engines. */
+  /** Tells each member whose hash differs from the majority's to rebuild its engine. */
   private void contradict(long revision, Hashes hashes) {
     for (long member : hashes.atFault()) {
       if (member == context.options().memberId()) {

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 @OnLane("background")
 final class HistoryHash implements EngineScan<Outcome> {
   /**
-   * The result.
+   * The result of hashing the history.
    *
    * @param compactRevision the compact revision, -1 if there never was a compaction
-   * @param hashRevision the revision R
+   * @param hashRevision the revision up to which the history was hashed
    */
   record Outcome(int hash, long compactRevision, long hashRevision) {}
 
@@ -106,7 +106,7 @@ final class HistoryHash implements EngineScan<Outcome> {
     }
   }
 
-  /** etcd's response for a negative revision: the hash of no records. */
+  /** Returns the hash of an empty history, which is how etcd responds to a negative revision. */
   static Outcome ofNothing(long floor, long wanted) {
     return new Outcome(new RecordHasher(floor, wanted, false).hash(), floor, wanted);
   }

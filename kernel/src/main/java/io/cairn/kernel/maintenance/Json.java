@@ -7,7 +7,7 @@ import io.cairn.spi.text.JsonString;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Builds a flat JSON object, with its fields in the order of the calls. */
+/** Builds a flat JSON object. Fields appear in the order in which they are added. */
 @OnLane("owner")
 final class Json {
   private final StringBuilder out = new StringBuilder("{");
@@ -40,7 +40,7 @@ final class Json {
     return member(name, Boolean.toString(value));
   }
 
-  /** The object. */
+  /** Returns the finished JSON object as UTF-8 bytes. */
   Bytes bytes() {
     return Bytes.utf8(out + "}");
   }

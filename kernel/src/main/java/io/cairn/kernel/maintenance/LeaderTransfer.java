@@ -73,7 +73,8 @@ final class LeaderTransfer {
                 field("current-leader-member-id", MemberIds.text(successor))));
   }
 
-  /** Completes when {@code target} leads; fails if the call ends first. */
+  /** Transfers leadership to {@code target}. The future completes when that member is the leader,
+   * and fails if the client's call ends first. */
   CompletableFuture<Void> to(long target, Caller.Call call) {
     if (!memberStatus.leadership().self()) {
       return StoreFutures.refused(new Reason.NotLeader());

@@ -38,7 +38,7 @@ import java.util.function.Supplier;
 @ThreadSafe
 public final class MaintenanceFacade implements MaintenanceService {
   /**
-   * The parts that only this service uses.
+   * The components that only this service uses.
    *
    * @param compacted gives a future that completes when all compactions so far have freed their
    *     records
@@ -56,8 +56,8 @@ public final class MaintenanceFacade implements MaintenanceService {
       RequestMetrics metrics) {}
 
   /**
-   * The maximum size of a history that is hashed before a compaction. Reading this much takes tens
-   * of milliseconds.
+   * The maximum amount of history, in bytes, that is hashed before a compaction. Reading this much
+   * takes tens of milliseconds.
    */
   private static final long COMPACTION_HASH_BYTES_MAX = 16 << 20;
 
@@ -75,7 +75,7 @@ public final class MaintenanceFacade implements MaintenanceService {
   private final SpaceReclaimer spaceReclaimer;
   private final LeaderTransfer transfer;
 
-  /** Serves requests. */
+  /** Creates the maintenance service. */
   public MaintenanceFacade(ServiceContext context, Parts parts) {
     this.context = context;
     this.parts = parts;
@@ -90,14 +90,15 @@ public final class MaintenanceFacade implements MaintenanceService {
   }
 
   /**
-   * Cancels hashes and backups. Completes when none of them has a view of the engine any more; the
-   * background lane must run until then.
+   * Cancels running hash computations and backups. The future completes when all their engine views
+   * are closed. The background lane must keep running until then.
    */
   public CompletableFuture<Void> stop() {
     return reads.stop();
   }
 
-  /** Transfers leadership before this member stops; completes at once if it does not lead. */
+  /** Transfers leadership before this member stops. The stage completes at once if this member is
+   * not the leader. */
   public CompletionStage<Void> handOver() {
     return transfer.beforeStop();
   }
@@ -192,7 +193,8 @@ public final class MaintenanceFacade implements MaintenanceService {
     return administer(caller, () -> parts.metrics().revisionHash(() -> hashKvAt(caller, revision)));
   }
 
-  /** Computes the hash of {@link #hashKv} for a comparison between members. Learners take part. */
+  /** Computes the same hash as {@link #hashKv}, for a comparison between members. This method also
+   * works on a learner. */
   CompletableFuture<KvHash> hashForComparison(long revision) {
     return parts.metrics().revisionHash(() -> hashKvAt(Caller.LOCAL, revision));
   }
@@ -224,7 +226,7 @@ public final class MaintenanceFacade implements MaintenanceService {
         .thenAccept(compactionHashes::add);
   }
 
-  /** The hashes of the last compactions. */
+  /** Returns the history hashes that were stored at the most recent compactions. */
   CompactionHashes compactionHashes() {
     return compactionHashes;
   }

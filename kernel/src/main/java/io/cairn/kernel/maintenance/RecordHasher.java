@@ -45,7 +45,7 @@ public final class RecordHasher {
   private long currentAt = -1;
 
   /**
-   * Begins the hash up to {@code revision}.
+   * Creates a hasher for the history up to {@code revision}.
    *
    * @param compactRevision the compact revision, -1 if there never was a compaction
    */
@@ -61,7 +61,7 @@ public final class RecordHasher {
   }
 
   /**
-   * Adds the next record, if every member is certain to have it.
+   * Adds the next record to the hash, unless another member may already have freed that record.
    *
    * @param key the stored key of the record, a {@link RevisionKey}
    * @param index the key index, readable at the compact revision and later; null if there never was
@@ -90,7 +90,7 @@ public final class RecordHasher {
     return current != null && current.modRevision() == key.main() && current.sub() == key.sub();
   }
 
-  /** The bytes of the records that are included so far. */
+  /** The total size of the records that have been hashed so far. */
   long bytes() {
     return bytes;
   }

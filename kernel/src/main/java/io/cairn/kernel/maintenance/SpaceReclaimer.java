@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the engine free unused space in the background. Requests that arrive before a run has begun
- * share that run.
+ * Makes the engine reclaim unused space in the background. All requests that arrive before a
+ * reclaim operation begins share that operation.
  */
 @ThreadSafe
 final class SpaceReclaimer {
@@ -25,7 +25,7 @@ final class SpaceReclaimer {
   private final Runnable whenDone;
   private final EventLog log;
 
-  // The pending run, which is waiting for the engine or the lane. Guarded by this.
+  // The pending reclaim operation, which is waiting for the engine or the lane. Guarded by this.
   private @Nullable CompletableFuture<Void> waiting;
 
   SpaceReclaimer(FlushedEngine flushed, Lane lane, Runnable whenDone, EventLog log) {
@@ -36,8 +36,8 @@ final class SpaceReclaimer {
   }
 
   /**
-   * Completes when the engine has released as much as it can of the space that was unused at the
-   * time of the call.
+   * Reclaims the space that is unused at the time of the call. The future completes when the engine
+   * has released as much of that space as it can.
    */
   CompletableFuture<Void> reclaim() {
     CompletableFuture<Void> mine = new CompletableFuture<>();

@@ -2,7 +2,7 @@
 /**
  * The services for operators: alarms and the quota, status, hashes, backup, automatic compaction.
  *
- * <p>Alarms are replicated state; everything else here only reads: published state, engine views
+ * <p>Alarms are replicated state; the other services only read published state, engine views
  * and the registries of the other packages. Nothing here knows how requests change keys. Start at
  * {@link io.cairn.kernel.maintenance.MaintenanceFacade}.
  */

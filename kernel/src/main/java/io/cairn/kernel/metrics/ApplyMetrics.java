@@ -30,13 +30,14 @@ public final class ApplyMetrics {
   private int entries;
   private long begunNanos;
 
-  /** The entries of one kind in the current batch. */
+  /** Counts the entries in the current batch for one kind of operation. */
   private static final class Entries {
     private int refused;
     private int successful;
   }
 
-  /** Measures with {@code time}, and logs batches that take longer than {@code slowNanos}. */
+  /** Creates the metrics, using {@code time} as the clock. Batches that take longer than {@code
+   * slowNanos} are logged. */
   public ApplyMetrics(TimeSource time, EventLog log, long slowNanos) {
     this.log = log;
     this.slowNanos = slowNanos;
@@ -90,7 +91,7 @@ public final class ApplyMetrics {
     });
   }
 
-  /** Reports the values; any thread. */
+  /** Reports the metrics to {@code sink}. Any thread may call this method. */
   public void collect(MetricSink sink) {
     times.collect(
         sink.histogram(

@@ -39,7 +39,7 @@ public enum OperationKind {
     this.label = label;
   }
 
-  /** The name in metrics. */
+  /** Returns the name of this operation kind in metric labels. */
   public String label() {
     return label;
   }

@@ -37,7 +37,7 @@ final class OperationTimes {
     return success ? outcomes.successful : outcomes.refused;
   }
 
-  /** The number of operations of a kind. */
+  /** Returns how many operations of the given kind have been recorded. */
   long count(OperationKind kind) {
     return count(of(kind, false)) + count(of(kind, true));
   }
@@ -46,7 +46,8 @@ final class OperationTimes {
     return Arrays.stream(histogram.counts()).sum();
   }
 
-  /** Reports the kinds that have occurred, named by the label {@code kindLabel}. */
+  /** Reports the histograms for each kind of operation that has occurred. {@code kindLabel} is the
+   * name of the label that holds the kind. */
   void collect(MetricSink.Distributions into, String kindLabel, String... more) {
     kinds.forEach((kind, outcomes) -> {
       String[] labels = Arrays.copyOf(more, more.length + 4);

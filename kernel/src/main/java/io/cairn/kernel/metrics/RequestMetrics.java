@@ -29,14 +29,16 @@ public final class RequestMetrics {
   private final Histogram backups = Histogram.ofSeconds(0.01, 17);
   private final LongAdder failedProposals = new LongAdder();
 
-  /** Measures with {@code time}, and logs requests that take longer than {@code slowNanos}. */
+  /** Creates the metrics, using {@code time} as the clock. Requests that take longer than {@code
+   * slowNanos} are logged. */
   public RequestMetrics(TimeSource time, EventLog log, long slowNanos) {
     this.log = log;
     this.slowNanos = slowNanos;
     this.time = time;
   }
 
-  /** The time at which a request begins, for {@link #ended}. */
+  /** Returns the current time as a request's start time, which the caller later passes to {@link
+   * #ended}. */
   public long begun() {
     return time.nanos();
   }
@@ -96,7 +98,7 @@ public final class RequestMetrics {
     failedProposals.increment();
   }
 
-  /** Reports the values. */
+  /** Reports the metrics to {@code sink}. */
   public void collect(MetricSink sink) {
     times.collect(
         sink.histogram(

@@ -32,7 +32,7 @@ public final class EngineCopy {
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
 
   /**
-   * The content of an engine.
+   * A summary of an engine's content.
    *
    * @param rows the number of rows in all tables
    * @param bytes the size of their keys and values
@@ -40,10 +40,11 @@ public final class EngineCopy {
    */
   public record Content(long rows, long bytes, long revision) {}
 
-  /** Called after each batch with the progress. */
+  /** Receives a progress report after each batch. */
   @FunctionalInterface
   public interface Progress {
-    /** Reports that {@code rows} rows, with {@code bytes} bytes of keys and values, are done. */
+    /** Reports that {@code rows} rows have been processed, with a total of {@code bytes} bytes of
+     * keys and values. */
     void at(long rows, long bytes);
   }
 
@@ -82,7 +83,8 @@ public final class EngineCopy {
     return copy(source, target, BATCH_BYTES, progress);
   }
 
-  /** Copies in batches that end as soon as they hold {@code batchBytes}. */
+  /** Copies the tables in batches. A batch is committed as soon as it holds {@code batchBytes}
+   * bytes. */
   static Content copy(
       StorageEngine source, StorageEngine target, long batchBytes, Progress progress) {
     EngineCopy copy = new EngineCopy(progress);
@@ -123,7 +125,7 @@ public final class EngineCopy {
   }
 
   /**
-   * Reads both engines to the end, side by side.
+   * Compares the entire contents of two engines, row by row.
    *
    * @throws IllegalStateException if the engines differ; the message names the first differing row
    */

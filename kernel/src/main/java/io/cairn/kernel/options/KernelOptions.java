@@ -16,12 +16,13 @@ import java.util.List;
  *     none
  * @param electionMillis the election timeout, from which other timeouts are derived, as in etcd
  * @param requestTimeoutMillis how long a proposal or read index may take
- * @param recoverOnLanes whether recovery may run in parts on other lanes while startup waits; false
+ * @param recoverOnLanes whether recovery may divide its work among other lanes while startup waits;
+ * false
  *     where all lanes share a thread
  * @param watch the parameters of watches
  * @param cluster the member's own attributes, and the checks of membership changes
  * @param retention the history that automatic compaction keeps
- * @param memory the bounds of memory
+ * @param memory the memory limits
  * @param flush when published state is flushed to the engine
  */
 public record KernelOptions(
@@ -43,7 +44,7 @@ public record KernelOptions(
   public static final long DEFAULT_QUOTA_BYTES = 2L << 30;
 
   /**
-   * The member's own attributes, and the checks of membership changes.
+   * The member's own attributes, and the settings for validating membership changes.
    *
    * @param name the member's name
    * @param clientUrls the member's client URLs
@@ -124,7 +125,7 @@ public record KernelOptions(
 
   /** The thresholds above which slow operations are logged. */
   public record Warnings(long applyNanos, long requestNanos) {
-    /** Logs nothing. */
+    /** Thresholds that disable the logging of slow operations. */
     public static final Warnings NONE = new Warnings(Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
@@ -139,8 +140,8 @@ public record KernelOptions(
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
     /**
-     * Creates parameters with etcd's sizes for a member that accepts requests of {@code
-     * maxRequestBytes}.
+     * Creates watch parameters. The fragment size is derived from {@code maxRequestBytes}, as in
+     * etcd.
      */
     public static Watch of(int progressMillis, int maxRequestBytes) {
       return new Watch(progressMillis, maxRequestBytes + MESSAGE_OVERHEAD_BYTES);
@@ -152,15 +153,16 @@ public record KernelOptions(
     /** Keeps all history. */
     record Everything() implements Retention {}
 
-    /** The revisions that were current within the last {@code nanos}, a positive duration. */
+    /** Keeps the revisions that were current within the last {@code nanos} nanoseconds. The
+     * duration is positive. */
     record Period(long nanos) implements Retention {}
 
-    /** The last {@code count} revisions. The count is positive. */
+    /** Keeps the last {@code count} revisions. The count is positive. */
     record Revisions(long count) implements Retention {}
   }
 
   /**
-   * Bounds of memory. The transport bounds the memory of responses.
+   * The kernel's memory limits. Memory for responses is limited separately, by the transport.
    *
    * @param recentBytes the amount of recent history that stays in memory after it has been flushed
    * @param cacheBytes the size of the value cache
@@ -184,7 +186,7 @@ public record KernelOptions(
    *
    * @param operations the number of records and small mutations per engine commit
    * @param bytes bytes per engine commit
-   * @param millis how long a change waits at most
+   * @param millis the maximum time that a change waits to be flushed
    * @param unflushedBytesMax the number of unflushed bytes above which applying waits for the
    *     engine
    * @param barrierBytes the number of bytes, flushed or written to the log, after which a barrier

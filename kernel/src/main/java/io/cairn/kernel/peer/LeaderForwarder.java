@@ -79,14 +79,14 @@ public final class LeaderForwarder {
     this.attemptNanos = (2L * options.electionMillis() + 1000) * NANOS_PER_MILLI;
   }
 
-  /** Starts the first attempt now. */
+  /** Executes {@code work} on the leader. The first attempt starts immediately. */
   public <R> CompletableFuture<R> run(Caller caller, Work<R> work) {
     CompletableFuture<R> result = new CompletableFuture<>();
     attempt(result, caller, work, time.nanos() + timeoutNanos);
     return result;
   }
 
-  /** Refuses all waiting requests at their next attempt. */
+  /** Stops forwarding. Each waiting request is refused when its next attempt is due. */
   public void stop() {
     stopped = true;
   }

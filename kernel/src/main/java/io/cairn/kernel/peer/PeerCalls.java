@@ -9,15 +9,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
-/** Sends requests to the kernels of other members, and receives theirs. */
+/** Exchanges requests and responses with the kernels of other members. */
 @ThreadSafe
 public final class PeerCalls {
   /** Serves requests of other members. */
   @FunctionalInterface
   public interface Server {
     /**
-     * Serves one request; must not block. A stage that fails with a {@link StoreException} is a
-     * refusal; any other failure counts as no response.
+     * Serves one request. This method must not block. To refuse the request, fail the stage with a
+     * {@link StoreException}. Any other failure is treated as if there had been no response.
      */
     CompletionStage<PeerResponse> serve(PeerRequest request);
   }
@@ -29,14 +29,16 @@ public final class PeerCalls {
     this.network = network;
   }
 
-  /** Sends a request to {@code member}. The stage completes on a lane of the network, or fails. */
+  /** Sends a request to {@code member}. The stage either fails, or completes with the response on a
+   * network lane. */
   public CompletionStage<PeerResponse> ask(long member, PeerRequest request, long timeoutNanos) {
     return network
         .request(member, PeerCodec.encode(request), timeoutNanos)
         .thenApply(PeerCodec::decodeResponse);
   }
 
-  /** Passes requests to {@code server}; to be called before any can arrive. */
+  /** Registers {@code server} to handle incoming requests. Call this method before any request can
+   * arrive. */
   public void serve(Server server) {
     network.respond((from, message) -> {
       PeerRequest request;

@@ -58,7 +58,8 @@ final class PeerCodec {
     };
   }
 
-  /** Throws {@link IllegalArgumentException} for a version or kind that is unknown here. */
+  /** Decodes a message. Throws {@link IllegalArgumentException} if this release does not know the
+   * message's version or kind. */
   static PeerRequest decodeRequest(Bytes message) {
     ByteBuffer in = open(message);
     try {
@@ -99,7 +100,8 @@ final class PeerCodec {
     };
   }
 
-  /** Throws {@link IllegalArgumentException} for a version or kind that is unknown here. */
+  /** Decodes a message. Throws {@link IllegalArgumentException} if this release does not know the
+   * message's version or kind. */
   static PeerResponse decodeResponse(Bytes message) {
     ByteBuffer in = open(message);
     try {

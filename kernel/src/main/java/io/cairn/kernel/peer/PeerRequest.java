@@ -22,19 +22,19 @@ public sealed interface PeerRequest {
   /** Requests the hash of all data at {@code revision}. */
   record ContentHash(long revision) implements PeerRequest {}
 
-  /** Asks whether the member knows of no damage in its storage engine. */
+  /** Asks whether the member's storage engine is free of known damage. */
   record Soundness() implements PeerRequest {}
 
   /** Tells the receiver that its data at {@code revision} differs from the data of a majority. */
   record Contradicted(long revision) implements PeerRequest {}
 
-  /** Requests the limits on what the member keeps in memory. */
+  /** Requests the member's limits on key index size and lease count. */
   record MemoryLimits() implements PeerRequest {}
 
   /**
    * Tells the leader that the in-flight command with {@code requestId} belongs to a traced request.
    *
-   * @param context the trace
+   * @param context the trace context
    */
   record Trace(long requestId, String context) implements PeerRequest {}
 }

@@ -42,10 +42,10 @@ public sealed interface PeerResponse {
   record CompactionHash(int hash, long compactRevision) implements PeerResponse {}
 
   /**
-   * The limits on what a member keeps in memory.
+   * A member's memory limits.
    *
-   * @param indexBytes the size of its key index
-   * @param leases the number of leases
+   * @param indexBytes the maximum size of the key index
+   * @param leases the maximum number of leases
    */
   record MemoryLimits(long indexBytes, long leases) implements PeerResponse {}
 

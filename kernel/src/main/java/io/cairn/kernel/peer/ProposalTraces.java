@@ -25,7 +25,8 @@ import java.util.concurrent.atomic.AtomicLongArray;
 @ThreadSafe
 public final class ProposalTraces implements ProposalObserver {
   /**
-   * The maximum number of pending notes. A note stays pending if its command never arrives, or was
+   * The maximum number of pending trace notes from other members. A note stays pending if its
+   * command never arrives, or was
    * applied before the note arrived.
    */
   private static final int EXPECTED_MAX = 1024;
@@ -38,11 +39,12 @@ public final class ProposalTraces implements ProposalObserver {
   private final MemberStatus memberStatus;
   private final PeerCalls calls;
 
-  /** The leader's spans of requests that other members received, by request id. */
+  /** Maps each request ID to the leader's trace span, for requests that other members received. */
   private final Map<Long, TracedRequest> expected = new ConcurrentHashMap<>();
 
   /**
-   * The request ids of the last commands that were applied here. They are kept because a note may
+   * The request ids of the last commands that were applied here. They are kept because a trace note
+   * may
    * arrive after its command. The apply lane writes this array before it looks for the note. The
    * thread that receives a note stores the note before it reads this array. So at least one of the
    * two threads sees the other's write and ends the traced request.
@@ -52,7 +54,8 @@ public final class ProposalTraces implements ProposalObserver {
   // Owned by the apply lane.
   private int appliedCount;
 
-  /** Creates an instance that sends notes to the leader reported by {@code memberStatus}. */
+  /** Creates an instance that sends trace contexts to the leader reported by {@code memberStatus}.
+   */
   public ProposalTraces(RequestTracer tracer, MemberStatus memberStatus, PeerCalls calls) {
     this.tracer = tracer;
     this.memberStatus = memberStatus;
@@ -94,7 +97,7 @@ public final class ProposalTraces implements ProposalObserver {
     return CompletableFuture.completedFuture(new PeerResponse.NotNow());
   }
 
-  /** Called when a command of another member has been applied here. */
+  /** Called when this member has applied a command that another member proposed. */
   public void applied(long requestId) {
     if (tracer.isOn()) {
       applied.set(appliedCount++ & (APPLIED_KNOWN - 1), requestId);

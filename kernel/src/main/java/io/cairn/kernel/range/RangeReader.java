@@ -51,7 +51,7 @@ public final class RangeReader {
 
   private static final int KEY_BYTES = 80;
 
-  /** The memory of a row that is sorted by its value, excluding its record. */
+  /** The memory overhead of a row when sorting by value, excluding the record itself. */
   private static final int VALUE_ROW_BYTES = 120;
 
   private final IndexReader index;
@@ -63,8 +63,8 @@ public final class RangeReader {
   private long unreportedBytes;
 
   /**
-   * Creates a reader for {@code revision}, or for the newest revision if that is {@link
-   * IndexReader#LATEST}. The revision must be at least the compact revision.
+   * Creates a reader for {@code revision}. The value {@link IndexReader#LATEST} selects the newest
+   * revision. The revision must be at least the compact revision.
    */
   public RangeReader(IndexReader index, RangeRequest request, long revision) {
     this.index = index;
@@ -85,7 +85,7 @@ public final class RangeReader {
     return count;
   }
 
-  /** An upper bound of the number of keys that the read has to visit. */
+  /** An upper bound on the number of keys that the read has to visit. */
   public long keysMax() {
     if (request.countOnly()) {
       return 0;
@@ -93,7 +93,7 @@ public final class RangeReader {
     return inKeyOrder() && !request.isFiltered() ? Math.min(limit, count()) : count();
   }
 
-  /** Reads; null if {@code source} gave up. */
+  /** Executes the range request. Returns null if {@code source} aborted the read. */
   public @Nullable RangeResult read(ResponseHeader header, RecordSource source) {
     if (request.countOnly()) {
       return new RangeResult(header, List.of(), false, count());
@@ -111,7 +111,7 @@ public final class RangeReader {
    * Reads a part of a range up to the limit, in key order and without filters. The result says
    * whether more keys follow, but does not count the keys of the range.
    *
-   * @return null if {@code source} gave up
+   * @return null if {@code source} aborted the read
    */
   public @Nullable RangeResult readPart(ResponseHeader header, RecordSource source) {
     Collector out = new Collector(source, (int) Math.min(limit, Scale.count(CHUNK)));
@@ -131,7 +131,7 @@ public final class RangeReader {
    * once it has collected {@code bytesMin} bytes. It neither counts the keys of the range nor
    * checks whether more keys follow.
    *
-   * @return null if {@code source} gave up
+   * @return null if {@code source} aborted the read
    */
   public @Nullable List<Bytes> readSome(RecordSource source, long bytesMin) {
     Collector out = new Collector(source, (int) Math.min(limit, Scale.count(CHUNK)));
@@ -282,7 +282,8 @@ public final class RangeReader {
       case VERSION -> row.version();
       case CREATE -> row.create();
       case MOD -> row.main();
-      // These targets are not sorted by a number; UNKNOWN was refused earlier.
+      // KEY and VALUE have no numeric sort key, and a request with UNKNOWN has already been
+      // refused.
       case KEY, VALUE, UNKNOWN -> 0;
     };
   }
@@ -363,7 +364,7 @@ public final class RangeReader {
       return pending < mains.length || flush();
     }
 
-    /** Fetches the pending records; false if the source gave up. */
+    /** Fetches the pending records. Returns false if the record source aborted the read. */
     boolean flush() {
       if (pending == 0) {
         return true;

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** Fetches the records of a range in chunks. A source can also abort the read. */
 public interface RecordSource {
   /**
-   * Fetches all records of the first {@code count} revisions.
+   * Fetches the records identified by the first {@code count} elements of {@code mains} and {@code
+   * subs}.
    *
    * @return false if fetching the records would block; the read then stops without a result
    * @throws io.cairn.spi.store.StoreException if the read is refused, for example because its

@@ -39,7 +39,8 @@ final class CacheAdmission {
   // time of the read in seconds.
   private long @Nullable [] samples;
 
-  /** A record counts as a repeat if it is read again within {@code windowNanos}. */
+  /** Creates the admission policy. A read counts as a repeat if the same record was read within the
+   * last {@code windowNanos}. */
   CacheAdmission(TimeSource time, long windowNanos) {
     this.time = time;
     this.windowSeconds = windowNanos / NANOS_PER_SECOND;

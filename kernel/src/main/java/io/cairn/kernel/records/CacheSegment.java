@@ -8,11 +8,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * One MiB outside the heap that holds records of a {@link CacheShard}, back to back. A record has
+ * A 1 MiB block of off-heap memory that holds records of a {@link CacheShard}, back to back. A
+ * record has
  * its main revision (8 bytes), its sub revision (4), its length and a read flag (4 together), then
  * its bytes, padded to a multiple of eight.
  *
- * <p><b>Threads.</b> Used under the lock of its shard.
+ * <p><b>Threads.</b> Callers must hold the shard's lock.
  */
 final class CacheSegment implements AutoCloseable {
   static final int BYTES = 1 << 20;
@@ -32,24 +33,25 @@ final class CacheSegment implements AutoCloseable {
   private int used;
   private long writtenNanos;
 
-  /** The space that a record of {@code length} takes. */
+  /** Returns the space that a record of {@code length} bytes occupies, including its header and
+   * padding. */
   static int sizeOf(int length) {
     return (HEADER + length + Long.BYTES - 1) & -Long.BYTES;
   }
 
-  /** The number of the segment that contains the record with the address {@code place}. */
+  /** Extracts the segment number from the record address {@code place}. */
   static int numberOf(int place) {
     return place >>> OFFSET_BITS;
   }
 
-  /** The offset within its segment of the record with the address {@code place}. */
+  /** Extracts the offset within the segment from the record address {@code place}. */
   static int offsetOf(int place) {
     return (place & ((1 << OFFSET_BITS) - 1)) << ALIGNMENT_BITS;
   }
 
   /**
-   * The address (place) of the record at an offset. It has 32 bits, is unique in the shard, and is
-   * never 0.
+   * Converts an offset in this segment to a record address. The address has 32 bits, is unique
+   * within the shard, and is never 0.
    */
   int place(int at) {
     return number << OFFSET_BITS | at >>> ALIGNMENT_BITS;
@@ -59,7 +61,8 @@ final class CacheSegment implements AutoCloseable {
     return number;
   }
 
-  /** Gives an empty segment its number in a shard, from 1 to 32,767. */
+  /** Assigns a number to this empty segment. Segment numbers within a shard range from 1 to 32,767.
+   */
   void assign(int number) {
     this.number = number;
   }
@@ -101,7 +104,7 @@ final class CacheSegment implements AutoCloseable {
 
   /**
    * Returns a copy of the record, and marks the record as read. Concurrent readers do not conflict,
-   * because they write the same mark.
+   * because they all set the flag to the same value.
    */
   Bytes read(int at) {
     int length = lengthAt(at);
@@ -124,7 +127,8 @@ final class CacheSegment implements AutoCloseable {
   }
 
   /**
-   * Appends a record of {@code source}, which may be this segment, and marks the copy as unread.
+   * Appends a copy of a record from {@code source}, and marks the copy as unread. The source may be
+   * this segment.
    */
   int append(CacheSegment source, int from, long nowNanos) {
     int length = source.lengthAt(from);

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.StampedLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of the {@link SecondaryCache}: a queue of segments, and a table of their records.
+ * One shard of the {@link SecondaryCache}: a queue of segments, and a table of their records.
  *
  * <p>Records are appended to the newest segment. The oldest segment is swept when space is needed
  * or when it has grown old. A sweep gives a second chance to records that were read since they were
@@ -28,12 +28,12 @@ final class CacheShard implements AutoCloseable {
   private final SegmentSupply supply;
   private final long idleNanos;
 
-  // Guarded by the lock, like the fields below. The oldest segment is first.
+  // The shard's segments, oldest first. The lock guards this field and the fields below.
   private final ArrayDeque<CacheSegment> queue = new ArrayDeque<>();
   private final BitSet numbersInUse = new BitSet();
   private @Nullable CacheSegment[] byNumber = {};
 
-  /** Null while there is no segment. */
+  /** The hash table that locates records, or null while the shard has no segments. */
   private @Nullable ShardTable table;
 
   private long limitBytes;
@@ -44,20 +44,20 @@ final class CacheShard implements AutoCloseable {
    */
   private long nowNanos;
 
-  // Written under the lock, read without it.
+  // The shard's memory use. It is written under the lock and read without the lock.
   private volatile long bytes;
 
   /**
    * Creates an empty shard, which accepts no records until {@link #tidy} has set a limit.
    *
-   * @param idleNanos the age at which a segment is swept
+   * @param idleNanos the age at which a segment's unread records are evicted
    */
   CacheShard(SegmentSupply supply, long idleNanos) {
     this.supply = supply;
     this.idleNanos = idleNanos;
   }
 
-  /** The memory of segments and table. */
+  /** Returns the memory used by the shard's segments and hash table. */
   long bytes() {
     return bytes;
   }
@@ -82,7 +82,7 @@ final class CacheShard implements AutoCloseable {
   /**
    * Copies a record into the shard if there is space for it.
    *
-   * @param mayEvict whether one segment may be swept to free space
+   * @param mayEvict whether records may be evicted from one segment to free space
    */
   void insert(long main, int sub, Bytes record, boolean mayEvict) {
     long stamp = lock.writeLock();
@@ -97,8 +97,8 @@ final class CacheShard implements AutoCloseable {
   }
 
   /**
-   * Sets the limit, and sweeps the oldest segment if the shard exceeds the limit or that segment is
-   * old.
+   * Sets the shard's memory limit. Then sweeps the oldest segment (evicts records from it) if the
+   * shard exceeds the limit or the segment is too old.
    *
    * @return whether a segment was swept, in which case another call may have more to do
    */
@@ -242,7 +242,8 @@ final class CacheShard implements AutoCloseable {
     return isQueued;
   }
 
-  /** Frees a segment that has left the queue, and the part of the table that is not needed. */
+  /** Frees a segment that has been removed from the queue, and shrinks the hash table if possible.
+   */
   private void free(CacheSegment segment) {
     segment.close();
     byNumber[segment.number()] = null;

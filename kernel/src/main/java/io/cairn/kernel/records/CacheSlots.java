@@ -10,7 +10,8 @@ import java.lang.invoke.VarHandle;
 /**
  * The table of {@link ValueCache}: open addressing with linear probing over words outside the heap.
  *
- * <p>An entry is one word: a mark and 15 bits of the hash, the number of a chunk (24 bits), the
+ * <p>An entry is one word: an in-use bit and 15 bits of the hash, the number of a chunk (24 bits),
+ * the
  * offset in that chunk (24 bits). 0 means empty. Entries are never removed. An entry that points to
  * a dropped chunk is skipped, and overwritten when a new entry needs its slot. Only one thread
  * writes at a time, and readers read whole words.
@@ -35,10 +36,10 @@ final class CacheSlots {
   private final MemorySegment words;
   private final int mask;
 
-  /** The number of words that are not empty; writer only. */
+  /** The number of occupied slots. Only the writer accesses this field. */
   private int used;
 
-  /** An empty table; {@code count} is a power of two. */
+  /** Creates an empty table with {@code count} slots. The count must be a power of two. */
   CacheSlots(Arena arena, int count) {
     this.words = arena.allocate((long) count * Long.BYTES, LINE_WORDS * Long.BYTES);
     this.mask = count - 1;
@@ -48,7 +49,7 @@ final class CacheSlots {
     return mask + 1;
   }
 
-  /** Whether the table is so full that probing takes long. */
+  /** Whether the table is so full that probing becomes slow. */
   boolean isCrowded() {
     return used > count() / 4 * 3L;
   }
@@ -79,7 +80,8 @@ final class CacheSlots {
     return next <= mask ? next : (next + 1) & IN_LINE;
   }
 
-  /** Reads an entry; writes that preceded its store are visible afterwards. */
+  /** Reads an entry with acquire semantics, so the caller sees everything that was written before
+   * the entry was stored. */
   long get(int i) {
     return (long) WORD.getAcquire(words, (long) i * Long.BYTES);
   }
@@ -106,7 +108,8 @@ final class CacheSlots {
     WORD.setRelease(words, (long) i * Long.BYTES, entry);
   }
 
-  /** Adds an entry to a table without entries of dropped chunks. */
+  /** Adds an entry in the first empty slot. The table must not contain entries that point to
+   * dropped chunks. */
   void add(long hash, int chunk, int offset) {
     int i = home(hash);
     while (get(i) != 0) {

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Collects events into as few contiguous runs as possible. An event extends the current run if it
- * directly follows the previous event in the same array.
+ * Collects encoded events into as few contiguous byte ranges ("runs") as possible. An event extends
+ * the current run if it directly follows the previous event in the same array.
  */
 @OnLane("owner")
 public final class EventRuns {
@@ -19,7 +19,7 @@ public final class EventRuns {
   private int to;
   private long bytes;
 
-  /** Appends a run. */
+  /** Appends a run of adjacent encoded events. */
   @SuppressWarnings("ReferenceEquality") // Runs are joined only within the same array.
   public void add(Bytes run) {
     bytes += run.length();
@@ -34,15 +34,15 @@ public final class EventRuns {
   }
 
   /**
-   * A position for {@link #rewind}.
+   * A saved position to which {@link #rewind} can return.
    *
-   * @param sealed the number of runs that cannot grow
+   * @param sealed the number of completed runs of adjacent events
    * @param open the run that may still grow, possibly empty
    * @param bytes the number of bytes gathered
    */
   public record Mark(int sealed, Bytes open, long bytes) {}
 
-  /** The current position. */
+  /** Saves the current position for a later {@link #rewind}. */
   public Mark mark() {
     return new Mark(runs.size(), Bytes.of(array, from, to - from), bytes);
   }
@@ -68,7 +68,7 @@ public final class EventRuns {
     return bytes;
   }
 
-  /** The collected runs; nothing may be added afterwards. */
+  /** Returns the collected runs of adjacent events. Nothing may be added afterwards. */
   public List<Bytes> finish() {
     seal();
     return runs;

@@ -2,7 +2,7 @@
 package io.cairn.kernel.records;
 
 /**
- * A part of {@link RecentLog}: one array with framed records and their {@link RecordTable}.
+ * One chunk of {@link RecentLog}: one array with framed records and their {@link RecordTable}.
  *
  * <p>Written by the apply lane only. A reader accesses only the records that its {@link RecentView}
  * covers. Publishing the view makes the earlier writes visible.
@@ -10,16 +10,18 @@ package io.cairn.kernel.records;
 final class RecentChunk {
   private static final byte[] RELEASED = {};
 
-  /** The log's length before this chunk, in bytes. */
+  /** The number of bytes that were appended to the recent log before this chunk. */
   final long startPosition;
 
   final long firstMain;
   final int firstSub;
 
-  /** Writer only; a view has its own reference to the array. */
+  /** The chunk's bytes. Only the writer uses this field, because each view has its own reference to
+   * the array. */
   byte[] data;
 
-  /** Bytes and records written. Writer only; readers use their view. */
+  /** The numbers of bytes and records written so far. Only the writer uses these fields; readers
+   * get their bounds from a view. */
   int used;
 
   int records;
@@ -33,7 +35,8 @@ final class RecentChunk {
     this.lastMain = firstMain - 1;
   }
 
-  /** Whether there is space for another frame and its row. */
+  /** Whether the chunk has space for another framed record and for that record's row in the {@link
+   * RecordTable}. */
   boolean fits(int frameLength) {
     return frameLength <= data.length - used - (records + 1) * RecordTable.ROW_BYTES;
   }
@@ -49,7 +52,8 @@ final class RecentChunk {
     records++;
   }
 
-  /** Where the records of the revisions up to {@code main} end. Writer only. */
+  /** Returns the offset just after the last record of revision {@code main} in this chunk. Only the
+   * writer may call this method. */
   int endOf(long main) {
     return main == lastMain
         ? used

@@ -49,7 +49,7 @@ public final class RecentCursor {
     sub = number - view.firstOf(chunk, low) + (low == c.firstMain ? c.firstSub : 0);
   }
 
-  /** Goes to the next record; false at the end of the view. */
+  /** Advances to the next record. Returns false at the end of the view. */
   public boolean next() {
     while (chunk < view.chunkCount()) {
       RecentChunk c = view.chunk(chunk);
@@ -95,7 +95,7 @@ public final class RecentCursor {
     return view.isCreation(chunk, number);
   }
 
-  /** The key. */
+  /** Returns the current record's key. */
   public Bytes key() {
     return view.key(chunk, number);
   }
@@ -106,19 +106,20 @@ public final class RecentCursor {
   }
 
   /**
-   * The key-value of the record's event. For a deletion it contains the key and the modification
+   * Returns the key-value as it appears in the current record's watch event. For a deletion it
+   * contains the key and the modification
    * revision.
    */
   public Bytes eventKeyValue() {
     return view.eventKv(chunk, number);
   }
 
-  /** The record as a run of one event. */
+  /** Returns the current record, encoded as a single watch event. */
   public Bytes event() {
     return view.frame(chunk, number);
   }
 
-  /** The position after the record. */
+  /** Returns the position in the recent log just after the current record. */
   public long end() {
     Bytes event = event();
     return view.chunk(chunk).startPosition + event.offset() + event.length();

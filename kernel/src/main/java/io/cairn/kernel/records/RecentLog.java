@@ -14,7 +14,8 @@ import java.util.Arrays;
  * read them, and they are the newest part of the value cache.
  *
  * <p>Each record is kept as the watch event that it causes (rule V3 of {@link EventFormat}), so
- * that any range of the log is a run of events that a transport can copy unchanged. The stored
+ * that any range of the log is a sequence of encoded events that a transport can copy unchanged.
+ * The stored
  * record is a slice of the event. For a put, the slice is the whole key-value. For a deletion it is
  * only the first field, the key, without the modification revision that follows in the event.
  *
@@ -31,7 +32,8 @@ public final class RecentLog {
   private final long budgetBytes;
   private final int chunkBytes;
 
-  /** The chunks that are kept, oldest first; replaced, never changed. Apply lane. */
+  /** The retained chunks, oldest first. The array is replaced rather than modified. Only the apply
+   * lane accesses this field. */
   private RecentChunk[] chunks = {};
 
   private long heldBytes;
@@ -139,7 +141,8 @@ public final class RecentLog {
     lastSub = sub;
   }
 
-  /** The position after the last record appended, published or not. */
+  /** Returns the position just after the last appended record, even if that record is not published
+   * yet. */
   public long end() {
     if (chunks.length == 0) {
       return published.end();
@@ -148,12 +151,14 @@ public final class RecentLog {
     return last.startPosition + last.used;
   }
 
-  /** Everything appended so far, for the apply lane's own reads inside a batch. */
+  /** Returns a view that includes unpublished records, so that the apply lane can read its own
+   * writes within a batch. */
   public RecentView unpublished() {
     return new RecentView(chunks, lastMain, lastSub, end());
   }
 
-  /** Makes the appended records visible, and drops old flushed arrays beyond the budget. */
+  /** Makes the appended records visible to readers. If the log exceeds its memory budget, the
+   * oldest flushed chunks are dropped. */
   public RecentView publish() {
     drop(true);
     RecentView view = new RecentView(chunks, lastMain, lastSub, end());
@@ -162,7 +167,8 @@ public final class RecentLog {
   }
 
   /**
-   * Drops old flushed arrays beyond the budget while an entry is still being applied. All records
+   * Drops the oldest flushed chunks if the log exceeds its memory budget in the middle of applying
+   * an entry. All records
    * of that entry's revision must be flushed before they are published.
    */
   public void dropUnpublished() {
@@ -242,14 +248,15 @@ public final class RecentLog {
     return flushedPosition;
   }
 
-  /** The memory that the log holds. Apply lane. */
+  /** Returns the log's memory use. Only the apply lane may call this method. */
   public long heldBytes() {
     return heldBytes;
   }
 
   /** The bytes of published records that have not been flushed. */
   public long unflushedBytes() {
-    // Read in this order, so that the difference is not negative.
+    // Read the flushed position before the published end position, so that the difference cannot be
+    // negative.
     long flushed = flushedPosition;
     return Math.max(0, published.end() - flushed);
   }

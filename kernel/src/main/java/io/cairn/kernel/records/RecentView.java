@@ -31,7 +31,7 @@ public final class RecentView {
   private final long end;
 
   /**
-   * The number of the last chunk's records that belong to this view. The view includes all records
+   * How many records in the last chunk belong to this view. The view includes all records
    * of the other chunks.
    */
   private final int lastRecords;
@@ -59,7 +59,7 @@ public final class RecentView {
     return chunks[0].firstSub == 0 ? chunks[0].firstMain : chunks[0].firstMain + 1;
   }
 
-  /** The newest revision, also when the log is empty. */
+  /** Returns the newest revision. The value is valid even if the log is empty. */
   public long lastRevision() {
     return lastMain;
   }
@@ -116,8 +116,8 @@ public final class RecentView {
   }
 
   /**
-   * All events of revisions {@code from} to {@code to} (both inclusive) in as few runs as possible:
-   * one per array.
+   * Returns the encoded events for revisions {@code from} to {@code to} (both inclusive), as one
+   * contiguous slice per chunk.
    *
    * @return null if some of these events have been dropped
    */
@@ -177,8 +177,8 @@ public final class RecentView {
   }
 
   /**
-   * The number of the first record of revision {@code main} in chunk {@code c}, which must have
-   * records of that revision.
+   * Returns the record number at which revision {@code main} begins in chunk {@code c}. The chunk
+   * must contain records of that revision.
    */
   int firstOf(int c, long main) {
     return RecordTable.first(arrays[c], (int) (main - chunks[c].firstMain));
@@ -233,7 +233,8 @@ public final class RecentView {
     return Bytes.of(arrays[c], start, frameEnd(c, n) - start);
   }
 
-  /** The only chunk that can hold (main, sub); -1 if the record is older than all chunks. */
+  /** Returns the index of the only chunk that could hold revision (main, sub), or -1 if that
+   * revision is older than all chunks. */
   private int chunkOf(long main, int sub) {
     int low = 0;
     int high = chunks.length - 1;

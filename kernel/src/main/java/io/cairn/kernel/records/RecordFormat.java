@@ -31,13 +31,14 @@ public final class RecordFormat {
   private final String name;
   private final byte[] nameBytes;
 
-  /** The format of the values of {@code table}. */
+  /** Creates the format for values stored in {@code table}. */
   public RecordFormat(Table table) {
     this.name = table.name();
     this.nameBytes = name.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** The value to store under {@code key} for {@code content}, in a new array. */
+  /** Prefixes {@code content} with a checksum, and returns the value to store under {@code key}.
+   * The result is a new array. */
   public Bytes seal(Bytes key, Bytes content) {
     byte[] value = new byte[CHECKSUM + content.length()];
     content.copyTo(value, CHECKSUM);
@@ -46,7 +47,7 @@ public final class RecordFormat {
   }
 
   /**
-   * The content of a stored value, sharing its array.
+   * Verifies the checksum of a stored value, and returns the content without copying it.
    *
    * @throws StorageException.Damaged if the value is not what was stored under {@code key}
    */

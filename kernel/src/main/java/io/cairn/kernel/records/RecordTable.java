@@ -9,21 +9,22 @@ import java.nio.ByteOrder;
  * The offsets of records and revisions, stored at the end of a {@link RecentChunk}'s array.
  *
  * <p>Records fill the array from the start, and the rows of this table fill it from the end. Row n
- * describes record n. Row n also holds the number of the first record of the chunk's n-th revision.
+ * describes record n. Row n also holds the record number at which the chunk's n-th revision begins.
  * There are enough rows for that, because every revision has at least one record. Separate arrays
  * would add much work for the garbage collector.
  */
 final class RecordTable {
   /**
-   * The size of a row: the start of the frame (4 bytes), the first record of a revision (4), and
-   * the marks (1).
+   * The size of a row. A row holds a record's frame offset (4 bytes), the record number at which a
+   * revision begins (4 bytes), and flags (1 byte).
    */
   static final int ROW_BYTES = 9;
 
   private static final int AT_FIRST = 4;
   private static final int AT_MARKS = 8;
 
-  // The marks byte holds two flags, and the number of frame bytes that precede the key-value.
+  // The last byte of a row holds two flags and the length of the frame header that precedes the
+  // key-value.
   private static final int TOMBSTONE = 0x40;
   private static final int CREATION = 0x80;
   private static final int HEADER_MASK = 0x3f;
@@ -49,8 +50,8 @@ final class RecordTable {
   }
 
   /**
-   * The number of the first record of a revision. The revision is counted from the chunk's first
-   * revision.
+   * Returns the record number at which a revision begins. {@code revision} is relative to the
+   * chunk's first revision.
    */
   static int first(byte[] data, int revision) {
     return (int) INT.get(data, row(data, revision) + AT_FIRST);
@@ -73,8 +74,8 @@ final class RecordTable {
   }
 
   /**
-   * The number of the first record that begins at or after {@code offset}; {@code count} if none of
-   * the {@code count} records does.
+   * Returns the index of the first record that begins at or after {@code offset}, or {@code count}
+   * if there is no such record.
    */
   static int numberAt(byte[] data, int offset, int count) {
     int low = 0;

@@ -29,7 +29,7 @@ public record RevisionKey(long main, int sub, boolean tombstone) {
   private static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-  /** The length of a key. */
+  /** Returns the length of an encoded revision key. */
   public static int length(boolean tombstone) {
     return tombstone ? TOMBSTONE_LENGTH : LENGTH;
   }
@@ -39,7 +39,7 @@ public record RevisionKey(long main, int sub, boolean tombstone) {
     return encode(main, sub, tombstone);
   }
 
-  /** The bytes of the key with these parts. */
+  /** Encodes a revision key from its components. */
   public static Bytes encode(long main, int sub, boolean tombstone) {
     byte[] key = new byte[length(tombstone)];
     LONG.set(key, 0, main);
@@ -52,8 +52,8 @@ public record RevisionKey(long main, int sub, boolean tombstone) {
   }
 
   /**
-   * The smallest key of a revision. Used as the exclusive end of a range, it excludes the whole
-   * revision.
+   * Returns the smallest storage key for revision {@code main}. A scan that uses this key as its
+   * exclusive end stops before that revision.
    */
   public static Bytes firstOf(long main) {
     return encode(main, 0, false);
@@ -79,7 +79,7 @@ public record RevisionKey(long main, int sub, boolean tombstone) {
     return new RevisionKey(main, (int) sub, length == TOMBSTONE_LENGTH);
   }
 
-  /** Checks the ranges that the encoding relies on. */
+  /** Checks that neither revision number is negative, as the encoding requires. */
   public RevisionKey {
     InvariantViolation.check(main >= 0 && sub >= 0, "revisions are not negative");
   }

@@ -32,12 +32,12 @@ public final class SecondaryCache implements AutoCloseable {
    */
   static final int RECORD_BYTES_MAX = 64 << 10;
 
-  /** The age at which a segment is swept. */
+  /** The age at which a segment's unread records are evicted. */
   static final long IDLE_NANOS = 300_000_000_000L;
 
   /**
-   * The maximum size of the cache: twice the largest store that etcd recommends. The limit keeps
-   * the resizing of a shard's table short.
+   * The maximum size of the cache: twice the largest store that etcd recommends. The limit ensures
+   * that a shard's hash table can be resized quickly.
    */
   private static final long BYTES_MAX = 16L << 30;
 
@@ -45,7 +45,8 @@ public final class SecondaryCache implements AutoCloseable {
   private static final int SHARD_BITS = 4;
   static final int SHARDS = 1 << SHARD_BITS;
 
-  /** Runs of 2^RUN_BITS consecutive revisions share a shard, and so are adjacent in memory. */
+  /** Each group of 2^RUN_BITS consecutive revisions maps to one shard, so its records are adjacent
+   * in memory. */
   private static final int RUN_BITS = 6;
 
   private final SpareMemory spare;
@@ -59,7 +60,8 @@ public final class SecondaryCache implements AutoCloseable {
   // Whether a tick is scheduled or running. The thread that sets this flag schedules the tick.
   private final AtomicBoolean isTicking = new AtomicBoolean();
 
-  // Written by the lane; 0 while the periodic check of the limit is not running.
+  // The cache's current memory limit, which the lane updates periodically. It is 0 while those
+  // updates are not running.
   private volatile long limitBytes;
 
   // Set by readers and cleared by the lane: whether a record was admitted since the last tick.
@@ -82,7 +84,8 @@ public final class SecondaryCache implements AutoCloseable {
   }
 
   /**
-   * Offers a record that was read from the engine. May wait for a shard that is being swept.
+   * Offers a record that was read from the engine. The call may block while a shard is evicting
+   * records.
    *
    * @param mayEvict whether the record may displace others from a full cache
    */
@@ -128,7 +131,8 @@ public final class SecondaryCache implements AutoCloseable {
     long bytes = bytes();
     boolean isInUse = isWanted || bytes > 0;
     isWanted = false;
-    // Subtract the supply's spare segments, because they take memory in addition to the shards.
+    // Subtract the preallocated spare segments from the limit, because their memory is not counted
+    // in any shard.
     limitBytes =
         isInUse
             ? Math.clamp(
@@ -137,7 +141,8 @@ public final class SecondaryCache implements AutoCloseable {
     tidy(isInUse);
   }
 
-  /** Sweeps one segment of each shard at a time, so that other tasks of the lane get their turn. */
+  /** Evicts records from at most one segment per shard in each task, so that other tasks on the
+   * lane can run in between. */
   private void tidy(boolean goesOn) {
     boolean hasSwept = false;
     for (CacheShard shard : shards) {

@@ -40,7 +40,8 @@ final class SegmentSupply implements AutoCloseable {
   // allocation.
   private final AtomicBoolean isFilling = new AtomicBoolean();
 
-  // Set by a shard that asks for a segment, and cleared by the lane once a second.
+  // Whether a segment was requested recently. Shards set this flag, and the lane clears it once a
+  // second.
   private volatile boolean isWanted;
 
   SegmentSupply(Scheduler scheduler, Lane lane, TimeSource time) {
@@ -59,7 +60,7 @@ final class SegmentSupply implements AutoCloseable {
     return segment;
   }
 
-  /** The memory of the segments that are ready. */
+  /** Returns the memory used by the preallocated spare segments. */
   long bytes() {
     return (long) ready.size() * Scale.bytes(CacheSegment.BYTES);
   }

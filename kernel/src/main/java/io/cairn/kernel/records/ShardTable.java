@@ -13,7 +13,7 @@ import java.nio.ByteOrder;
  * So a table can be resized without reading any record. As in {@link CacheSlots}, probing goes from
  * one CPU cache line to the same word of the next.
  *
- * <p><b>Threads.</b> Used under the lock of its shard.
+ * <p><b>Threads.</b> Callers must hold the shard's lock.
  */
 final class ShardTable implements AutoCloseable {
   static final int SLOTS_MIN = 1 << 10;
@@ -28,7 +28,7 @@ final class ShardTable implements AutoCloseable {
   private final int linesBits;
   private int entries;
 
-  /** An empty table; {@code slots} is a power of two. */
+  /** Creates an empty table. The number of slots must be a power of two. */
   ShardTable(int slots) {
     this.words =
         arena
@@ -48,7 +48,7 @@ final class ShardTable implements AutoCloseable {
     return mask + 1;
   }
 
-  /** Whether the table is so full that probing takes long. */
+  /** Whether the table is so full that probing becomes slow. */
   boolean isCrowded() {
     return entries >= slots() / 4 * 3;
   }
@@ -67,7 +67,7 @@ final class ShardTable implements AutoCloseable {
     return (slot + 1) & mask;
   }
 
-  /** The entry of a slot; 0 if it is empty. */
+  /** Returns the entry in a slot, or 0 if the slot is empty. */
   long get(int slot) {
     return words.getLong(offset(slot));
   }

@@ -74,10 +74,10 @@ public final class ValueCache implements AutoCloseable {
      */
     byte[] data;
 
-    /** The bytes written; under the lock. */
+    /** The number of bytes written to this chunk. It is guarded by the cache's lock. */
     int used;
 
-    /** The records written; under the lock. */
+    /** The number of records written to this chunk. It is guarded by the cache's lock. */
     int records;
 
     Chunk(int number, int capacity) {
@@ -96,7 +96,8 @@ public final class ValueCache implements AutoCloseable {
   /** Replaced under the lock when the table grows; read by any thread. */
   private volatile CacheSlots slots;
 
-  /** The budget, minus the part that is yielded to other uses. */
+  /** The cache's current size limit: its budget minus the memory that it has yielded to other
+   * components. */
   private long limitBytes;
 
   /** The total bytes of the records that were inserted because a read had missed the cache. */
@@ -183,14 +184,14 @@ public final class ValueCache implements AutoCloseable {
     append(chunk, main, sub, record.array(), record.offset(), record.length());
   }
 
-  /** Whether the cache cannot grow by another array. */
+  /** Whether another chunk would take the cache over its size limit. */
   public synchronized boolean isFull() {
     return chunkBytesHeld + chunkBytes + slots.bytes() > limitBytes;
   }
 
   /**
-   * Yields {@code bytes} of the budget to other uses. This amount replaces the amount yielded
-   * before.
+   * Lowers the cache's size limit to leave {@code bytes} of its budget for other components. Each
+   * call replaces the previous amount.
    */
   public synchronized void yieldBytes(long bytes) {
     limitBytes = Math.max(budgetBytes / 8, budgetBytes - bytes);
@@ -244,7 +245,7 @@ public final class ValueCache implements AutoCloseable {
     table.set(i, hash, chunk.number, at);
   }
 
-  /** Whether the chunk that an entry points to has not been dropped. */
+  /** Whether the chunk that an entry points to is still in the cache. */
   private boolean isKept(long entry) {
     return ((CacheSlots.chunk(entry) - oldest) & CacheSlots.CHUNK_MASK) < chunks;
   }
@@ -350,7 +351,7 @@ public final class ValueCache implements AutoCloseable {
     return budgetBytes;
   }
 
-  /** The bytes held, on the heap and outside. */
+  /** Returns the cache's total memory use, both on and off the heap. */
   public synchronized long bytes() {
     return chunkBytesHeld + slots.bytes();
   }

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
  *   <li>The next start does not open that engine: {@link #fetch} receives a snapshot into the next
  *       engine and puts it in use, and the member stops again.
  *   <li>The third start is an ordinary one. {@link #isDue} moves the old engine aside, and {@link
- *       #finish} ends the repair when the member serves.
+ *       #finish} ends the repair once the member is serving clients.
  * </ol>
  *
  * <p>A member with a shared log needs no other member. It continues with an empty engine and fills
@@ -56,9 +56,9 @@ public final class EngineRebuild {
   }
 
   /**
-   * The parts of a member that a fetch uses.
+   * The components that are needed to fetch a snapshot.
    *
-   * @param indexBytes the limit of the key index
+   * @param indexBytes the memory limit of the key index
    */
   public record Parts(
       EngineHome engines,
@@ -73,7 +73,8 @@ public final class EngineRebuild {
     return consensus.fetchesSnapshots() || !consensus.needsMajority();
   }
 
-  /** The damage of the storage engine that has caused {@code failure}, if any. */
+  /** Searches {@code failure} and its causes for an exception that reports a damaged storage
+   * engine. */
   public static Optional<StorageException.Damaged> findDamage(Throwable failure) {
     for (Throwable at = failure; at != null; at = at.getCause()) {
       if (at instanceof StorageException.Damaged damage) {
@@ -100,7 +101,8 @@ public final class EngineRebuild {
   }
 
   /**
-   * Completes the work of an earlier start, and returns whether this start must {@link #fetch}
+   * Finishes any rebuild step left over from an earlier startup. Returns whether the member must
+   * now {@link #fetch} a snapshot
    * instead of opening the engine.
    *
    * @param isAllowed whether the member may rebuild its engine

@@ -25,7 +25,8 @@ import java.util.concurrent.atomic.LongAdder;
  * Reads the whole engine in the background, so that damage is found before a client needs the data.
  * It verifies the checksum of every record; the engine also runs its own checks as it reads.
  *
- * <p>Each slice has its own view, so the engine can free space during a pass. The pause after a
+ * <p>A pass reads the engine in slices. Each slice has its own view, so the engine can free space
+ * during a pass. The pause after a
  * slice is {@link #PAUSE_FACTOR} times the duration of the slice. The scrub therefore takes at most
  * 2 % of the time of one thread, however slow or busy the machine is.
  */
@@ -44,7 +45,7 @@ public final class Scrub implements MetricSource {
   private long passRevision;
   private int table;
 
-  /** The last key that was read in the current table; empty before the first one. */
+  /** The last key that was read from the current table, or empty if no key has been read yet. */
   private Bytes last = Bytes.EMPTY;
 
   // Written by the thread that stops the member, read by the lane.
@@ -69,7 +70,7 @@ public final class Scrub implements MetricSource {
     after(Long.remainderUnsigned(rng.next(), periodNanos), this::beginPass);
   }
 
-  /** Ends the scrub after the current slice. */
+  /** Stops the scrub once it has finished the batch of rows that it is reading. */
   @OnLane("any")
   public void stop() {
     stopped = true;

@@ -2,7 +2,7 @@
 /**
  * Finds a damaged storage engine and rebuilds it.
  *
- * <p>A running member only decides whether it may leave ({@link
+ * <p>A running member only decides whether it may go out of service ({@link
  * io.cairn.kernel.maintenance.DamagedStorage}). The engine is replaced during the next start,
  * before consensus runs ({@link io.cairn.kernel.repair.EngineRebuild}). So a wrong state is never
  * changed in place, and the other members see a rebuild as a slow restart.

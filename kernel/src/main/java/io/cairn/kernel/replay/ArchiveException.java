@@ -4,8 +4,8 @@ package io.cairn.kernel.replay;
 import java.io.IOException;
 
 /**
- * An archive cannot provide the requested state. The message says why, and what the archive can
- * provide.
+ * Thrown when an archive cannot provide the requested state. The message gives the reason and says
+ * what is available instead.
  */
 public final class ArchiveException extends IOException {
   private static final long serialVersionUID = 1L;

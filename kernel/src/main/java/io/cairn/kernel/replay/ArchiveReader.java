@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds and reads a state in a timeline.
+ * Finds a past state of the store in an archive timeline, and reads that state.
  *
  * <p>A damaged object is bypassed if an older base or an overlapping delta allows that. Otherwise
  * the reader's error names the damaged object and the last revision that could be read. The reader
@@ -45,11 +45,12 @@ public final class ArchiveReader {
   /** Receives the progress of each pass over the archive. */
   @FunctionalInterface
   public interface Progress {
-    /** The pass has read {@code bytes} of about {@code totalBytes}. */
+    /** Reports that the current pass has read {@code bytes} out of approximately {@code
+     * totalBytes}. */
     void at(long bytes, long totalBytes);
   }
 
-  /** Computes a result from one or more passes over a chain. */
+  /** Computes a result by replaying a base and its deltas one or more times. */
   @FunctionalInterface
   private interface Reading<T> {
     T read(Supplier<Replay> passes) throws IOException;
@@ -60,7 +61,7 @@ public final class ArchiveReader {
   private final Progress progress;
   private final Catalog listed;
 
-  /** The messages for the damaged objects that have been found, by name. */
+  /** Maps the name of each damaged object found so far to a description of the damage. */
   private final SequencedMap<String, String> damage = new LinkedHashMap<>();
 
   private Catalog usable;
@@ -79,17 +80,17 @@ public final class ArchiveReader {
     this.usable = listed;
   }
 
-  /** The listing. */
+  /** Returns the catalog of the timeline's objects. */
   public Catalog catalog() {
     return listed;
   }
 
-  /** One sentence for each damaged object that has been found so far. */
+  /** Returns a one-sentence description of each damaged object that has been found so far. */
   public List<String> damage() {
     return List.copyOf(damage.values());
   }
 
-  /** The newest point in the archive. */
+  /** Returns the newest point to which the archive extends. */
   public Point newest() throws ArchiveException {
     if (listed.segments().isEmpty()) {
       throw new ArchiveException("timeline " + timeline.name() + " has no bases and no deltas");
@@ -97,7 +98,7 @@ public final class ArchiveReader {
     return listed.segments().getLast().to();
   }
 
-  /** The last state in which the store had {@code revision}. */
+  /** Returns the last point in the archive at which the store's revision was {@code revision}. */
   public Point atRevision(long revision) throws ArchiveException {
     if (revision > newest().revision()) {
       throw new ArchiveException(
@@ -106,9 +107,11 @@ public final class ArchiveReader {
     return new Point(Long.MAX_VALUE, revision);
   }
 
-  /** The last state before the time {@code millis}; the newest one if the archive ends earlier. */
+  /** Returns the last point in the archive before the time {@code millis}. If the archive ends
+   * before that time, returns its newest point. */
   public Point atTime(long millis) throws IOException {
-    // Deltas have more exact times than bases, so a base counts only after the last delta.
+    // Deltas have more precise timestamps than bases, so consider a base only if it is newer than
+    // the last delta.
     long deltasEnd =
         listed.segments().stream()
             .filter(segment -> segment.kind() != Segment.Kind.BASE)
@@ -128,15 +131,17 @@ public final class ArchiveReader {
     return newest();
   }
 
-  /** Verifies all objects that lead to {@code target}, and returns the state. */
+  /** Verifies all archive objects that are needed to restore {@code target}, and returns the state
+   * at that point. */
   public ArchivedState open(Point target) throws IOException {
     return read(target, ArchivedState::read);
   }
 
   /**
-   * The keys in {@code range} at {@code target}, in key order.
+   * Reads the keys in {@code range} as of {@code target}, in key order.
    *
-   * @throws ArchiveException also if the keys need more memory than {@code bytesMax}
+   * @throws ArchiveException if the archive lacks that state, or if the keys need more memory than
+   * {@code bytesMax}
    */
   public List<KeyValue> get(Point target, KeyRange range, boolean keysOnly, long bytesMax)
       throws IOException {
@@ -273,8 +278,8 @@ public final class ArchiveReader {
   }
 
   /**
-   * Explains why no delta continues after {@code last}. Returns nothing if the cause is a damaged
-   * object.
+   * Explains why the sequence of deltas stops at {@code last}. The result is empty if the cause is
+   * a damaged object.
    */
   private Optional<String> findBreak(Optional<Point> last, Point target) throws IOException {
     if (last.isEmpty()) {

@@ -45,7 +45,8 @@ public final class ArchivedState implements AutoCloseable {
     this.index = index;
   }
 
-  /** Reads the state in a first pass over the archive, which {@code passes} supplies. */
+  /** Builds the state by making the first pass over the archive. {@code passes} starts a new pass
+   * each time it is called. */
   static ArchivedState read(Supplier<Replay> passes) throws IOException {
     Replay replay = passes.get();
     KeyIndex index = new KeyIndex();
@@ -98,12 +99,13 @@ public final class ArchivedState implements AutoCloseable {
     }
   }
 
-  /** The content for a restore, with all history that the original store could read. */
+  /** Returns a restore source that includes all history that was readable in the original store. */
   public RestoreSource withHistory() {
     return new Source(compactRevision());
   }
 
-  /** The content for a restore, compacted at its revision. */
+  /** Returns a restore source without history, as if the store had been compacted at this state's
+   * revision. */
   public RestoreSource withoutHistory() {
     return new Source(revision());
   }
@@ -126,7 +128,8 @@ public final class ArchivedState implements AutoCloseable {
     index.close();
   }
 
-  /** The content as it is after a completed compaction at {@code floor}. */
+  /** A restore source that presents the store as if a compaction to revision {@code floor} had
+   * completed. */
   private final class Source implements RestoreSource {
     private final long floor;
 

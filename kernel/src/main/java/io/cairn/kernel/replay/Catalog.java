@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The listing of a timeline. It tells from the object names alone which revisions can be restored.
+ * The list of objects in an archive timeline. The catalog determines from the object names alone
+ * which revisions can be restored.
  */
 public final class Catalog {
   /**
@@ -51,7 +52,7 @@ public final class Catalog {
     return new Catalog(List.copyOf(segments), List.copyOf(foreign));
   }
 
-  /** All bases and deltas, in the order of their ends. */
+  /** Returns all bases and deltas, sorted by the log index at which they end. */
   public List<Segment> segments() {
     return segments;
   }
@@ -64,7 +65,7 @@ public final class Catalog {
     return foreign;
   }
 
-  /** The revisions that can be restored if no object is damaged, in order. */
+  /** Returns the ranges of restorable revisions in order, assuming that no object is damaged. */
   public List<Range> ranges() {
     List<Range> ranges = new ArrayList<>();
     long reachedIndex = -1;
@@ -94,14 +95,15 @@ public final class Catalog {
     return ranges;
   }
 
-  /** The same listing without the segments that satisfy {@code unusable}. */
+  /** Returns a copy of this catalog without the segments that match {@code unusable}. */
   Catalog without(Predicate<Segment> unusable) {
     return new Catalog(segments.stream().filter(unusable.negate()).toList(), foreign);
   }
 
   /**
-   * Plans the chain to {@code target} from the newest base before the target. A chain from an older
-   * base cannot get further, because it passes through the newer base's point.
+   * Selects the newest base before {@code target}, and the deltas that lead from that base towards
+   * the target. Starting from an older base would not get further, because the same later deltas
+   * would be needed.
    *
    * @param target the point to reach; an index of {@link Long#MAX_VALUE} selects the last state
    *     with the target's revision

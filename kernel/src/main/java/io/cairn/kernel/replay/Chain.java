@@ -12,7 +12,7 @@ import java.util.List;
  * @param end the target if the chain reaches it, otherwise the end of the last segment
  */
 record Chain(List<Segment> segments, Point end, boolean reachesTarget) {
-  /** The size of the content of all segments. */
+  /** Returns the total content size of the base and the deltas. */
   long bytes() {
     return segments.stream().mapToLong(Segment::bytes).sum();
   }

@@ -27,7 +27,7 @@ final class ItemStream {
   private static final int AHEAD_OBJECTS_MAX = 16;
   private static final long AHEAD_BYTES_MAX = 32 << 20;
 
-  /** An object, with an estimate of its size. */
+  /** The name and estimated size of an archive object. */
   record Name(String name, long bytes) {}
 
   private record Download(Name name, CompletableFuture<Bytes> content) {}
@@ -42,7 +42,7 @@ final class ItemStream {
   private WireCursor items = new WireCursor(Bytes.EMPTY);
 
   /**
-   * Starts to read.
+   * Creates a stream over the items in the named objects.
    *
    * @param progress receives the content size of each object that is opened
    */
@@ -59,7 +59,7 @@ final class ItemStream {
     return IntStream.range(from, to).mapToObj(i -> new Name(segment.objectName(i), bytes)).toList();
   }
 
-  /** The first item of an object. */
+  /** Reads the first item from the named archive object. */
   static Item first(Timeline timeline, String name) throws IOException {
     try {
       return ItemFormat.read(new WireCursor(timeline.read(name)));
@@ -68,7 +68,7 @@ final class ItemStream {
     }
   }
 
-  /** Reports an intact object whose content is invalid. */
+  /** Creates the exception for an object that was read intact but has invalid content. */
   static DamagedObjectException malformed(
       Timeline timeline, String name, IllegalArgumentException cause) {
     var damage =

@@ -24,7 +24,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over a chain. It returns the records in order, and collects the leases, the users and
+ * One pass over a base and its deltas. It returns the records in order, and collects the leases,
+ * the users and
  * the compact revision on the way. The collected data is complete once {@link #next} has returned
  * false.
  *
@@ -39,7 +40,8 @@ final class Replay {
   private final ItemStream deltaItems;
   private final Map<String, NavigableMap<Bytes, Bytes>> tables = new TreeMap<>();
 
-  /** The rows that take effect at the next point. */
+  /** The row changes that have been read but not yet applied. They take effect at the next {@link
+   * Item.Reached} item. */
   private final List<Mutation> pendingRows = new ArrayList<>();
 
   private @Nullable SnapshotReader base;
@@ -98,7 +100,8 @@ final class Replay {
     return revision;
   }
 
-  /** The time at which the cluster was at the revision, accurate to a tenth of a second. */
+  /** The time at which the cluster was at the replayed revision, accurate to a tenth of a second.
+   */
   long millis() {
     return millis;
   }
@@ -107,7 +110,7 @@ final class Replay {
     return compactRevision;
   }
 
-  /** The rows of one of {@link ChangeJournal#TABLES}. */
+  /** Returns the rows collected for {@code table}, which is one of {@link ChangeJournal#TABLES}. */
   NavigableMap<Bytes, Bytes> rows(Table table) {
     return tables.computeIfAbsent(table.name(), _ -> new TreeMap<>());
   }
@@ -248,8 +251,8 @@ final class Replay {
   }
 
   /**
-   * Applies a change of a row. It copies the bytes, because a slice would keep a whole object in
-   * memory.
+   * Applies a row mutation. The bytes are copied, because a slice would keep the whole archive
+   * object in memory.
    */
   private void apply(Mutation mutation) {
     if (!ChangeJournal.TABLES.contains(mutation.table())) {

@@ -44,7 +44,7 @@ public final class Callers {
    * Creates an instance that identifies callers with {@code authenticator} while authentication is
    * enabled.
    *
-   * @param rolesKnown completes when every member knows that credentials may grant roles
+   * @param rolesKnown completes when every member supports credentials that grant roles
    */
   public Callers(
       AccessControl access,
@@ -148,13 +148,14 @@ public final class Callers {
       case LongRangeResult unread -> unread.close();
       case RangeStream unread -> unread.close();
       default -> {
-        // There is nothing to release.
+        // Other kinds of results hold no resources that need to be released.
       }
     }
     return StoreFutures.refused(refusal);
   }
 
-  /** The reason why {@code identity} may not continue, or null. */
+  /** Runs a permission check against the current state of access control. Returns the reason for
+   * refusal, or null. */
   public @Nullable Reason rejectionNow(Identity identity, Rejection rejection) {
     AccessView view = access.view();
     return view.enabled() ? rejection.of(view, identity) : null;
@@ -163,7 +164,8 @@ public final class Callers {
   /** The permission check of a request. */
   @FunctionalInterface
   public interface Rejection {
-    /** The reason why {@code identity} is refused in the state {@code view}, or null. */
+    /** Checks the permissions of {@code identity} in {@code view}. Returns the reason for refusal,
+     * or null. */
     @Nullable Reason of(AccessView view, Identity identity);
   }
 }

@@ -38,7 +38,7 @@ public final class ConsensusProposer implements Proposer {
   private final int maxRequestBytes;
   private final AtomicLong requestIds;
 
-  /** Proposes for the member described by {@code options}. */
+  /** Creates a proposer for the member that {@code options} describes. */
   public ConsensusProposer(
       KernelOptions options,
       Consensus consensus,
@@ -57,8 +57,8 @@ public final class ConsensusProposer implements Proposer {
   }
 
   /**
-   * The first request id, in etcd's format: 16 bits of the member id, 40 bits of the time of start,
-   * 8 bits of counter.
+   * The first request id, in etcd's format: 16 bits of the member id, 40 bits of the start time,
+   * and an 8-bit counter.
    */
   static long firstRequestId(long memberId, long startMillis) {
     return memberId << 48 | (startMillis & 0xff_ffff_ffffL) << 8;
@@ -96,8 +96,8 @@ public final class ConsensusProposer implements Proposer {
   }
 
   /**
-   * A copy of the command that uses slices of the payload, so that the client's message can be
-   * freed.
+   * Decodes the command from its payload. The result refers only to the payload, so the client's
+   * message can be freed.
    */
   @SuppressWarnings("unchecked") // The cast is safe: decoding returns the encoded type.
   private static <R> Command<R> decoded(Bytes payload) {

@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class MemberStatus {
-  /** Called for each change, on the apply lane; must be short. */
+  /** A listener for leadership changes. It is called on the apply lane and must return quickly. */
   @FunctionalInterface
   public interface Listener {
-    /** Called when the leader has changed, or there is none. */
+    /** Called when the leader has changed or has been lost. */
     void leadership(Leadership leadership);
   }
 
@@ -30,20 +30,21 @@ public final class MemberStatus {
   private final long memberId;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> withdrawalActions = new CopyOnWriteArrayList<>();
-  // Written by the apply lane, read by any thread; the values are independent.
+  // The apply lane writes `leadership` and `learner`. Any thread may read the fields below, which
+  // need not be consistent with each other.
   private volatile Leadership leadership = Leadership.NONE;
   private volatile boolean learner;
   private volatile boolean learnerServesReads;
   private volatile boolean isWithdrawn;
   private final LongAdder leaderChanges = new LongAdder();
 
-  /** A member that knows no leader yet. */
+  /** Creates the status of a member that does not know a leader yet. */
   public MemberStatus(KernelOptions options) {
     this.clusterId = options.clusterId();
     this.memberId = options.memberId();
   }
 
-  /** The leader that this member knows. */
+  /** Returns the current leader, as far as this member knows. */
   public Leadership leadership() {
     return leadership;
   }
@@ -53,7 +54,7 @@ public final class MemberStatus {
     return learner;
   }
 
-  /** How often the leader that this member knows has changed. */
+  /** Returns the number of leader changes that this member has seen. */
   public long leaderChanges() {
     return leaderChanges.sum();
   }
@@ -63,13 +64,14 @@ public final class MemberStatus {
     return memberId;
   }
 
-  /** The header of a response that is sent now. */
+  /** Builds a response header with {@code revision} and the current term. */
   public ResponseHeader header(long revision) {
     return new ResponseHeader(clusterId, memberId, revision, leadership.term());
   }
 
   /**
-   * The check that precedes every request except for the few that learners serve.
+   * Checks whether this member may serve a request. This check applies to all requests except the
+   * few that learners may serve.
    *
    * @return why the request is refused, or null
    */
@@ -77,7 +79,8 @@ public final class MemberStatus {
     return learner ? new Reason.NotSupportedForLearner() : rejectionWithoutLeader(caller);
   }
 
-  /** The check that precedes linearizable reads, watches and logins. */
+  /** Checks whether this member may serve a linearizable read, a watch or a login. Returns the
+   * reason for refusal, or null. */
   public @Nullable Reason rejectionOfRead(Caller caller) {
     return learnerServesReads ? rejectionWithoutLeader(caller) : rejectionFor(caller);
   }
@@ -88,8 +91,8 @@ public final class MemberStatus {
   }
 
   /**
-   * Refuses a caller that requires a leader while there is none. Requests that a learner serves get
-   * only this check.
+   * Returns a refusal if the caller requires a leader and there is none, or if this member has been
+   * withdrawn from service. This is the only status check for requests that a learner may serve.
    */
   public @Nullable Reason rejectionWithoutLeader(Caller caller) {
     if (isWithdrawn) {
@@ -98,13 +101,14 @@ public final class MemberStatus {
     return caller.requireLeader() && leadership.leader() == 0 ? new Reason.NoLeader() : null;
   }
 
-  /** Refuses all further requests, because this member's data is wrong; any thread. */
+  /** Refuses all further requests, because this member's data is wrong. Any thread may call this
+   * method. */
   public void withdraw() {
     isWithdrawn = true;
     withdrawalActions.forEach(Runnable::run);
   }
 
-  /** Makes each call of {@link #withdraw} run {@code action}, which must not block. */
+  /** Registers an action to run whenever {@link #withdraw} is called. The action must not block. */
   public void whenWithdrawn(Runnable action) {
     withdrawalActions.add(action);
   }

@@ -22,7 +22,8 @@ public final class NoLeaderNotifier {
   private final Scheduler scheduler;
   private final Lane lane;
   private final long electionNanos;
-  // Guarded by its own lock. It has at most one element per stream.
+  // The actions to run when the leader is lost, at most one per stream. Access is synchronized on
+  // the set itself.
   private final Set<Runnable> waiting = new LinkedHashSet<>();
 
   // Owned by the lane.
@@ -30,7 +31,8 @@ public final class NoLeaderNotifier {
   private boolean stopped;
   private Scheduler.@Nullable Cancellable nextCheck;
 
-  /** Checks on {@code lane} after {@link #start}. */
+  /** Creates the notifier, which checks for a leader on {@code lane} once {@link #start} is called.
+   */
   public NoLeaderNotifier(
       MemberStatus memberStatus, Scheduler scheduler, Lane lane, int electionMillis) {
     this.memberStatus = memberStatus;
@@ -44,7 +46,7 @@ public final class NoLeaderNotifier {
     lane.execute(this::checkLater);
   }
 
-  /** Stops. */
+  /** Stops the periodic check for a leader. */
   public void stop() {
     lane.execute(() -> {
       stopped = true;
@@ -54,14 +56,15 @@ public final class NoLeaderNotifier {
     });
   }
 
-  /** Runs {@code lost} on the lane when there is no leader; possibly several times. */
+  /** Registers {@code lost} to run on the lane when there is no leader. The action may run several
+   * times. */
   public void add(Runnable lost) {
     synchronized (waiting) {
       waiting.add(lost);
     }
   }
 
-  /** Removes an added action. */
+  /** Removes an action that was registered with {@link #add}. */
   public void remove(Runnable lost) {
     synchronized (waiting) {
       waiting.remove(lost);

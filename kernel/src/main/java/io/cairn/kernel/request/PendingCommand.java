@@ -11,7 +11,8 @@ import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command in flight. The member that proposed it applies this object, without decoding the entry.
+ * A command in flight. The proposing member applies the command directly from this object, so it
+ * need not decode the log entry.
  */
 public final class PendingCommand<R> extends PendingResult<R> {
   private final Command<R> command;
@@ -72,7 +73,7 @@ public final class PendingCommand<R> extends PendingResult<R> {
     return identity;
   }
 
-  /** The memory for values that the response reads from the store. */
+  /** Returns the memory allowance for the stored values that the response will contain. */
   public AnswerRoom room() {
     return room;
   }

@@ -23,12 +23,13 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
   // Owned by the apply lane until deliver().
   private @Nullable Object outcome;
 
-  /** A proposal with the log entry {@code payload}. */
+  /** Creates a proposal whose log entry contains {@code payload}. */
   public PendingResult(Bytes payload) {
     this(payload, null);
   }
 
-  /** A proposal with the log entry {@code payload} and a classifier for timeouts. */
+  /** Creates a proposal whose log entry contains {@code payload}. If the proposal times out, {@code
+   * timeoutClassifier} determines the probable cause. */
   PendingResult(Bytes payload, @Nullable TimeoutClassifier timeoutClassifier) {
     this.payload = payload;
     this.timeoutClassifier = timeoutClassifier;
@@ -39,17 +40,19 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
     return payload;
   }
 
-  /** Stores the result for {@link #deliver}. Apply lane only; the result must be an {@code R}. */
+  /** Stores the result for {@link #deliver}. The result must be an {@code R}. Only the apply lane
+   * may call this method. */
   public final void succeed(Object result) {
     outcome = result;
   }
 
-  /** Stores a refusal for {@link #deliver}. Apply lane only. */
+  /** Stores a refusal for {@link #deliver}. Only the apply lane may call this method. */
   public final void refuse(StoreException refusal) {
     outcome = refusal;
   }
 
-  /** Completes the future with the stored outcome. Apply lane only, after publishing. */
+  /** Completes the future with the stored outcome. Only the apply lane may call this method, and
+   * only after it has published the new state. */
   @SuppressWarnings("unchecked") // Applying a command produces the result type that belongs to it.
   public final void deliver() {
     Object kept = outcome;
@@ -62,7 +65,7 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
     }
   }
 
-  /** Called for metrics before the future is completed with a result or a refusal. */
+  /** A hook for metrics. It is called before the future is completed with a result or a refusal. */
   void applied() {}
 
   /** Called when the proposal has failed and, as far as this member knows, was not applied. */
@@ -74,7 +77,7 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
     completeExceptionally(new StoreException(reasonOf(reason, timeoutClassifier)));
   }
 
-  /** The reason that a caller gets for a proposal that was dropped. */
+  /** Converts the cause of a dropped proposal to the error that the caller receives. */
   private static Reason reasonOf(DropReason reason, @Nullable TimeoutClassifier timeoutClassifier) {
     return switch (reason) {
       case OVERLOADED -> new Reason.TooManyRequests();

@@ -11,8 +11,8 @@ import io.cairn.spi.store.Caller;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Proposes commands to the log. Never blocks; stages complete on the apply lane or a lane of
- * consensus.
+ * Proposes commands to the log. The methods never block. Their futures complete on the apply lane
+ * or on a consensus lane.
  */
 @ThreadSafe
 public interface Proposer {
@@ -20,8 +20,8 @@ public interface Proposer {
    * Proposes {@code command}. Refuses if too many entries are unapplied or the command is too
    * large.
    *
-   * @param room the memory for values that the response reads from the store; if the memory is not
-   *     enough, the command is still executed, and the caller gets {@link
+   * @param room the memory allowance for stored values in the response. If the allowance is too
+   * small, the command is still executed, and the caller gets {@link
    *     io.cairn.spi.store.Reason.AnswerTooLarge}
    * @return completes with the outcome of applying the command on this member, or fails with {@link
    *     io.cairn.spi.store.StoreException}
@@ -29,20 +29,22 @@ public interface Proposer {
   <R> CompletableFuture<R> propose(Command<R> command, Identity identity, AnswerRoom room);
 
   /**
-   * Proposes a client's command. An almost full queue refuses the command if {@code client} is a
-   * heavy user of memory.
+   * Proposes a client's command. The command is refused if the proposal queue is almost full and
+   * {@code client} already uses a lot of memory.
    */
   default <R> CompletableFuture<R> propose(
       Command<R> command, Identity identity, AnswerRoom room, MemoryAccount client) {
     return propose(command, identity, room);
   }
 
-  /** Proposes a command of {@code caller} whose response is small. */
+  /** Proposes a command on behalf of {@code caller}. The command's response must be small, because
+   * its memory is not limited. */
   default <R> CompletableFuture<R> propose(Command<R> command, Identity identity, Caller caller) {
     return propose(command, identity, AnswerRoom.UNBOUNDED, caller.call().memory());
   }
 
-  /** Proposes a command of the member itself whose response is small. */
+  /** Proposes a command on behalf of this member. The command's response must be small, because its
+   * memory is not limited. */
   default <R> CompletableFuture<R> propose(Command<R> command, Identity identity) {
     return propose(command, identity, AnswerRoom.UNBOUNDED);
   }

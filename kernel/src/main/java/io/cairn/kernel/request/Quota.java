@@ -11,14 +11,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses writes when the engine has reached its quota; checked before anything is proposed. */
+/** Refuses writes when the engine has reached its quota. The quota is checked before a write is
+ * proposed. */
 @ThreadSafe
 @FunctionalInterface
 public interface Quota {
-  /** The cost of granting a lease. */
+  /** The number of bytes that a lease grant counts against the quota. */
   long LEASE_COST = 64;
 
-  /** No quota. */
+  /** A quota that admits every write. */
   Quota NONE = cost -> null;
 
   /**
@@ -31,8 +32,8 @@ public interface Quota {
   @Nullable CompletableFuture<Void> exceededBy(long cost);
 
   /**
-   * The cost of an operation by etcd's estimate: only puts count, and in a transaction only the
-   * more expensive branch.
+   * Estimates the bytes that an operation counts against the quota, as etcd does. Only puts count.
+   * A transaction costs as much as its more expensive branch.
    */
   static long cost(Operation operation) {
     return switch (operation) {

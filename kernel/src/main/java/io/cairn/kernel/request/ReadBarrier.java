@@ -22,15 +22,16 @@ public final class ReadBarrier {
   private final Consensus consensus;
   private final StatePublisher statePublisher;
 
-  /** Gets the read index from {@code consensus} and waits on {@code published}. */
+  /** Creates a barrier that gets the read index from {@code consensus}, and waits until {@code
+   * statePublisher} has reached that index. */
   public ReadBarrier(Consensus consensus, StatePublisher statePublisher) {
     this.consensus = consensus;
     this.statePublisher = statePublisher;
   }
 
   /**
-   * A state for linearizable reads if one is available at once, as for a sole voter; otherwise
-   * null.
+   * Returns a state for a linearizable read if no waiting is needed, for example because this
+   * member is the only voter. Otherwise returns null.
    */
   public @Nullable State tryPass() {
     long index = consensus.tryReadIndex();
@@ -42,16 +43,17 @@ public final class ReadBarrier {
   }
 
   /**
-   * Waits for a state for a linearizable read that the member itself makes. Completes on the apply
-   * lane or a lane of consensus.
+   * Waits until this member can make an internal linearizable read, and provides the state to read.
+   * The future completes on the apply lane or on a consensus lane.
    */
   public CompletableFuture<State> pass() {
     return pass(Caller.Call.ENDLESS);
   }
 
   /**
-   * Waits for a state for a linearizable read. Completes on the executor of {@code call}, so that
-   * reads do not occupy the apply lane or the consensus lanes. The future fails with {@link
+   * Waits until a linearizable read is possible, and provides the state to read. The future
+   * completes on the executor of {@code call}, so that
+   * reads do not occupy the apply lane or the consensus lanes. Any failure is a {@link
    * StoreException}. The reason may be {@link Reason.CallCanceled} once the call has ended.
    */
   public CompletableFuture<State> pass(Caller.Call call) {

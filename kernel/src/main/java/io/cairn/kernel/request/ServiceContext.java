@@ -10,7 +10,7 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 
 /**
- * The parts that all services of a member use.
+ * The components that all of a member's services share.
  *
  * @param background the lane for work that no client waits for, and for reading the engine
  */

@@ -10,7 +10,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Futures that fail with a {@link StoreException} and nothing else, even if one future depends on
+ * Helpers for futures that fail only with a {@link StoreException}, even if one future depends on
  * another. The JDK's composed futures fail with a wrapper exception, which must not reach callers
  * of the store.
  */
@@ -41,7 +41,8 @@ public final class StoreFutures {
 
   /**
    * Runs a step that completes {@code future} eventually. If the step throws, the future fails.
-   * Otherwise an exception inside a stage would be lost, and the caller would wait forever.
+   * Without this method, an exception inside a stage would be lost, and the caller would wait
+   * forever.
    */
   public static void run(CompletableFuture<?> future, Runnable step) {
     try {
@@ -51,7 +52,7 @@ public final class StoreFutures {
     }
   }
 
-  /** Completes {@code future} as {@code stage} completes. */
+  /** Completes {@code future} with the result or failure of {@code stage}. */
   public static <R> void relay(CompletionStage<R> stage, CompletableFuture<R> future) {
     BiConsumer<R, Throwable> pass =
         (result, failure) -> {
@@ -64,7 +65,7 @@ public final class StoreFutures {
     stage.whenComplete(pass);
   }
 
-  /** The refusal that caused a failure. Any other cause is a bug. */
+  /** Extracts the {@link StoreException} that caused a failure. Any other cause indicates a bug. */
   public static StoreException unwrapped(Throwable failure) {
     Throwable cause = cause(failure);
     return cause instanceof StoreException refusal

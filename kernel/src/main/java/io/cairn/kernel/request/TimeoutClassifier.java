@@ -21,10 +21,11 @@ public final class TimeoutClassifier {
   private final PeerNetwork network;
   private final TimeSource time;
   private final long windowNanos;
-  // Written by the apply lane, read by threads whose proposal has timed out.
+  // The time at which a new leader was last reported. The apply lane writes this field, and a
+  // thread reads it when a proposal times out.
   private volatile long leaderSinceNanos;
 
-  /** Follows changes of the leader from now on. */
+  /** Creates the classifier and subscribes it to leader changes. */
   public TimeoutClassifier(
       MemberStatus memberStatus,
       Consensus consensus,
@@ -46,7 +47,7 @@ public final class TimeoutClassifier {
     }
   }
 
-  /** The probable cause at this moment. */
+  /** Returns the probable cause for a proposal that has just timed out. */
   TimedOut.Cause cause() {
     Leadership leadership = memberStatus.leadership();
     if (leadership.leader() == 0 || !consensus.needsMajority()) {

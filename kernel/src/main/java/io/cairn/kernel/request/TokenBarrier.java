@@ -23,8 +23,8 @@ public final class TokenBarrier implements Authenticator {
   private final ReadBarrier barrier;
 
   /**
-   * Calls {@code authenticator} once the entry that issued the token has been applied, if there is
-   * such an entry.
+   * Creates a wrapper around {@code authenticator}. If a log entry issued the caller's token, the
+   * wrapper first waits until that entry has been applied.
    */
   public TokenBarrier(
       LoginAuthenticator authenticator,

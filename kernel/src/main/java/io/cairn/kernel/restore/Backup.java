@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A backup of etcd or Cairn, with the content of its small buckets. */
+/** A backup made by etcd or Cairn. The contents of its small buckets are held in memory. */
 @OnLane("caller")
 public final class Backup {
   static final String KEY = "key";
@@ -28,7 +28,8 @@ public final class Backup {
   private static final String META = "meta";
 
   /**
-   * The known buckets. Each is restored, is read for checks, or describes only the former cluster.
+   * The buckets that Cairn recognizes. Some are restored, some are read only for validation, and
+   * the rest describe only the original cluster.
    */
   private static final List<String> KNOWN =
       List.of(ALARM, AUTH, ROLES, USERS, "cluster", KEY, LEASE, "members", "members_removed", META);
@@ -75,12 +76,13 @@ public final class Backup {
     this.alarms = readAlarms();
   }
 
-  /** The version of etcd's storage, such as {@code 3.7.0}; empty before 3.6. */
+  /** Returns etcd's storage version, such as {@code 3.7.0}. The string is empty for backups from
+   * before etcd 3.6. */
   public String storageVersion() {
     return storageVersion;
   }
 
-  /** Whether only authenticated users could read and write. */
+  /** Whether authentication was enabled when the backup was made. */
   public boolean authEnabled() {
     return authEnabled;
   }

@@ -16,7 +16,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * The users, roles and settings of access control in a backup, as rows of the access control table.
+ * Converts the users, roles and authentication settings in a backup to rows of the access control
+ * table.
  */
 final class BackupUsers {
   private static final Bytes AUTH_REVISION = Bytes.utf8("authRevision");

@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** The digest over the rows of an engine: table by table, in key order. */
+/** Computes a digest of an engine's rows, table by table and in key order. */
 @OnLane("caller")
 final class ContentDigest {
   private final MessageDigest sha;
@@ -24,7 +24,7 @@ final class ContentDigest {
     }
   }
 
-  /** Starts the rows of {@code table}. */
+  /** Marks the start of {@code table} in the digest. The table's rows are added next. */
   void begin(Table table) {
     sha.update(table.name().getBytes(StandardCharsets.US_ASCII));
     sha.update((byte) 0);

@@ -39,7 +39,7 @@ final class HistoryEntries {
     this.entries = backup.database().entries(Backup.KEY);
   }
 
-  /** Goes to the next record; false if there is none. */
+  /** Advances to the next record. Returns false if there is none. */
   boolean next() throws IOException {
     while (entries.next()) {
       RevisionKey before = at;
@@ -63,7 +63,7 @@ final class HistoryEntries {
     return false;
   }
 
-  /** Reads all further records into an empty index, whose state is returned. */
+  /** Loads all remaining records into an empty index, and returns the root of the loaded index. */
   IndexRoot load(KeyIndex index) throws IOException {
     IndexLoader loader = index.loader(1);
     try (IndexLoader.Partition keys = loader.partition(0)) {

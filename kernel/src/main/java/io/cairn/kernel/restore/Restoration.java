@@ -41,11 +41,12 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("caller")
 public final class Restoration {
-  /** The term of the entries that add the founders. */
+  /** The Raft term of the log entries that add the founding members. */
   public static final long TERM = 1;
 
   /**
-   * The grant index of restored leases; leases that log entries grant later have higher indexes.
+   * The log index that is recorded as having granted each restored lease. Leases granted after the
+   * restore have higher indexes.
    */
   private static final long GRANT_INDEX = 1;
 
@@ -55,20 +56,21 @@ public final class Restoration {
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
 
   /**
-   * The restored content.
+   * A summary of the restored content.
    *
    * @param revision the store's revision
-   * @param compactRevision the oldest readable revision, -1 for all
+   * @param compactRevision the oldest readable revision, or -1 if all revisions are readable
    * @param rows the number of rows in all tables
    * @param bytes the size of their keys and values
    * @param digest the digest over all rows
    */
   public record Content(long revision, long compactRevision, long rows, long bytes, Bytes digest) {}
 
-  /** Called at intervals with the progress. */
+  /** Receives periodic progress reports. */
   @FunctionalInterface
   public interface Progress {
-    /** Reports that {@code rows} rows with {@code bytes} bytes of keys and values are done. */
+    /** Reports that {@code rows} rows have been processed, with a total of {@code bytes} bytes of
+     * keys and values. */
     void at(long rows, long bytes);
   }
 
@@ -77,7 +79,7 @@ public final class Restoration {
   private final long bump;
 
   /**
-   * Restores {@code backup}.
+   * Prepares to restore {@code backup}.
    *
    * @param founders the entries with which the log of the new cluster begins
    * @param bump the number to add to the revision. If it is nonzero, all revisions up to the bumped
@@ -88,14 +90,15 @@ public final class Restoration {
     this(new BackupSource(backup), founders, bump);
   }
 
-  /** Restores {@code source}, with the same parameters as for a backup file. */
+  /** Prepares to restore {@code source}. The other parameters are described at {@link
+   * #Restoration(Backup, List, long)}. */
   public Restoration(RestoreSource source, List<ConfigurationChange> founders, long bump) {
     this.source = source;
     this.founders = List.copyOf(founders);
     this.bump = bump;
   }
 
-  /** Reads everything and writes nothing. */
+  /** Performs a dry run, which reads and validates the whole source without writing anything. */
   public Content check(Progress progress) throws IOException {
     return new Run(null, progress).run();
   }
@@ -105,7 +108,8 @@ public final class Restoration {
     return new Run(engine, progress).run();
   }
 
-  /** The digest of the content of {@code engine}, to verify what was written. */
+  /** Computes the digest of all rows in {@code engine}, so that the caller can verify what was
+   * written. */
   public static Bytes digest(StorageEngine engine, Progress progress) {
     ContentDigest digest = new ContentDigest();
     long rows = 0;
@@ -231,7 +235,7 @@ public final class Restoration {
     throw new InvariantViolation("expected only puts in a restore, but found a deletion");
   }
 
-  /** The result of applying the entries that add the founders. */
+  /** Returns the membership rows that result from adding the founding members. */
   private List<Mutation> members(boolean hasUsers) {
     List<Mutation> rows = new ArrayList<>();
     MemberRegistry registry = new MemberRegistry();

@@ -26,10 +26,11 @@ public interface RestoreSource {
   /** The revision up to which compacted records have been removed from the history, or -1. */
   long compacted();
 
-  /** Passes the leases to {@code sink} in the order of their rows. The grant index is ignored. */
+  /** Passes the leases to {@code sink}, sorted by their keys in the lease table. The restore
+   * ignores each lease's grant index. */
   void leases(Consumer<LeaseRegistry.Lease> sink) throws IOException;
 
-  /** The rows of access control. */
+  /** Returns the rows of the access control table. */
   List<Mutation> users() throws IOException;
 
   /** The active alarms. */

@@ -16,13 +16,13 @@ final class ConvergenceMonitor {
   private long oldBytes;
   private long newBytes;
 
-  /** Called when the transfer begins, at a state of {@code revision}. */
+  /** Called when the transfer begins. {@code revision} is the store's revision at that time. */
   void begin(long revision) {
     startRevision = revision;
   }
 
   /**
-   * Called when a part of {@code length} bytes has been sent.
+   * Called when a snapshot part of {@code length} bytes has been sent.
    *
    * @param last the revision of the last record in the part
    */

@@ -6,19 +6,19 @@ import io.cairn.kernel.index.KeyIndex;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.StorageEngine;
 
-/** The member for which an {@link IncomingSnapshot} is received. */
+/** The receiving member, as seen by an {@link IncomingSnapshot}. */
 @OnLane("snapshot")
 interface Destination {
   EngineHome home();
 
   long cluster();
 
-  /** An empty index with the member's limit. */
+  /** Creates an empty key index with the member's memory limit. */
   KeyIndex newIndex();
 
   /** Discards an engine whose content cannot be used, and returns an empty engine. */
   StorageEngine openAnew(StorageEngine engine);
 
-  /** Called when the transfer has ended without being installed. */
+  /** Called when a transfer has ended and its snapshot was not installed. */
   void abandon(StorageEngine engine, NextEngine.Remains remains);
 }

@@ -43,10 +43,11 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
 
   private final NextEngine next;
 
-  // Set once by the lane that finds damage, read by the lanes that send.
+  // Whether this member's data is known to be damaged. The lane that finds the damage sets this
+  // flag once, and the lanes that send snapshots read it.
   private volatile boolean isDistrusted;
 
-  // Guarded by this: the running transfers to other members.
+  // The transfers to other members that are in progress. Guarded by this.
   private final Set<OutgoingSnapshot> sending = new LinkedHashSet<>();
 
   /**
@@ -79,8 +80,8 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
   }
 
   /**
-   * Looks for leftover data of a transfer from the member's previous run. Call it once consensus
-   * has recovered its log.
+   * Looks for data left by a snapshot transfer from before the member restarted. Call this method
+   * after consensus has recovered its log.
    */
   public void start() {
     next.start();
@@ -91,7 +92,8 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
     return send(resumeFrom, Scale.bytes(OutgoingSnapshot.PART_BYTES));
   }
 
-  /** Starts to send with a given part size, so that tests can use small parts. */
+  /** Starts sending a snapshot in parts of {@code partBytes} bytes, so that tests can use small
+   * parts. */
   SnapshotSource send(Bytes resumeFrom, int partBytes) {
     if (isDistrusted) {
       throw new IllegalStateException("the storage engine of this member has to be rebuilt");
@@ -126,7 +128,7 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
     isDistrusted = true;
   }
 
-  /** Whether a snapshot is being received; any thread. */
+  /** Whether a snapshot is being received. Any thread may call this method. */
   public boolean isReceiving() {
     return next.isBusy();
   }
@@ -194,7 +196,7 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
     try {
       removal.run();
     } catch (StorageException e) {
-      // The leftover engine only wastes space; the next start tries again.
+      // The leftover engine only wastes space, and the removal is retried at the next startup.
       log.warn("failed to remove a replaced engine", field("error", e.toString()));
     }
   }

@@ -24,14 +24,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives a snapshot from another member into the next engine, alongside the engine in use.
+ * Receives a snapshot from another member into a new engine, which exists alongside the engine in
+ * use.
  *
- * <p>Each part is one commit, which also updates a row with the progress of the transfer. After a
+ * <p>Each snapshot part is written in one commit, which also updates a row with the progress of the
+ * transfer. After a
  * crash an engine shows a prefix of the commits (S4), so that row always matches the records.
  */
 @OnLane("snapshot")
 final class IncomingSnapshot implements SnapshotSink {
-  /** The row of {@link Tables#META} with the progress; deleted when the snapshot is complete. */
+  /** The key in {@link Tables#META} under which the transfer's progress is stored. The row is
+   * deleted when the snapshot is complete. */
   static final Bytes RECEIVING = Bytes.utf8("receiving");
 
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
@@ -44,7 +47,7 @@ final class IncomingSnapshot implements SnapshotSink {
   private StorageEngine engine;
   private ResumePoint progress;
 
-  /** The kind of the last part received. Parts arrive in ascending order of their kind. */
+  /** The kind of the last snapshot part received. Parts arrive in ascending order of their kind. */
   private int stage;
 
   private long bytesSinceBarrier;
@@ -69,7 +72,8 @@ final class IncomingSnapshot implements SnapshotSink {
   private boolean installed;
 
   /**
-   * Continues a transfer into {@code engine}. The data already in the engine is described by {@code
+   * Continues a snapshot transfer into {@code engine}. The data already in the engine is described
+   * by {@code
    * progress}.
    */
   IncomingSnapshot(
@@ -367,7 +371,8 @@ final class IncomingSnapshot implements SnapshotSink {
   }
 
   /**
-   * The progress of the transfer in {@code engine}; null if the engine's content cannot be used.
+   * Reads the transfer progress that is stored in {@code engine}. Returns null if the engine's
+   * content cannot be used.
    */
   static @Nullable ResumePoint progressOf(StorageEngine engine, long cluster) {
     try (StorageView view = engine.view()) {

@@ -75,7 +75,7 @@ final class NextEngine {
   private long tookBytes;
 
   /**
-   * The next engine of {@code home}.
+   * Creates the manager for the engine in {@code home} that receives snapshots.
    *
    * @param committed the committed index that this member knows
    * @param lane removes a leftover engine, which may take a long time
@@ -88,7 +88,8 @@ final class NextEngine {
     this.log = log;
   }
 
-  /** What happens to the engine when a transfer ends without being installed. */
+  /** What happens to the receiving engine when a transfer ends and its snapshot is not installed.
+   */
   enum Remains {
     /** The engine is kept, and the next transfer resumes in it. */
     KEPT,
@@ -100,12 +101,13 @@ final class NextEngine {
     FULL
   }
 
-  /** The engine for a transfer, and the progress of an earlier transfer. */
+  /** The engine that receives a snapshot, and the progress that any earlier transfer made in that
+   * engine. */
   record Opened(StorageEngine engine, ResumePoint progress) {}
 
   /**
-   * Looks for leftover data of a transfer from the member's previous run. Call it once consensus
-   * has recovered its log.
+   * Looks for data left by a snapshot transfer from before the member restarted. Call this method
+   * after consensus has recovered its log.
    */
   void start() {
     if (home.hasNext()) {
@@ -194,7 +196,7 @@ final class NextEngine {
     return home.openNext();
   }
 
-  /** Called when the transfer has ended without being installed. */
+  /** Called when a transfer has ended and its snapshot was not installed. */
   void leave(StorageEngine engine, Remains remains) {
     try {
       switch (remains) {
@@ -287,7 +289,8 @@ final class NextEngine {
     busy = false;
   }
 
-  /** Closes the engine of an interrupted transfer at shutdown. The next start finds it again. */
+  /** Closes the engine of an interrupted transfer at shutdown. The engine stays on disk and is
+   * found again at the next startup. */
   void close() {
     @Nullable StorageEngine left;
     synchronized (this) {

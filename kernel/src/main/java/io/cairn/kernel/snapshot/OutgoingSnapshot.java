@@ -40,12 +40,14 @@ import org.jspecify.annotations.Nullable;
 @OnLane("snapshot")
 final class OutgoingSnapshot implements SnapshotSource {
   /**
-   * The size of a part. Large parts would fill the young generation: with parts of a megabyte, the
+   * The size of a snapshot part. Large parts would fill the young generation: with parts of a
+   * megabyte, the
    * sender runs a full garbage collection several times a second.
    */
   static final int PART_BYTES = 256 << 10;
 
-  /** The bytes that one call reads in the survivors stage. The resulting parts are much smaller. */
+  /** The number of bytes that one call reads while listing the records that survived compaction.
+   * The resulting snapshot parts are much smaller. */
   private static final long SCAN_BYTES = 4 << 20;
 
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
@@ -75,22 +77,26 @@ final class OutgoingSnapshot implements SnapshotSource {
 
   private final ConvergenceMonitor convergenceMonitor = new ConvergenceMonitor();
 
-  /** The key of the last record sent in the first stage; empty before the first record. */
+  /** The key of the last record sent in the first stage of the transfer, or empty if no record has
+   * been sent yet. */
   private Bytes last = Bytes.EMPTY;
 
-  // The checksum of all records sent so far. In the survivors stage it is the checksum of the
-  // records in the final view (the cut).
+  // The checksum of all records sent so far. While the sender lists the records that survived
+  // compaction, the checksum instead covers the records in the snapshot's final view.
   private ContentCheck check = new ContentCheck();
 
-  // The view of the engine that fixes the snapshot's state, called the cut.
+  // The final view of the engine, which determines the snapshot's state. This view is called the
+  // cut.
   private @Nullable StorageView cut;
   private @Nullable StoredNumbers numbers;
   private @Nullable AppliedPoint point;
 
-  /** The entries to send in the survivors and tables stages. */
+  /** The cursor from which the surviving records are listed, and later the small tables are sent.
+   */
   private @Nullable Cursor entries;
 
-  /** The end of the key range in which the receiver may hold records that were removed here. */
+  /** The end of the key range in which the receiver may hold records that the sender has since
+   * removed. */
   private Bytes survivorsEnd = Bytes.EMPTY;
 
   private int table;
@@ -190,7 +196,8 @@ final class OutgoingSnapshot implements SnapshotSource {
               .add(now.compactRevision())
               .add(now.revision());
       PartFormat.Keys keys = new PartFormat.Keys();
-      // Records beyond the revision belong to an incomplete entry.
+      // Stop at the stored revision, because later records belong to a log entry that is only
+      // partly flushed.
       Bytes end = RevisionKey.firstOf(now.revision() + 1);
       boolean more = false;
       try (Cursor records = view.scan(Tables.REVISIONS, keyAfter(last), end)) {
@@ -219,7 +226,8 @@ final class OutgoingSnapshot implements SnapshotSource {
   }
 
   /**
-   * Keeps {@code view} as the cut, the view that fixes the snapshot's state. The records up to
+   * Keeps {@code view} as the final view (the cut), which determines the snapshot's state. The
+   * records up to
    * {@code at} have been sent.
    */
   private void cut(StorageView view, StoredNumbers now, Bytes at) {

@@ -10,23 +10,27 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of parts: a kind, fields, and four bytes (big endian) of CRC-32C over both. Numbers
+ * The encoding of snapshot parts. A part consists of its kind, its fields, and a CRC-32C over both
+ * (four bytes, big endian). Numbers
  * are varints, byte strings are prefixed with their length.
  *
  * <table>
  *   <caption>Parts</caption>
  *   <tr><th>kind</th><th>fields</th></tr>
  *   <tr><td>1 begin</td><td>format, cluster, sender, whether it resumes an earlier transfer, and if so after which record (key)</td></tr>
- *   <tr><td>2 records</td><td>floor and revision of the view, then per record: main revision minus the previous one, doubled, plus 1 for a tombstone; sub revision; content</td></tr>
- *   <tr><td>3 survivors</td><td>their end (key, exclusive), whether these are the last,
+ *   <tr><td>2 records</td><td>compact revision and revision of the view, then per record: main
+ * revision minus the previous one, doubled, plus 1 for a tombstone; sub revision; content</td></tr>
+ *   <tr><td>3 survivors</td><td>the exclusive end of the listed key range, whether this is the last
+ * survivors part,
  *       and one byte string with the keys of the records, encoded as in a records part</td></tr>
  *   <tr><td>4 table</td><td>name, then keys and values</td></tr>
- *   <tr><td>5 end</td><td>applied index and term, revision, floor, freed up to, number of records,
+ *   <tr><td>5 end</td><td>applied index and term, revision, compact revision, revision up to which
+ * records are freed, number of records,
  *       their hash</td></tr>
  * </table>
  */
 final class PartFormat {
-  /** The version of the format. A receiver refuses others. */
+  /** The version of the snapshot format. A receiver refuses any other version. */
   static final int VERSION = 1;
 
   static final int BEGIN = 1;
@@ -36,7 +40,7 @@ final class PartFormat {
   static final int END = 5;
 
   /**
-   * The content of a begin part.
+   * The content of a snapshot's first part.
    *
    * @param resumeAfter the record after which the sender resumes; null if it starts with the first
    *     record
@@ -65,7 +69,7 @@ final class PartFormat {
     }
   }
 
-  /** The content of an end part. */
+  /** The content of a snapshot's last part. */
   record End(StoredNumbers numbers, long count, int hash) {
     Bytes encode() {
       return new PartWriter(END)
@@ -86,7 +90,7 @@ final class PartFormat {
     }
   }
 
-  /** Writes and reads keys of records, each as the difference from the previous one. */
+  /** Writes and reads revision keys. Each key is delta-encoded against the previous key. */
   @OnLane("snapshot")
   static final class Keys {
     private long main;
@@ -110,7 +114,7 @@ final class PartFormat {
   private PartFormat() {}
 
   /**
-   * A cursor over the kind and fields of a part.
+   * Verifies a snapshot part, and returns a cursor over its kind and fields.
    *
    * @throws IllegalArgumentException if the checksum shows that the part is damaged
    */

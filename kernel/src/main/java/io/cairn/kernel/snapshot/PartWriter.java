@@ -9,7 +9,8 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Writes one part: numbers as varints, byte strings with a length prefix, and a checksum at the
+ * Writes one snapshot part: numbers as varints, byte strings with a length prefix, and a checksum
+ * at the
  * end.
  */
 @OnLane("snapshot")
@@ -22,12 +23,12 @@ final class PartWriter {
   private byte[] part;
   private int length;
 
-  /** Starts a small part of {@code kind}. */
+  /** Starts a small snapshot part of the given kind. */
   PartWriter(int kind) {
     this(kind, 0);
   }
 
-  /** Starts a part of {@code kind} of about {@code bytes} bytes. */
+  /** Starts a snapshot part of the given kind. {@code bytes} is its expected size. */
   PartWriter(int kind, int bytes) {
     part = new byte[bytes + BYTES_MIN];
     add(kind);
@@ -52,12 +53,14 @@ final class PartWriter {
     return length;
   }
 
-  /** The fields written so far, without the kind. */
+  /** Returns the fields written so far, without the leading byte that identifies the kind of part.
+   */
   Bytes content() {
     return Bytes.of(part, 1, length - 1);
   }
 
-  /** Completes the part; nothing can be written afterwards. */
+  /** Appends the checksum and returns the finished snapshot part. Nothing can be written
+   * afterwards. */
   Bytes finish() {
     CRC32C crc = new CRC32C();
     crc.update(part, 0, length);

@@ -22,9 +22,9 @@ public final class ReplacementEngine implements Destination, AutoCloseable {
   private final NextEngine next;
 
   /**
-   * Receives into the next engine of {@code home}.
+   * Creates a receiver that stores the snapshot in a new engine in {@code home}.
    *
-   * @param indexBytes the limit of the key index, which is built to verify the snapshot
+   * @param indexBytes the memory limit of the key index, which is built to verify the snapshot
    */
   public ReplacementEngine(
       EngineHome home, long cluster, long indexBytes, Lane lane, EventLog log) {
@@ -41,7 +41,7 @@ public final class ReplacementEngine implements Destination, AutoCloseable {
     return new IncomingSnapshot(this, this::install, opened.engine(), opened.progress());
   }
 
-  /** Whether a transfer is in progress; any thread. */
+  /** Whether a transfer is in progress. Any thread may call this method. */
   public boolean isReceiving() {
     return next.isBusy();
   }

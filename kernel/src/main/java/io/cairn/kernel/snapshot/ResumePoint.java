@@ -8,7 +8,8 @@ import io.cairn.spi.store.WireCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a receiver.
+ * The point that the receiver of a snapshot has reached, from which an interrupted transfer can
+ * resume.
  *
  * @param cluster the cluster of the snapshot
  * @param sender the last sender
@@ -45,14 +46,15 @@ record ResumePoint(long cluster, long sender, long compactRevision, long revisio
       }
       return point;
     } catch (IllegalArgumentException malformed) {
-      // Starting from the beginning is always correct.
+      // Ignore the unreadable resume point, because restarting the transfer from the beginning is
+      // always safe.
       return null;
     }
   }
 
   /**
-   * Whether member {@code self}, whose engine holds {@code numbers}, can resume sending from this
-   * point. The package description explains the conditions.
+   * Whether member {@code self} can resume sending from this point, given the revisions stored in
+   * its engine ({@code numbers}). The package description explains the conditions.
    */
   boolean fits(long ownCluster, long self, StoredNumbers numbers) {
     return cluster == ownCluster

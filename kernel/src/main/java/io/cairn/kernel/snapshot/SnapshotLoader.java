@@ -27,7 +27,8 @@ import java.util.List;
 @OnLane("snapshot")
 final class SnapshotLoader implements AutoCloseable {
   /**
-   * The number of bytes to read after each part. It exceeds the size of a part, so that the loader
+   * The number of bytes to read back from the engine after each snapshot part arrives. It exceeds
+   * the size of a part, so that the loader
    * catches up.
    */
   private static final long READ_BYTES = 1 << 20;
@@ -36,8 +37,8 @@ final class SnapshotLoader implements AutoCloseable {
   private final KeyIndex index;
   private final ContentCheck check = new ContentCheck();
 
-  // Access control is not loaded here, because the member's own instance reads its table when the
-  // snapshot is installed.
+  // Access control is not loaded here. The member's existing AccessControl object reloads its table
+  // when the snapshot is installed.
   private final ReplicatedState.Registries registries =
       new ReplicatedState.Registries(
           new LeaseRegistry(), new MemberRegistry(), new AlarmRegistry(), AccessControl.open());

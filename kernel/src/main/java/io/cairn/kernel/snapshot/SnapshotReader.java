@@ -22,10 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("caller")
 public final class SnapshotReader {
-  /** A sequence of parts. */
+  /** A sequence of snapshot parts. */
   @FunctionalInterface
   public interface Parts {
-    /** Returns the next part, or null after the last one. */
+    /** Returns the next snapshot part, or null after the last one. */
     @Nullable Bytes next() throws IOException;
   }
 
@@ -39,8 +39,8 @@ public final class SnapshotReader {
   private Bytes record = Bytes.EMPTY;
 
   /**
-   * A cursor over the first unread part that follows the records. It is positioned after the part's
-   * kind.
+   * A cursor over the next unread snapshot part after the record parts. The cursor has already
+   * passed the part's kind field.
    */
   private WireCursor later = new WireCursor(Bytes.EMPTY);
 
@@ -57,7 +57,7 @@ public final class SnapshotReader {
   private @Nullable RevisionKey survivor;
 
   /**
-   * Starts to read.
+   * Creates a reader over the parts of a stored snapshot.
    *
    * @param recordParts the parts for which {@link #isRecordPart} holds
    * @param laterParts all other parts
@@ -148,7 +148,7 @@ public final class SnapshotReader {
     return end.numbers();
   }
 
-  /** Moves to the next part that has a record. */
+  /** Advances to the next snapshot part that contains a record. */
   private boolean nextRecordPart() throws IOException {
     for (Bytes part = recordParts.next(); part != null; part = recordParts.next()) {
       records = PartFormat.open(part);

@@ -19,8 +19,8 @@ import java.util.function.BiConsumer;
 public final class CachePreload implements BiConsumer<Bytes, Bytes> {
   private final ValueCache cache;
 
-  // Cleared by the first lane of the recovery that finds the cache full; the others may add a few
-  // more records.
+  // Whether records are still being preloaded. The first recovery lane that finds the cache full
+  // clears this flag. Other lanes may still add a few records.
   private volatile boolean isLoading;
 
   /**
@@ -40,8 +40,8 @@ public final class CachePreload implements BiConsumer<Bytes, Bytes> {
     RevisionKey revision = RevisionKey.parse(key);
     cache.insert(revision.main(), revision.sub(), record);
     if (cache.isFull()) {
-      // Stop preloading, because the cache is full. This can happen if the engine stores the
-      // records compressed, so that they seemed to fit.
+      // Stop preloading, because the cache is full. This can happen if the engine compresses
+      // records, so that its size on disk understates their size in memory.
       isLoading = false;
     }
   }

@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class ChangeJournal {
-  /** The tables whose rows are recorded. Members and alarms belong to one cluster only. */
+  /** The tables whose row changes are recorded. Members and alarms are left out, because they apply
+   * only to the original cluster. */
   public static final List<Table> TABLES = List.of(Tables.LEASES, Tables.AUTH);
 
   /**
-   * Time is divided into windows of this length. The last batch of each window is recorded with its
-   * time.
+   * The length of a time window. The journal records a timestamp for the last batch in each window.
    */
   private static final long WINDOW_MILLIS = 100;
 
@@ -38,7 +38,7 @@ public final class ChangeJournal {
   private static final long OVERHEAD_BYTES = 128;
 
   /**
-   * The state after an entry.
+   * The effect of one applied log entry.
    *
    * @param millis the time at which this member applied the entry
    * @param rows the changes that the entry made to {@link #TABLES}
@@ -48,7 +48,8 @@ public final class ChangeJournal {
 
   private final TimeSource time;
 
-  // Written once before the first entry is applied, and read by the apply lane without the lock.
+  // The journal's memory limit. It is set once before the first entry is applied, and the apply
+  // lane reads it without the lock.
   private volatile long bytesMax;
 
   // Guarded by this. The journal holds every change after the entry `startIndex`.
@@ -57,7 +58,8 @@ public final class ChangeJournal {
   private long bytes;
   private long millis;
 
-  /** The end of the newest batch. A later change in the same window replaces it. */
+  /** The state at the end of the newest batch. A later change in the same time window replaces this
+   * value. */
   private @Nullable Change batchEnd;
 
   /** Creates a disabled journal for a member that has applied {@code appliedIndex}. */
@@ -66,12 +68,13 @@ public final class ChangeJournal {
     this.startIndex = appliedIndex;
   }
 
-  /** Starts to record. It must be called before the first entry is applied. */
+  /** Starts recording changes. Call this method before the first entry is applied. */
   public void enable(long bytesMax) {
     this.bytesMax = bytesMax;
   }
 
-  /** Records an entry that has changed the compact revision or some {@code rows} of any table. */
+  /** Records a log entry that changed the compact revision or table rows. {@code rows} may include
+   * any table, but only changes to {@link #TABLES} are kept. */
   public void entryApplied(long index, long revision, long compactRevision, List<Mutation> rows) {
     if (bytesMax > 0) {
       List<Mutation> kept = rows.stream().filter(row -> TABLES.contains(row.table())).toList();
@@ -109,7 +112,8 @@ public final class ChangeJournal {
   }
 
   /**
-   * The first changes after the entry {@code index}, in order. The newest ones may not be published
+   * Returns up to {@code countMax} changes that follow the log entry {@code index}, in order. The
+   * newest ones may not be published
    * yet.
    *
    * @return nothing if some of the requested changes have been dropped or were never recorded

@@ -29,10 +29,11 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
   private final List<Supplier<Mutation>> mutations = new ArrayList<>();
   private long recordBytes;
 
-  /** The position of each row of {@link Tables#AUTH} that has been put since the last deletion. */
+  /** Maps each key in {@link Tables#AUTH} to the position of its put in this batch. Any deletion
+   * from that table clears the map. */
   private final Map<Bytes, Integer> accessRows = new TreeMap<>();
 
-  /** Appends the put of a record, whose bytes must not change. */
+  /** Appends a mutation that stores a record. The record's bytes must not change afterwards. */
   void addRecord(long main, int sub, boolean isTombstone, Bytes record) {
     // Capture the array and its bounds instead of the slice, so that only one object per record is
     // retained.
@@ -47,14 +48,14 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
     recordBytes += RevisionKey.length(isTombstone) + RecordFormat.CHECKSUM + length;
   }
 
-  /** The size of the keys and values of the records, as they are stored. */
+  /** Returns the total stored size of the records, counting both keys and values. */
   long recordBytes() {
     return recordBytes;
   }
 
   /**
-   * Adds a mutation. A row of a user or role replaces its earlier version in this batch, because
-   * one role can take megabytes.
+   * Adds a mutation. A put of a user or role replaces the earlier put of the same row in this
+   * batch. This saves space, because one role can take megabytes.
    */
   @Override
   public boolean add(Mutation mutation) {

@@ -65,8 +65,8 @@ public final class EngineFlusher implements FlushedEngine {
   private final KernelOptions.Flush options;
   private final Consumer<StorageException.Damaged> whenDamaged;
 
-  // Guarded by `queue`: the units in order of publication, the callers that wait for them, and the
-  // total size of the units.
+  // The states waiting to be flushed (in order of publication), the callers that wait for a flush,
+  // and the total size of the queued states. These fields are guarded by `queue`.
   private final ArrayDeque<FlushUnit> queue = new ArrayDeque<>();
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
   private long submitted;
@@ -78,14 +78,16 @@ public final class EngineFlusher implements FlushedEngine {
   private boolean timed;
   private State newest;
 
-  /** The last entry that the log holds durably; no limit unless the consensus engine sets one. */
+  /** The index of the last entry that is durable in the consensus log. It stays at Long.MAX_VALUE
+   * unless the consensus engine reports an index. */
   private long loggedIndex = Long.MAX_VALUE;
 
-  /** Whether the latest commit has left units in the queue, because they are not logged yet. */
+  /** Whether the latest commit left states in the queue because their entries are not yet durable
+   * in the consensus log. */
   private boolean isHoldingBack;
 
-  // Guarded by `commits`. That lock is held during engine calls, and must not be acquired while
-  // `queue` is held.
+  // The lock that guards the fields below. It is held during engine calls, and must not be acquired
+  // while `queue` is held.
   private final Object commits = new Object();
   private StorageEngine engine;
   private long committedIndex;
@@ -96,14 +98,15 @@ public final class EngineFlusher implements FlushedEngine {
   private long flushedSequence;
 
   // The last index that is durable in the engine. Written under {@code commits} and read by any
-  // thread; a stale value only keeps the log longer.
+  // thread; a stale value only delays log truncation.
   private volatile long durableIndex;
-  // Written under `commits`, read by any thread. A change shows that there was a barrier since an
-  // earlier read.
+  // The number of durability barriers so far. It is written under `commits`. Any thread may compare
+  // two readings to learn whether a barrier occurred in between.
   private volatile long barrierCount;
 
   /**
-   * Starts from the published state. That state must already be completely in its store.
+   * Creates a flusher that starts from the currently published state. That state must already be
+   * fully written to its engine.
    *
    * @param whenDamaged receives the damage that readers of the engine report
    */
@@ -149,7 +152,8 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Adds the size of a unit to the queue's size, or subtracts it. The caller holds the queue's
+   * Adds the size of a flush unit to the queue's size, or subtracts it. The caller holds the
+   * queue's
    * lock.
    */
   @SuppressWarnings("NonAtomicVolatileUpdate")
@@ -160,7 +164,8 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Requests a commit, at once if enough is queued. The caller holds the queue's lock. */
+  /** Schedules a commit, which starts immediately if enough data is queued. The caller holds the
+   * queue's lock. */
   private void scheduleFlush() {
     if (queuedOperations >= options.operations() || recent.unflushedBytes() >= options.bytes()) {
       requestFlush();
@@ -170,7 +175,8 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Allows commits of the states up to the entry at {@code index}. Any thread. */
+  /** Records that the consensus log is durable up to {@code index}, so states up to that entry may
+   * be committed to the engine. Any thread may call this method. */
   public void logged(long index) {
     synchronized (queue) {
       loggedIndex = index;
@@ -185,12 +191,14 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Whether the queue can accept more states that have to wait for {@link #logged}. Any thread. */
+  /** Whether the queue can accept more states that have to wait for {@link #logged}. Any thread may
+   * call this method. */
   public boolean canHoldMore() {
     return queuedMutationBytes <= options.unflushedBytesMax();
   }
 
-  /** Commits to the engine on the calling lane while the unflushed bytes exceed the bound. */
+  /** Commits to the engine on the calling lane if the unflushed bytes exceed their configured
+   * limit. */
   public void makeRoom() {
     long bytes = recent.unflushedBytes() + queuedMutationBytes;
     if (bytes > options.unflushedBytesMax()) {
@@ -199,15 +207,16 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Whether the unflushed bytes exceed the bound, given that the records end at {@code position}.
+   * Whether the unflushed records up to {@code position} in the recent log exceed the limit on
+   * unflushed bytes.
    */
   public boolean isBehind(long position) {
     return position - recent.flushedPosition() > options.unflushedBytesMax();
   }
 
   /**
-   * Commits the states that are published and logged, and then all further records of {@code
-   * unpublished}. The commits run on the calling lane.
+   * Commits the published states whose entries are durable in the log, and then commits the
+   * remaining records in {@code unpublished}. The commits run on the calling lane.
    */
   @OnLane("apply")
   public void flushAhead(RecentView unpublished) {
@@ -243,7 +252,7 @@ public final class EngineFlusher implements FlushedEngine {
     var _ = scheduler.after(BARRIER_DELAY_NANOS, lane, () -> barrierUnlessDone(seen));
   }
 
-  /** The number of records and mutations that wait for the engine. */
+  /** Returns the number of records and mutations that are waiting to be flushed to the engine. */
   public long queuedOperations() {
     synchronized (queue) {
       return queuedOperations;
@@ -260,7 +269,8 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Completes, on the flush lane, when a barrier has covered everything that was submitted. */
+  /** Flushes all submitted states and makes them durable. The future completes on the flush lane.
+   */
   public CompletableFuture<Void> flushDurably() {
     CompletableFuture<Void> durable = new CompletableFuture<>();
     Runnable barrier =
@@ -299,7 +309,7 @@ public final class EngineFlusher implements FlushedEngine {
    *
    * @param installed creates the new state, which must be durable in its store and have an empty
    *     recent log
-   * @return the argument for {@link #installed} after the state has been published
+   * @return the value to pass to {@link #installed} once the new state has been published
    */
   @OnLane("apply")
   public long install(Supplier<State> installed) {
@@ -321,7 +331,7 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Completes the flush futures whose batches {@link #install} has dropped. */
+  /** Completes the futures that were waiting to flush the batches that {@link #install} dropped. */
   @OnLane("apply")
   public void installed(long sequence) {
     release(sequence);
@@ -377,7 +387,8 @@ public final class EngineFlusher implements FlushedEngine {
     release(done);
   }
 
-  /** Commits the queued batches that are logged. The caller holds the commit lock. */
+  /** Commits the queued batches whose entries are durable in the consensus log. The caller holds
+   * the commit lock. */
   private void commitQueued() {
     List<FlushUnit> units = new ArrayList<>();
     RecentView records;
@@ -395,7 +406,8 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Completes the futures that wait for units up to {@code sequence}, without holding a lock. */
+  /** Completes the futures that wait for flush units up to {@code sequence}. No lock is held while
+   * they complete. */
   private void release(long sequence) {
     List<Waiter> ready = new ArrayList<>();
     synchronized (queue) {
@@ -473,7 +485,7 @@ public final class EngineFlusher implements FlushedEngine {
 
     /**
      * Commits the records up to {@code position}. The argument {@code state} is null if the commit
-     * ends in the middle of a unit.
+     * ends in the middle of a flush unit.
      */
     void commit(@Nullable FlushUnit state, long position) {
       bytesSinceBarrier += mutations.recordBytes() + ENTRY_BYTES;

@@ -6,7 +6,7 @@ import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import java.util.concurrent.CompletableFuture;
 
-/** The engine, which follows the published state with a delay. */
+/** Gives access to the storage engine, whose content lags behind the published state. */
 @ThreadSafe
 public interface FlushedEngine {
   /**
@@ -16,10 +16,12 @@ public interface FlushedEngine {
    */
   CompletableFuture<Void> flush();
 
-  /** The engine, for views, sizes and reclaiming; only the flush lane commits. */
+  /** Returns the engine, so that the caller can open views, query sizes and reclaim space. Only the
+   * flush lane may commit to it. */
   StorageEngine engine();
 
-  /** The last entry whose effects survive a power failure without the log. */
+  /** Returns the index of the last entry that is durable in the engine, and so need not be replayed
+   * from the log after a power failure. */
   long durableIndex();
 
   /**

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class PublishedEngine implements StorageEngine {
   private final StatePublisher statePublisher;
 
-  /** The engine of the newest state of {@code published}. */
+  /** Creates a proxy for the engine of whichever state {@code statePublisher} published last. */
   public PublishedEngine(StatePublisher statePublisher) {
     this.statePublisher = statePublisher;
   }

@@ -21,7 +21,7 @@ public final class ReadLanes {
     this.lanes = List.of(scheduler.lane("read-0"), scheduler.lane("read-1"));
   }
 
-  /** The next lane, in turn. */
+  /** Returns the next lane in round-robin order. */
   public Lane next() {
     return lanes.get((turn.getAndIncrement() & Integer.MAX_VALUE) % lanes.size());
   }

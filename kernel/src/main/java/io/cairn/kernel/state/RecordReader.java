@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public interface RecordReader {
-  /** The encoded key-value if it is in memory, else null; may be a copy. Never blocks. */
+  /** Returns the encoded key-value, or null if it is not in memory. The result may be a copy. This
+   * method never blocks. */
   @Nullable Bytes tryRead(long main, int sub);
 
   /**

@@ -10,7 +10,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The revisions that responses in progress are reading. Compaction refuses new reads of these
+ * Tracks the revisions that are still being read for unfinished responses. Compaction refuses new
+ * reads of these
  * revisions at once, but frees their records only when those responses have ended.
  *
  * <p>A client that reads slowly, or not at all, must not keep disk space in use forever. So once a
@@ -39,13 +40,15 @@ public final class RevisionPins {
   private final TimeSource time;
   private final long heldBytesMax;
 
-  // Guarded by this. Bounded by the calls in progress, each of which has at most one pin.
+  // The open pins, guarded by this. The set is bounded, because each call in progress has at most
+  // one pin.
   private final Set<Pin> pins = new LinkedHashSet<>();
 
   /**
-   * Pins revisions of the states of {@code statePublisher}.
+   * Creates an empty set of pins for the states that {@code statePublisher} publishes.
    *
-   * @param heldBytesMax how much may be written while a response keeps compacted records
+   * @param heldBytesMax how many bytes may be written to the store while a pin keeps compacted
+   * records from being freed
    */
   public RevisionPins(StatePublisher statePublisher, TimeSource time, long heldBytesMax) {
     this.statePublisher = statePublisher;
@@ -73,12 +76,14 @@ public final class RevisionPins {
     return pin;
   }
 
-  /** Pins all revisions that are readable now. States that are taken later need no other pin. */
+  /** Pins all revisions that are readable now. The pin also covers any state that the caller
+   * obtains later. */
   public Pin pinAll() {
     return pinAll(_ -> HELD_NANOS_MAX);
   }
 
-  /** Like {@link #pinAll()}, with another time limit. */
+  /** Pins all revisions that are readable now, like {@link #pinAll()}, but with the given time
+   * limit. */
   public Pin pinAll(TimeLimit limit) {
     while (true) {
       Pin pin = new Pin(statePublisher.state().compactRevision(), limit);
@@ -93,8 +98,9 @@ public final class RevisionPins {
   }
 
   /**
-   * The revision up to which compaction may free records: {@code compactRevision}, or less while
-   * responses in progress read older revisions. Revokes the pins that have lasted too long.
+   * Returns the revision up to which compaction may free records. The result is {@code
+   * compactRevision}, unless an older revision is still pinned. This method also revokes pins that
+   * have been held too long.
    */
   public long freeable(long compactRevision) {
     return freeable(compactRevision, false);
@@ -113,7 +119,8 @@ public final class RevisionPins {
   }
 
   /**
-   * Revokes the pins of revisions that a snapshot from another member does not contain any more.
+   * Called when a snapshot from another member has been installed. Revokes the pins on revisions
+   * below the snapshot's compact revision.
    */
   public synchronized void installed(long compactRevision) {
     pins.removeIf(pin -> {
@@ -129,15 +136,16 @@ public final class RevisionPins {
     // Written only by the pin's owner, under the lock of RevisionPins.
     private volatile long revision;
 
-    // Guarded by the lock of RevisionPins: when this pin first held back a compaction, and the
-    // bytes written by then.
+    // Whether this pin is holding back a compaction, since when, and how many bytes had been
+    // written by that time. These fields are guarded by the lock of RevisionPins.
     private boolean overtaken;
     private long overtakenBy;
     private long overtakenNanos;
     private long overtakenWritten;
 
-    // Written under the lock of RevisionPins before any record is freed. A reader first obtains its
-    // state and then checks this flag, so the result holds for that state.
+    // False once the pin has been revoked. The flag is cleared under the lock of RevisionPins
+    // before any record is freed. A reader first obtains its state and then checks this flag, so
+    // the result holds for that state.
     private volatile boolean kept = true;
 
     private Pin(long revision, TimeLimit limit) {
@@ -145,13 +153,14 @@ public final class RevisionPins {
       this.revision = revision;
     }
 
-    /** The revision. */
+    /** Returns the pinned revision. */
     public long revision() {
       return revision;
     }
 
     /**
-     * Returns normally if the revision can be read in every state that was taken before this call.
+     * Checks that the pinned revision is readable in every state that was obtained before this
+     * call.
      *
      * @throws StoreException if the pin was revoked and compaction has freed the revision
      */
@@ -161,7 +170,8 @@ public final class RevisionPins {
       }
     }
 
-    /** Whether the revision can be read in every state that was taken before this call. */
+    /** Whether the pinned revision is readable in every state that was obtained before this call.
+     */
     public boolean isKept() {
       return kept;
     }
