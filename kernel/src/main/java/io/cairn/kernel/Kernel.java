@@ -77,7 +77,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member's store, assembled from its parts.
+ * Assembles and runs the components of one member's store.
  *
  * <p>{@link #open} recovers the state of the engine; {@link #start} starts consensus from that
  * state. Then the services accept requests. {@link #stop} stops the services and makes all applied
@@ -102,7 +102,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       KernelOptions.Warnings warnings,
       TimeSource leaseTime,
       SpareMemory spareMemory) {
-    /** Creates an environment without spare memory. */
+    /** Creates an environment with no memory for the secondary cache. */
     public Environment(
         Scheduler scheduler,
         TimeSource time,
@@ -115,7 +115,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       this(scheduler, time, rng, log, probe, tracer, warnings, leaseTime, SpareMemory.NONE);
     }
 
-    /** Creates an environment that has no spare memory and uses {@code time} as the lease clock. */
+    /** Creates an environment that has no memory for the secondary cache and uses {@code time} as
+     * the lease clock. */
     public Environment(
         Scheduler scheduler,
         TimeSource time,
@@ -134,7 +135,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /**
-   * The parts of a kernel.
+   * The components from which a kernel is assembled.
    *
    * @param engine the storage engine, opened with the tables of {@link
    *     io.cairn.kernel.state.Tables#ALL}; the kernel takes ownership of it
@@ -170,7 +171,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private final ServiceContext context;
   private final Rng rng;
 
-  // Written before the member starts; read by the threads that stop it and collect metrics.
+  // This field is set before the member starts. It is read during shutdown and metrics collection,
+  // on other threads.
   private volatile @Nullable Scrub scrub;
 
   /**
@@ -327,7 +329,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /**
-   * Starts like {@link #start}, for a consensus engine that {@linkplain Consensus#needsMajority
+   * A variant of {@link #start} for a consensus engine that {@linkplain Consensus#needsMajority
    * needs no majority}. The member first adds itself to the cluster with these peer URLs.
    */
   public CompletionStage<Void> startAndRegister(List<String> peerUrls) {
@@ -393,7 +395,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /**
-   * Makes this member write an archive whenever it leads. Call this method at most once, before
+   * Makes this member write an archive whenever it is the leader. Call this method at most once,
+   * before
    * {@link #start}, and stop the archiver before {@link #stop}.
    */
   public Archiver archiveTo(ArchiveOptions options) {
@@ -405,12 +408,14 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   /**
-   * Declares that the caller rebuilds the engine after this member has stopped with {@link
+   * Declares that the caller will rebuild the engine after this member has stopped with {@link
    * io.cairn.spi.storage.StorageException.Damaged}. Call this method before {@link #start}.
    *
    * @param whenFound runs at most once, on any thread, when the engine has to be rebuilt
-   * @param whenDiverged runs on the background lane each time a majority contradicts this member.
-   *     The action must record the finding durably, because a start cannot detect a divergence
+   * @param whenDiverged runs on the background lane each time this member's data is found to differ
+   * from the majority's.
+   *     The action must record the finding durably, because the startup checks cannot detect a
+   * divergence
    */
   public void enableRebuild(Runnable whenFound, Consumer<StorageException.Damaged> whenDiverged) {
     replica.whenDamaged.enableRebuild(
@@ -469,7 +474,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     replica.stop();
   }
 
-  /** Releases everything. No reads may be running any more. */
+  /** Releases all resources. All reads must have finished. */
   @Override
   public void close() {
     replica.close();
@@ -522,12 +527,12 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     return replica.memberStatus;
   }
 
-  /** The leases as applied by this member. */
+  /** Returns the lease registry, which reflects the entries that this member has applied. */
   public LeaseRegistry leases() {
     return replica.leases;
   }
 
-  /** The members as applied by this member. */
+  /** Returns the member registry, which reflects the entries that this member has applied. */
   public MemberRegistry members() {
     return replica.members;
   }

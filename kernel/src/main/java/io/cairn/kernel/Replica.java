@@ -70,7 +70,7 @@ final class Replica implements AutoCloseable {
   private final Optional<ImageKeeper> imageKeeper;
   private final long recoveredFloor;
 
-  /** Recovers the state of the engine of {@code parts}; see {@link Kernel#open}. */
+  /** Recovers the state from the storage engine in {@code parts}. See {@link Kernel#open}. */
   static Replica open(KernelOptions options, Kernel.Parts parts, Kernel.Environment environment) {
     long indexBytes = options.memory().indexBytes();
     ImageLoader.Loaded image =
@@ -207,8 +207,8 @@ final class Replica implements AutoCloseable {
   }
 
   /**
-   * Starts to free the records that an earlier run compacted but did not free. Call it before
-   * consensus starts.
+   * Starts freeing the records that were compacted, but not freed, before the last restart. Call
+   * this method before consensus starts.
    */
   void start(AppliedCompaction.Witness witness) {
     compactor.start(machine, recoveredFloor, witness);
@@ -222,13 +222,14 @@ final class Replica implements AutoCloseable {
     imageKeeper.ifPresent(ImageKeeper::stop);
   }
 
-  /** Releases everything except the engine. Call it if the kernel could not be created. */
+  /** Releases all resources except the engine. Call this method if the kernel could not be created.
+   */
   void discard() {
     cache.close();
     statePublisher.state().store().index().close();
   }
 
-  /** Releases everything. No reads may be running any more. */
+  /** Releases all resources. All reads must have finished. */
   @Override
   public void close() {
     transfers.close();

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives messages of other members and queues them for the raft lane.
+ * Receives messages from other members and queues them for the raft lane.
  *
  * <p><b>Bound.</b> For each member, the queue holds at most {@link #WAITING_BYTES_MAX} bytes plus
  * one frame. Further frames are dropped, as if the network had lost them. The limit is larger than
@@ -32,13 +32,14 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
   private final long self;
   private final Inbox inbox;
 
-  // Written once, when the member starts; until then all messages are dropped.
+  // This field is set once, when the member starts. Until then, all messages are dropped.
   private volatile @Nullable PeerIncarnations records;
 
   private final EventLog events;
 
-  // The queued bytes per member. The network's lanes increment them, and the raft lane decrements
-  // them. The network accepts only members, which bounds the map.
+  // Maps each member ID to the number of bytes queued from that member. The network's lanes
+  // increment the counts, and the raft lane decrements them. The map is bounded, because the
+  // network accepts connections only from members.
   private final ConcurrentHashMap<Long, AtomicLong> waitingBytes = new ConcurrentHashMap<>();
 
   public PeerMessageReceiver(long self, Inbox inbox, EventLog events) {
@@ -47,7 +48,7 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
     this.events = events;
   }
 
-  /** Starts accepting messages, from members that {@code known} admits. */
+  /** Starts accepting messages. {@code known} decides which members are admitted. */
   public void begin(PeerIncarnations known) {
     records = known;
   }
@@ -68,7 +69,8 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
     return known == null ? null : known.refuses(member, incarnation, boot, evidence);
   }
 
-  /** Called when a connection with this run of a member has been established. */
+  /** Called when a connection to a member has been established. {@code incarnation} and {@code
+   * boot} identify the member's process. */
   public void met(long member, long incarnation, long boot) {
     PeerIncarnations known = records;
     if (known != null) {
@@ -104,7 +106,7 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
     inbox.report(new RaftRequests.Received(frame, weight));
   }
 
-  /** Called when the raft lane has taken the frame. */
+  /** Called when the raft lane has removed a frame from the queue. */
   @SuppressWarnings("NullAway") // Every sender of a frame has a counter.
   public void taken(RaftRequests.Received received) {
     waitingBytes.get(received.frame().sender().id()).addAndGet(-received.weight());

@@ -11,14 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sends messages to other members on the consensus channel. All messages that one step sends to the
+ * Sends messages to other members on the consensus channel. All messages that one step of the Raft
+ * core sends to the
  * same member share a frame.
  */
 @OnLane("raft")
 public final class Peers {
-  // The size at which a frame is sent. With one more message, the frame is still below 1 MiB. In a
-  // heap with 2 MiB regions, a larger array would take a whole region on both the sender and the
-  // receiver.
+  // A frame is sent once it reaches this size. The message that crosses the threshold still leaves
+  // the frame below 1 MiB. In a heap with 2 MiB regions, a larger array would occupy a whole region
+  // on both the sender and the receiver.
   private static final int FRAME_BYTES = 256 << 10;
 
   private final PeerNetwork network;
@@ -49,13 +50,13 @@ public final class Peers {
     }
   }
 
-  /** Drops the open frames and all further messages. */
+  /** Discards the unsent frames and all future messages. */
   public void mute() {
     isMuted = true;
     open.clear();
   }
 
-  /** Sends all open frames. */
+  /** Sends all buffered frames. */
   public void flush() {
     if (open.isEmpty()) {
       return;

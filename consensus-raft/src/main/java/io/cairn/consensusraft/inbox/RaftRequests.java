@@ -11,7 +11,8 @@ import io.cairn.spi.network.PeerNetwork;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Items of the inbox other than plain proposals and inputs of the core. */
+/** The requests and events that the inbox can hold, other than ordinary proposals and direct inputs
+ * to the Raft core. */
 public sealed interface RaftRequests {
   /** A membership change. */
   record Change(ConfigurationChange change, Proposal proposal) implements RaftRequests {
@@ -27,23 +28,24 @@ public sealed interface RaftRequests {
   /** A request to transfer leadership to a member. */
   record Transfer(long to, CompletableFuture<Void> future) implements RaftRequests {}
 
-  /** A member that has lost its state asks for a snapshot. */
+  /** A snapshot request from a member that has lost its state. */
   record SnapshotWanted(long member) implements RaftRequests {}
 
   /** A request to stop. */
   record Stop(CompletableFuture<Void> future) implements RaftRequests {}
 
-  /** Another lane has finished work that has no result for the core. */
+  /** Reports that another lane has finished a task that produces no input for the Raft core. */
   record WorkDone() implements RaftRequests {}
 
   /**
-   * An overlapping sync of the log has completed.
+   * Reports that one of the concurrent syncs of the log has completed.
    *
-   * @param token the last persist that it has made durable; 0 if nothing was left to sync
+   * @param token the token of the last persist request that the sync made durable; 0 if nothing was
+   * left to sync
    */
   record Synced(int slot, long token, long nanos) implements RaftRequests {}
 
-  /** Another lane has finished work with this result. */
+  /** Reports that another lane has finished a task. {@code input} is the task's result. */
   record Outcome(Input input) implements RaftRequests {}
 
   /** Messages and connection events from other members. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The queue of the raft lane, and the sender of messages to other members. The queue receives
- * proposals, reads, messages of other members, and results of other lanes.
+ * proposals, reads, messages from other members, and results from other lanes.
  *
  * <p>Start reading at {@link io.cairn.consensusraft.inbox.Inbox}.
  */

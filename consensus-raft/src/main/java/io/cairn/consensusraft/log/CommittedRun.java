@@ -25,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  * one membership change.
  */
 public final class CommittedRun {
-  /** The configuration as applied so far. */
+  /** Holds the cluster configuration as of the last applied entry. */
   @OnLane("apply")
   public static final class Membership {
-    // Written by the apply lane, with bindings at least as new as the state machine's. Read by any
-    // thread; a newer value than the state machine's does no harm.
+    // The apply lane writes this field, and any thread may read it. Its member-to-directory
+    // bindings are never older than the state machine's state. They may be newer, which is
+    // harmless.
     private volatile Configuration inForce;
 
     public Membership(Configuration inForce) {
@@ -44,7 +45,7 @@ public final class CommittedRun {
       return inForce;
     }
 
-    /** Called when a snapshot replaces the state, and with it the membership. */
+    /** Replaces the configuration when a snapshot is installed. */
     void replace(Configuration other) {
       inForce = other;
     }
@@ -78,7 +79,7 @@ public final class CommittedRun {
   /**
    * Splits committed entries into runs of ordinary entries and single membership changes.
    *
-   * @param own knows which entries this process has proposed
+   * @param own the tracker of this process's proposals
    */
   public static List<CommittedRun> split(
       List<Entry> entries, StateMachine machine, Inbox inbox, ProposalTracker own) {
@@ -124,7 +125,8 @@ public final class CommittedRun {
     return new CommittedRun(machine, inbox, committed, null, null, proposals, bytes);
   }
 
-  /** Creates the run for a binding, which the state machine receives as an empty entry. */
+  /** Creates a {@code CommittedRun} for an entry that binds a member to its data directory. The
+   * state machine receives an empty entry instead. */
   private static CommittedRun ofBinding(
       Entry entry, StateMachine machine, Inbox inbox, ProposalTracker own) {
     var _ = own.originOf(entry);
@@ -159,7 +161,8 @@ public final class CommittedRun {
     return entries.getLast().index();
   }
 
-  /** Applies the run. Call this method on the apply lane, which owns {@code membership}. */
+  /** Applies these entries to the state machine. Call this method on the apply lane, which owns
+   * {@code membership}. */
   public Input apply(Membership membership) {
     Input outcome;
     if (binding != null) {

@@ -34,7 +34,8 @@ public final class FetchLog {
   /**
    * Opens the log without loading its entries.
    *
-   * @param committed a known lower bound of the commit index, which the log must reach
+   * @param committed an index that is known to be committed; the log must extend at least to this
+   * index
    */
   public static FetchLog open(
       ConsensusOptions options,
@@ -84,8 +85,9 @@ public final class FetchLog {
         leaderTerm > old.term()
             ? new HardState(leaderTerm, 0, commit)
             : new HardState(old.term(), old.vote(), commit);
-    // If the log has the snapshot's last entry, a majority may rely on the entries that follow that
-    // entry. Otherwise those entries conflict with a committed entry, and can never be committed.
+    // Keep the later entries only if the log contains the snapshot's last entry, because a majority
+    // may then rely on them. Otherwise the later entries conflict with a committed entry and can
+    // never be committed.
     boolean continues =
         point.index() <= found.lastIndex() && wal.termAt(point.index()) == point.term();
     wal.append(new Persist(0, promised, continues ? null : point, 0, List.of()));

@@ -75,7 +75,8 @@ public final class ForceNewCluster {
     return new Result(state, all);
   }
 
-  /** The state that consensus starts from afterwards. */
+  /** The hard state and the log entries from which Raft starts after a new cluster has been forced.
+   */
   record Result(HardState hardState, List<Entry> entries) {}
 
   /** The ids of all members that may be in the configuration at the end of the log. */

@@ -17,19 +17,19 @@ import java.util.TreeMap;
 @OnLane("raft")
 public final class LogCompactor {
   /**
-   * Applied entries that stay in the log for other members.
+   * Limits on the applied entries that the log retains for other members.
    *
    * @param entries the number of applied entries to keep, as long as they fit into {@code bytes}
-   * @param bytes the bound for entries that other members may need
-   * @param bytesWhileSending the bound while a snapshot is sent to a member, and until that member
-   *     has the entries after the snapshot
+   * @param bytes the normal size limit of the retained entries
+   * @param bytesWhileSending the size limit from the start of a snapshot transfer until the
+   * receiver has the entries that follow the snapshot
    * @param memoryBytes how many bytes of applied entries stay in memory for followers
    */
   public record Kept(long entries, long bytes, long bytesWhileSending, int memoryBytes) {
     /** The default, which keeps as many entries as etcd does. */
     public static final Kept STANDARD = new Kept(5000, 64 << 20, 512 << 20, 16 << 20);
 
-    /** Returns the standard limits, with the given number of log entries and of bytes in memory. */
+    /** Returns the standard limits, with {@code entries} and {@code memoryBytes} overridden. */
     public static Kept of(long entries, int memoryBytes) {
       return new Kept(entries, STANDARD.bytes, STANDARD.bytesWhileSending, memoryBytes);
     }
@@ -41,9 +41,9 @@ public final class LogCompactor {
    */
   private static final int IDLE_TICKS_MAX = 100;
 
-  /** Marks the entries that are kept for a member that receives a snapshot. */
+  /** Prevents the compaction of entries that the receiver of a snapshot still needs. */
   private static final class Pin {
-    /** A lower bound of the last index that the member holds. */
+    /** The member is known to have the log at least up to this index. */
     long index;
 
     boolean sending = true;
@@ -60,18 +60,18 @@ public final class LogCompactor {
   private final LogPipeline logPipeline;
   private final Kept kept;
 
-  // The pins, at most one per member.
+  // Maps a member ID to the pin that retains log entries for that member.
   private final TreeMap<Long, Pin> pinned = new TreeMap<>();
 
-  /** Where the log ended at the last tick. */
+  /** The last index of the log at the previous tick. */
   private long lastIndexBefore = Long.MAX_VALUE;
 
   /** The last request to compact the log, and the log's last index and term at that time. */
   private Asked asked = new Asked(new LogWork.Cut(0, 0, 0), 0, 0);
 
   /**
-   * The inputs of a compaction. If they have not changed, the result is the same, so an idle member
-   * need not wake its log lane.
+   * The inputs of a log compaction. A compaction with unchanged inputs is skipped, so that an idle
+   * member does not wake its log lane.
    */
   private record Asked(LogWork.Cut cut, long lastIndex, long term) {}
 
@@ -93,7 +93,7 @@ public final class LogCompactor {
   }
 
   /**
-   * Called when the transfer has ended.
+   * Called when a snapshot transfer to {@code member} has succeeded or failed.
    *
    * @param index the index of the snapshot that the member installed, or 0 if the transfer failed
    */
@@ -107,8 +107,8 @@ public final class LogCompactor {
   }
 
   /**
-   * Whether a member's pin can be released. This is the case if the member lags by at most one
-   * tick, or has stopped making progress.
+   * Whether the log can stop retaining entries for a member. This is the case if the member lags by
+   * at most one tick, or has stopped making progress.
    */
   private boolean needsNoMore(long member, Pin pin) {
     if (pin.sending) {

@@ -39,8 +39,10 @@ public final class LogOpening {
   /**
    * Opens the log.
    *
-   * @param committed a known lower bound of the commit index, which the log must reach
-   * @param contentBytesMax the bytes of entries that are loaded before they are applied
+   * @param committed an index that is known to be committed; the log must extend at least to this
+   * index
+   * @param contentBytesMax the maximum total size of the unapplied entries that are loaded into
+   * memory
    */
   public static Opened open(
       ConsensusOptions options,
@@ -65,7 +67,8 @@ public final class LogOpening {
     }
   }
 
-  /** The index at which the log begins, for a member that has not started yet. */
+  /** Reads the index of the last compacted entry from the log of a member that has not started yet.
+   */
   public static long cutIndex(ConsensusOptions options, WalOptions walOptions, Disk disk) {
     WalIdentity identity =
         new WalIdentity(options.clusterId(), options.memberId(), options.incarnation());
@@ -88,7 +91,8 @@ public final class LogOpening {
   }
 
   /**
-   * Creates a log that begins after {@code point}, as after installing a snapshot at that point.
+   * Creates a log that begins after {@code point}, as if a snapshot had been installed at that
+   * point.
    */
   public static void begin(
       ConsensusOptions options,
@@ -158,8 +162,8 @@ public final class LogOpening {
   }
 
   /**
-   * Returns the configuration with the incarnations that the log records: those saved at the last
-   * compaction, and those from later binding entries.
+   * Returns the applied configuration, with each member's incarnation filled in from the log. The
+   * incarnations come from the last log compaction and from later binding entries.
    */
   private static Configuration bound(RecoveredLog log, AppliedPoint applied) {
     Configuration recorded = log.configuration();

@@ -45,7 +45,7 @@ public final class LogPipeline {
     this.inbox = inbox;
   }
 
-  /** Work of a lane; its result, if any, becomes an input of the core. */
+  /** A task that runs on a lane. Its result, if any, is passed to the Raft core as an input. */
   @FunctionalInterface
   public interface Task {
     @Nullable Input run();
@@ -80,8 +80,8 @@ public final class LogPipeline {
           Supplier<RaftRequests.Synced> sync = write.get();
           AtomicReference<RaftRequests.Synced> result = new AtomicReference<>();
           lane.execute(() -> result.set(sync.get()));
-          // Report in a separate task. A simulation adds a task's duration to its clock only when
-          // the next task of the same lane starts.
+          // Report the result in a separate task, so that simulated time has advanced. A simulation
+          // adds a task's duration to its clock only when the next task of the same lane starts.
           lane.execute(() -> inbox.report(result.get()));
         };
     inFlight++;
@@ -96,7 +96,8 @@ public final class LogPipeline {
     run(applyLane, task);
   }
 
-  /** Returns the results of inline work since the last call. */
+  /** Returns the results of the tasks that have run on the calling thread since the previous call.
+   */
   public List<Input> takeOutcomes() {
     List<Input> result = outcomes;
     outcomes = taken;
@@ -105,7 +106,7 @@ public final class LogPipeline {
     return result;
   }
 
-  /** Called when a lane has finished its work. */
+  /** Called when a lane has finished one of the pipeline's tasks. */
   public void done() {
     inFlight--;
   }

@@ -19,7 +19,7 @@ public final class LogSealer {
   private long lastPersistNanos;
   private boolean due = true;
 
-  /** Creates a sealer for a log that may end with entries of an earlier run. */
+  /** Creates the sealer. The log may end with entries that were written before the last restart. */
   public LogSealer(LogWork log, LogPipeline logPipeline, TimeSource time) {
     this.log = log;
     this.logPipeline = logPipeline;
@@ -33,7 +33,8 @@ public final class LogSealer {
     due = true;
   }
 
-  /** Seals the log, with the commit index, if it has been idle for long enough. */
+  /** Seals the log if nothing has been written for long enough. The seal records the commit index.
+   */
   public void tick(long commit) {
     if (due && time.nanos() - lastPersistNanos >= QUIET_NANOS) {
       due = false;

@@ -11,10 +11,11 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes persists durable. {@link SyncPolicy} decides whether syncs run one at a time or overlap.
+ * Schedules the syncs that make log writes durable. {@link SyncPolicy} decides whether syncs run
+ * one at a time or overlap.
  *
  * <p>A sync covers everything that was written before it began. Syncs may therefore complete in any
- * order, and the highest token counts.
+ * order. The highest token of any completed sync shows how much of the log is durable.
  */
 @OnLane("raft")
 public final class LogSyncs {
@@ -25,17 +26,17 @@ public final class LogSyncs {
   private final BitSet busySlots = new BitSet();
 
   /**
-   * The time at which the latest overlapping sync collects the queued persists. This time may be in
-   * the future.
+   * The time at which the most recently scheduled overlapping sync picks up the queued writes. This
+   * time may be in the future.
    */
   private long beginsAt;
 
-  /** Whether queued persists are waiting for a free slot before their sync can be scheduled. */
+  /** Whether queued writes are waiting because the maximum number of syncs is already in flight. */
   private boolean waitsForSlot;
 
   private long durableToken;
 
-  /** Creates an instance that starts with one sync at a time. */
+  /** Creates an instance that initially runs one sync at a time. */
   public LogSyncs(LogWork log, LogPipeline pipeline, TimeSource time) {
     this.log = log;
     this.pipeline = pipeline;
@@ -44,12 +45,13 @@ public final class LogSyncs {
     this.policy = new SyncPolicy(beginsAt);
   }
 
-  /** Whether syncs overlap, which requires separate lanes even for a single member. */
+  /** Whether several syncs may be in flight at once. If so, even a single-member cluster needs
+   * separate lanes. */
   public boolean overlaps() {
     return policy.overlaps();
   }
 
-  /** Queues a persist and schedules its sync. */
+  /** Queues a log write and schedules a sync for it. */
   public void persist(Persist persist) {
     log.enqueue(persist);
     if (policy.overlaps() && !pipeline.isInline()) {
@@ -94,8 +96,8 @@ public final class LogSyncs {
   }
 
   /**
-   * Whether the outcome of a log task is new. Returns false if an overlapping sync has already
-   * covered the outcome.
+   * Whether the result of a log task must be passed to the core. Returns false for a write that an
+   * overlapping sync has already reported as durable.
    */
   public boolean isNews(Input outcome) {
     if (!(outcome instanceof Input.Persisted(long token))) {

@@ -46,16 +46,17 @@ public final class LogWork {
   private final RaftMetrics metrics;
   private final RecentOrigins origins = new RecentOrigins();
 
-  // The raft lane fills this queue, and the log lane empties it. Queued persists share one sync.
-  // The queue is bounded by the core's limits on in-flight bytes for proposals and followers.
+  // The raft lane fills this queue, and the log lane empties it. Queued writes share one sync. The
+  // queue is bounded by the core's limits on in-flight bytes for proposals and followers.
   private final ConcurrentLinkedQueue<Persist> queue = new ConcurrentLinkedQueue<>();
 
-  /** The overlapping syncs whose completion has not been reported to the log, by token. */
+  /** The overlapping syncs whose completion has not yet been reported to the log. The key is the
+   * token of the last write that the sync covers. */
   private final TreeMap<Long, PendingSync> unconfirmed = new TreeMap<>();
 
   /**
-   * The token of the last persist that was appended, and of the last persist for which a sync was
-   * started.
+   * These two tokens identify the last write that was appended and the last write for which a sync
+   * was started.
    */
   private long appendedToken;
 
@@ -80,7 +81,7 @@ public final class LogWork {
   }
 
   /**
-   * Queues a persist. The raft lane calls this method and then schedules {@link #persist} on the
+   * Queues a log write. The raft lane calls this method and then schedules {@link #persist} on the
    * log lane.
    */
   public void enqueue(Persist persist) {
@@ -88,8 +89,8 @@ public final class LogWork {
   }
 
   /**
-   * Makes queued persists durable, up to the size limit of one sync. Returns null if earlier calls
-   * have emptied the queue. The method is called once per persist, so the queue is always emptied.
+   * Makes queued writes durable, up to the size limit of one sync. Returns null if earlier calls
+   * have emptied the queue. The method is called once per queued write, so no write is left behind.
    */
   public @Nullable Input persist() {
     long begun = time.nanos();
@@ -111,7 +112,8 @@ public final class LogWork {
   }
 
   /**
-   * Writes all queued persists, and returns the sync that makes them durable. The lane of {@code
+   * Writes all queued persist requests, and returns the sync that makes them durable. The lane of
+   * {@code
    * slot} must run that sync.
    *
    * @param durableToken the highest token that the raft lane knows to be durable
@@ -147,7 +149,8 @@ public final class LogWork {
   }
 
   /**
-   * Appends queued persists. All other work on the log calls this method first, so that operations
+   * Appends the queued writes to the log. All other work on the log calls this method first, so
+   * that operations
    * stay in order.
    */
   private void append(long bytesMax) throws IOException {
@@ -177,12 +180,13 @@ public final class LogWork {
     throw exit.fail("cannot write the log; its content is unknown, so the member stops", cause);
   }
 
-  /** The duration of the latest sync of {@link #persist}. Any thread may call this. */
+  /** Returns the duration of the latest sync that {@link #persist} performed. Any thread may call
+   * this method. */
   long lastSyncNanos() {
     return lastSyncNanos;
   }
 
-  /** Records that the whole log is durable, if nothing is being written. */
+  /** Appends any queued writes, and then records that the whole log is durable. */
   public @Nullable Input seal(long commit) {
     try {
       append(Long.MAX_VALUE);
@@ -194,7 +198,7 @@ public final class LogWork {
   }
 
   /**
-   * The entries that may be removed.
+   * The limits for one log compaction.
    *
    * @param may the index up to which entries may be removed
    * @param should the index after which entries should be kept for followers
@@ -203,7 +207,8 @@ public final class LogWork {
   record Cut(long may, long should, long bytesMax) {}
 
   /**
-   * Removes segments whose entries are not needed, and keeps entries for followers up to a bound.
+   * Removes the log segments that are no longer needed. Entries that followers may need are kept,
+   * up to a size limit.
    */
   @Nullable Input cut(Cut wanted, Configuration membership) {
     try {
@@ -224,8 +229,8 @@ public final class LogWork {
   }
 
   /**
-   * Reads entries from the log, to be sent to a slow follower or applied here. The result has no
-   * entries if they have been compacted or truncated meanwhile.
+   * Reads entries from the log, either to send them to a slow follower or to apply them locally.
+   * The result is empty if the entries have since been compacted or truncated.
    */
   public Input page(Page page) {
     long previous = page.from() - 1;

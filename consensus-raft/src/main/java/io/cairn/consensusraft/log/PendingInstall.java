@@ -25,7 +25,8 @@ public final class PendingInstall {
   /** The snapshot that the core accepts or rejects in the current step. */
   private @Nullable ReceivedSnapshot asked;
 
-  /** The snapshot that is being recorded in the log, and the token of that persist. */
+  /** The snapshot that is being recorded in the log. The next field holds the token of that log
+   * write. */
   private @Nullable ReceivedSnapshot recorded;
 
   private long token;
@@ -41,7 +42,7 @@ public final class PendingInstall {
     this.membership = membership;
   }
 
-  /** Passes a snapshot to the next step of the core. */
+  /** Remembers a received snapshot, and returns the input that offers it to the Raft core. */
   public Input take(ReceivedSnapshot receivedSnapshot) {
     asked = receivedSnapshot;
     return new Input.Receive(
@@ -55,8 +56,8 @@ public final class PendingInstall {
   }
 
   /**
-   * Called when the core has decided on the snapshot. Returns the index at which the log restarts,
-   * or 0.
+   * Called when the core has accepted or rejected the snapshot. Returns the snapshot's index if it
+   * was accepted, otherwise 0.
    */
   public long decided(Effects effects) {
     ReceivedSnapshot receivedSnapshot = asked;
@@ -74,7 +75,7 @@ public final class PendingInstall {
     return receivedSnapshot.point().index();
   }
 
-  /** Called when everything up to a token is durable. */
+  /** Called when all log writes up to {@code durableToken} are durable. */
   public void durable(long durableToken) {
     ReceivedSnapshot receivedSnapshot = recorded;
     if (receivedSnapshot != null && token <= durableToken) {

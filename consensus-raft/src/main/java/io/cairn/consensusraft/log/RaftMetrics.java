@@ -6,7 +6,7 @@ import io.cairn.spi.metrics.Histogram;
 import io.cairn.spi.metrics.MetricSink;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counters of consensus. */
+/** The metrics of the Raft implementation. */
 @ThreadSafe
 public final class RaftMetrics {
   public final Histogram logWrites = Histogram.ofSeconds(0.001, 14);

@@ -8,13 +8,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The origins of the newest log entries, which the log does not store. If a lagging follower needs
+ * Remembers the origins of the newest log entries. An origin identifies the proposal that produced
+ * an entry, and is not stored in the log. If a lagging follower needs
  * entries that are no longer in memory, the leader reads them from disk. The follower needs their
  * origins to respond to the clients that proposed those entries.
  */
 @OnLane("log")
 final class RecentOrigins {
-  /** The largest number of proposals that one member may have forwarded without an outcome. */
+  /** The maximum number of forwarded proposals that one member can have outstanding. */
   static final int COUNT = 8192;
 
   // These arrays are indexed by the log index modulo their length. Index and term identify one
@@ -33,7 +34,7 @@ final class RecentOrigins {
     }
   }
 
-  /** Returns the entries with their origins, as far as these are known. */
+  /** Returns the entries with their origins filled in where the origins are still known. */
   List<Entry> restore(List<Entry> read) {
     return read.stream().map(this::restore).toList();
   }

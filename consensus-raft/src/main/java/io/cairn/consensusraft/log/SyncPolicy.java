@@ -7,7 +7,7 @@ import io.cairn.spi.environment.Scale;
 import java.util.Arrays;
 
 /**
- * Decides from the durations of syncs whether several should be in flight.
+ * Uses measured sync times to decide whether several syncs should be in flight at once.
  *
  * <p>With one sync at a time, a write waits for the sync in flight and then for its own sync.
  * Overlapping the syncs avoids the first wait. That helps only on a slow disk, and only if the disk
@@ -57,7 +57,8 @@ final class SyncPolicy {
     return Math.max(GAP_NANOS_MIN, serialNanos / GAPS_PER_SYNC);
   }
 
-  /** Records a sync. A sync that began before the last decision is ignored. */
+  /** Records the duration of a sync. The sync is ignored if the policy has switched between serial
+   * and overlapping mode since the sync began. */
   void synced(boolean overlapped, long nanos, long now) {
     if (overlapped != overlaps) {
       return;
@@ -71,8 +72,8 @@ final class SyncPolicy {
     long median = window[window.length / 2];
     if (!overlaps) {
       serialNanos = median;
-      // Require even the fastest sync to be slow, because a fast disk on a busy machine also has
-      // many slow syncs.
+      // Overlap syncs only if even the fastest recent sync was slow. A fast disk on a busy machine
+      // also has many slow syncs.
       overlaps = window[0] >= SLOW_NANOS && now - retryAt >= 0;
     } else if (median > serialNanos + serialNanos / 2) {
       // Overlapping does not help here: serial syncs have the same latency with fewer I/O

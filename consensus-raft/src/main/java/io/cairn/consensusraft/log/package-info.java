@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What happens to log entries outside the core: writing, applying, compaction, and opening the log
- * at start.
+ * Writes, applies and compacts log entries on behalf of the Raft core, and opens the log at
+ * startup.
  *
- * <p>The files are those of {@code io.cairn.consensusraft.wal}. Start reading at {@link
+ * <p>The log's files are managed by {@code io.cairn.consensusraft.wal}. Start reading at {@link
  * io.cairn.consensusraft.log.LogPipeline}.
  */
 @NullMarked

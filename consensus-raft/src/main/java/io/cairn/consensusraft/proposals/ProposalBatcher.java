@@ -51,13 +51,14 @@ public final class ProposalBatcher {
     bytes += proposal.payload().length();
   }
 
-  /** Whether no proposal waits. */
+  /** Whether the current batch is empty. */
   public boolean isEmpty() {
     return proposals.isEmpty();
   }
 
   /**
-   * Updates the uncommitted batches after a step of the core; a member that does not lead has none.
+   * Updates the list of uncommitted batches after a step of the Raft core. Only the leader has
+   * uncommitted batches.
    */
   public void stepped(RoleView role, boolean syncsOverlap) {
     batchesMax = syncsOverlap ? OVERLAPPING_BATCHES_MAX : BATCHES_MAX;
@@ -71,17 +72,18 @@ public final class ProposalBatcher {
     }
   }
 
-  /** Whether further proposals wait until a batch is full. */
+  /** Whether new proposals are being held back because the limit on uncommitted batches has been
+   * reached. */
   public boolean isOn() {
     return ends.size() >= batchesMax;
   }
 
-  /** Whether the batch has to be proposed. */
+  /** Whether the current batch should be proposed now. */
   public boolean isDue() {
     return !proposals.isEmpty() && (bytes >= Inbox.BATCH_BYTES_ENOUGH || !isOn());
   }
 
-  /** Returns the batch. */
+  /** Returns the current batch and starts a new one. */
   public Input.Propose take() {
     Input.Propose batch = new Input.Propose(0, payloads, proposals);
     payloads = new ArrayList<>();
@@ -90,7 +92,8 @@ public final class ProposalBatcher {
     return batch;
   }
 
-  /** Called when the core has appended a batch, and its log ends at {@code lastIndex}. */
+  /** Called when the core has appended a batch. {@code lastIndex} is the new last index of the log.
+   */
   public void taken(long lastIndex) {
     if (leads && lastIndex > commit) {
       ends.addLast(lastIndex);

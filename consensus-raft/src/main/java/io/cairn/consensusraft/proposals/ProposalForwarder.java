@@ -44,8 +44,8 @@ public final class ProposalForwarder {
     final long term;
 
     /**
-     * Whether entries of the proposal's term were applied without a known origin. The proposal may
-     * be one of those entries.
+     * Whether this proposal may have been applied unnoticed. That is possible if an entry from the
+     * same term was applied without a known origin.
      */
     boolean uncertain;
 
@@ -59,7 +59,7 @@ public final class ProposalForwarder {
   private final long self;
   private final long boot;
 
-  // Ordered by sequence number, and therefore also by term.
+  // The outstanding proposals, ordered by sequence number and therefore also by term.
   private final LinkedHashMap<Long, Sent> sent = new LinkedHashMap<>();
   private long nextSequence = 1;
 
@@ -79,17 +79,17 @@ public final class ProposalForwarder {
     this.boot = boot;
   }
 
-  /** Whether no proposal is outstanding. */
+  /** Whether all forwarded proposals have been resolved. */
   public boolean isEmpty() {
     return sent.isEmpty();
   }
 
-  /** Whether this run of the process forwarded the proposal. */
+  /** Whether this member forwarded the proposal since its last restart. */
   boolean isOwn(Forwarded forwarded) {
     return forwarded.member() == self && forwarded.boot() == boot;
   }
 
-  /** Forwards waiting proposals to the leader of a term, as far as the window allows. */
+  /** Forwards waiting proposals to the leader of {@code term} until the send window is full. */
   public void send(Deque<PendingProposal> waiting, long leader, long term) {
     if (windowTerm != term) {
       windowTerm = term;
@@ -130,14 +130,15 @@ public final class ProposalForwarder {
   }
 
   /**
-   * Returns the proposal of a replicated entry, if this process forwarded it and its outcome is
-   * still unknown; otherwise null.
+   * Removes and returns the forwarded proposal that produced a replicated entry. Returns null if
+   * another process forwarded the proposal, or if its outcome is already known.
    */
   @Nullable PendingProposal take(Forwarded forwarded) {
     return isOwn(forwarded) ? take(forwarded.sequence()) : null;
   }
 
-  /** The proposal that the leader refused; null if its outcome is known already. */
+  /** Removes and returns the proposal that the leader refused. Returns null if the proposal's
+   * outcome is already known. */
   @Nullable PendingProposal refused(PeerMessage.Refused refused) {
     return refused.boot() == boot ? take(refused.sequence()) : null;
   }
@@ -159,7 +160,8 @@ public final class ProposalForwarder {
   }
 
   /**
-   * Finds the proposals that a committed entry proves to be lost, and adds them to {@code back}.
+   * Finds the proposals that can no longer be committed now that {@code entry} is committed, and
+   * moves them to {@code back}.
    */
   public void handedOut(Entry entry, Deque<PendingProposal> back) {
     if (entry.origin() == null && mayBeProposed(entry.kind())) {

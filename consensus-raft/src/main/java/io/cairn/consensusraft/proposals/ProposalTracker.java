@@ -27,12 +27,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proposals of this process that have no outcome yet. All of them count toward the limit of the
+ * Tracks this process's proposals until their outcome is known. All of them count toward the limit
+ * of the
  * inbox.
  *
  * <table>
- * <caption>Where a proposal can be</caption>
- * <tr><th>place</th><th>next place</th></tr>
+ * <caption>The states of a proposal</caption>
+ * <tr><th>state</th><th>next state</th></tr>
  * <tr><td>waiting: in no log</td><td>the local log, when this member leads; sent, when another
  *     member leads; dropped at its deadline</td></tr>
  * <tr><td>held: refused temporarily</td><td>waiting, at the next tick or change of leader</td></tr>
@@ -71,7 +72,8 @@ public final class ProposalTracker {
   private final Deque<Deadline> deadlines = new ArrayDeque<>();
 
   /**
-   * The callers of proposals in the log up to this index have been notified of the timeout (C3).
+   * Proposals in the log up to this index have timed out, and their callers have been notified
+   * (C3).
    */
   private long abandonedThrough;
 
@@ -84,7 +86,8 @@ public final class ProposalTracker {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /** Drops a proposal. {@code origin} is the proposal, or a change that carries it. */
+  /** Drops a proposal. {@code origin} is the proposal, or a membership change that contains the
+   * proposal. */
   public static void drop(Inbox inbox, Object origin, DropReason reason) {
     Proposal proposal =
         origin instanceof RaftRequests.Change change ? change.proposal() : (Proposal) origin;
@@ -92,7 +95,8 @@ public final class ProposalTracker {
     proposal.dropped(reason);
   }
 
-  /** Called when the core has not appended the proposal of {@code drop}. */
+  /** Called when the core has declined to append a proposal. {@code drop} gives the proposal and
+   * the reason. */
   public void notAppended(Dropped drop) {
     switch (drop.reason()) {
       case NOT_LEADER -> waiting.addLast(waitingOf(drop.origin()));
@@ -150,8 +154,8 @@ public final class ProposalTracker {
   }
 
   /**
-   * Returns the proposal of an entry that is passed to the state machine. Call this for each entry,
-   * in order.
+   * Returns the proposal that produced {@code entry}. Call this method for each entry that is
+   * passed to the state machine, in log order.
    */
   public @Nullable Object originOf(Entry entry) {
     Object origin = entry.origin();
@@ -233,7 +237,8 @@ public final class ProposalTracker {
     return inputs;
   }
 
-  /** Starts the request timeout for the proposals of entries that are about to be persisted. */
+  /** Starts the request timeout for the proposals in {@code entries}, which are about to be
+   * persisted. */
   public void watch(List<Entry> entries) {
     for (int i = entries.size() - 1; i >= 0; i--) {
       if (isLocal(entries.get(i).origin())) {
@@ -319,7 +324,8 @@ public final class ProposalTracker {
   }
 
   /**
-   * Drops the proposal or change of an origin, unless its caller has already been told the outcome.
+   * Drops the proposal or membership change that {@code origin} identifies, unless the client has
+   * already been told the outcome.
    */
   private void end(Object origin, DropReason reason) {
     if (origin instanceof Forwarded forwarded) {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Proposals from their arrival until they are committed or dropped, on this member or forwarded to
- * the leader.
+ * Tracks proposals from their arrival until they are committed or dropped. This includes proposals
+ * that are forwarded to the leader.
  *
  * <p>Start reading at {@link io.cairn.consensusraft.proposals.ProposalTracker}.
  */

@@ -24,7 +24,7 @@ final class DurableOutbox {
     this.observer = observer;
   }
 
-  /** Sends the messages that may be sent, and keeps the others. */
+  /** Sends each message whose log writes are already durable, and queues the other messages. */
   void send(List<Outgoing> messages) {
     for (Outgoing outgoing : messages) {
       if (outgoing.after() <= durableToken) {
@@ -35,10 +35,11 @@ final class DurableOutbox {
     }
   }
 
-  /** Releases the messages that waited for persists up to {@code token}. */
+  /** Sends the messages that were waiting for the log writes up to {@code token} to become durable.
+   */
   void durable(long token) {
     durableToken = Math.max(durableToken, token);
-    // Tokens ascend in the order of sending.
+    // The waiting messages are in ascending token order.
     while (!waiting.isEmpty() && waiting.getFirst().after() <= durableToken) {
       send(waiting.removeFirst());
     }

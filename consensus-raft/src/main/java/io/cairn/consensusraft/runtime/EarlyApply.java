@@ -15,7 +15,8 @@ import java.util.List;
 @OnLane("raft")
 final class EarlyApply {
   /**
-   * The limit on the bytes of entries that are applied before they are durable. Such entries stay
+   * The maximum total size of the entries that are applied before they are durable. Such entries
+   * stay
    * in memory until they are durable.
    */
   private static final int UNLOGGED_BYTES_MAX = 4 << 20;
@@ -31,8 +32,8 @@ final class EarlyApply {
   }
 
   /**
-   * Adds an input for the core if the state machine has started or stopped accepting entries that
-   * are not yet durable on this member.
+   * Adds an input that tells the core whether it may apply entries before they are locally durable.
+   * The input is added only when the state machine's setting has changed.
    */
   void addConsent(List<Input> inputs) {
     if (isAllowed != machine.appliesBeforeLogged()) {

@@ -49,7 +49,8 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Transfers leadership before the member stops, to the voter that can take over soonest.
+   * Starts a leadership transfer before shutdown. The target is the voter that can take over
+   * soonest.
    *
    * @return that voter, or 0 if this member does not lead or no voter can take over
    */

@@ -2,7 +2,7 @@
 package io.cairn.consensusraft.runtime;
 
 /**
- * The limits on the bytes of entries that the core holds, derived from the heap size.
+ * The memory limits for the entries that the Raft core holds. They are derived from the heap size.
  *
  * <p>A leader holds all pending proposals, plus a copy of the entries in flight to each follower.
  * With a small heap, slow connections to two followers could fill the heap.

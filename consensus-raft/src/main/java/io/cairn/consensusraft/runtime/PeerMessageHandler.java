@@ -16,8 +16,8 @@ import io.cairn.spi.network.PeerNetwork;
 import java.util.List;
 
 /**
- * Passes messages and connection events of other members to the core. A stopping or refused member
- * ignores them.
+ * Passes messages and connection events from other members to the core. They are ignored if this
+ * member is stopping or its peers have refused it.
  */
 @OnLane("raft")
 final class PeerMessageHandler {
@@ -53,7 +53,7 @@ final class PeerMessageHandler {
   }
 
   /**
-   * Handles a message or connection event of a peer; inputs for the core are added to {@code
+   * Handles a message or connection event from a peer, and adds any resulting core inputs to {@code
    * inputs}.
    */
   void take(RaftRequests.OfMembers said, List<Input> inputs) {

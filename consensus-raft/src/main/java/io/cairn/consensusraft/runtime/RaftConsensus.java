@@ -58,7 +58,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Consensus by Raft. */
+/** The Raft implementation of {@link Consensus}. */
 @ThreadSafe
 @Singleton
 public final class RaftConsensus implements Consensus, MetricSource {
@@ -83,7 +83,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
   private final RaftMetrics metrics = new RaftMetrics();
   private final TransferMetrics transferMetrics = new TransferMetrics();
 
-  // Set before start(), if at all.
+  // The optional observer, which must be set before start() is called.
   private @Nullable CoreObserver observer;
   private Predicate<ConsensusException> takesOverLoss = _ -> false;
 
@@ -117,7 +117,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
     this(options, RaftSizes.STANDARD, disk, scheduler, time, rng, events, exit, network);
   }
 
-  /** Creates a member with custom sizes, for simulations. */
+  /** Creates a member with custom size limits. Simulations use this constructor. */
   public RaftConsensus(
       ConsensusOptions options,
       RaftSizes sizes,
@@ -181,7 +181,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
     LogOpening.begin(options, RaftSizes.STANDARD.wal(), disk, background, events, point);
   }
 
-  /** Registers the observer of a simulation; to be called before {@link #start}. */
+  /** Registers an observer for a simulation. Call this method before {@link #start}. */
   public void observe(CoreObserver simulationObserver) {
     observer = simulationObserver;
   }
@@ -298,8 +298,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
             scheduler.lane("wal-segments"),
             events,
             records.committed());
-    // If the state machine has lost its state, only the log records the directories that members
-    // are bound to.
+    // Take the member-to-directory bindings from the log. No other copy exists if the state machine
+    // has lost its state.
     records.know(Objects.requireNonNullElse(opened.found().configuration(), Configuration.EMPTY));
     SnapshotFetch fetch =
         new SnapshotFetch(
@@ -392,7 +392,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
     beginStop().join();
   }
 
-  /** Begins to stop; all calls return the same future. */
+  /** Starts the shutdown. Repeated calls return the same future. */
   CompletableFuture<Void> beginStop() {
     if (inbox.close(new RaftRequests.Stop(ended)) && loop == null && !isFetching) {
       ended.complete(null);
@@ -440,7 +440,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
     }
   }
 
-  /** Reports the loss of the log. The process exits unless the registered handler takes over. */
+  /** Reports the loss of the log. The process exits unless a registered handler deals with the
+   * loss. */
   private ConsensusException reportLoss(IncarnationGuard.Refused refusal) {
     String message = IncarnationGuard.refused(options.memberId());
     ConsensusException loss = ConsensusException.logLost(message, refusal);
@@ -485,7 +486,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
         defaults.readsMax(),
         sizes.kept().memoryBytes(),
         backlogBytes,
-        // A member that was offline lacks at most the entries that the leader has kept for it.
+        // This limit covers a member that catches up after being offline. Such a member receives at
+        // most the entries that the leader has retained.
         Math.max(backlogBytes, sizes.kept().bytes()));
   }
 

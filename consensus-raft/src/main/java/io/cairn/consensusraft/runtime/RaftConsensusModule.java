@@ -8,10 +8,10 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 
-/** Adds consensus by Raft to a distribution. */
+/** Adds the Raft consensus plugin to a distribution. */
 @Module
 public interface RaftConsensusModule {
-  /** Lists the plugin. */
+  /** Provides the Raft plugin. */
   @Provides
   @IntoSet
   static Plugin plugin() {

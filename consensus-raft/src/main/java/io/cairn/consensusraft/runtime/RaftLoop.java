@@ -89,7 +89,7 @@ final class RaftLoop {
   private @Nullable Object[] emptied = Inbox.spare();
   private @Nullable CompletableFuture<Void> stopping;
 
-  /** The leader that the state machine was last notified of, or 0. */
+  /** The ID of the leader that was last reported to the state machine, or 0. */
   private long notifiedLeader;
 
   /**
@@ -152,7 +152,7 @@ final class RaftLoop {
   /** The clock, the event log, and the observer of a simulation. */
   record Surroundings(TimeSource time, EventLog events, @Nullable CoreObserver observer) {}
 
-  /** The connections to other members: for messages and for snapshots. */
+  /** The components that exchange messages and snapshots with other members. */
   record Network(
       Peers peers,
       PeerMessageReceiver peerMessageReceiver,
@@ -162,7 +162,7 @@ final class RaftLoop {
       ElectionTickAdvance electionTickAdvance) {}
 
   /**
-   * Bounds of this loop.
+   * The limits and timeouts of the Raft loop.
    *
    * @param boot the restart count of this member
    * @param payloadBytesMax the largest proposal that fits into the log
@@ -178,13 +178,14 @@ final class RaftLoop {
       LogCompactor.Kept kept) {}
 
   /**
-   * Runs the first step. A single member campaigns, wins and applies its whole log within the call.
+   * Runs the first step of the Raft core. In a single-member cluster, the member elects itself and
+   * applies its whole log before this call returns.
    */
   void begin() {
     run(List.of());
   }
 
-  /** Takes all queued events; proposals may keep waiting to form a larger batch. */
+  /** Processes all queued events. Proposals may be held back to form a larger batch. */
   void drain() {
     drain(false);
   }
@@ -281,7 +282,7 @@ final class RaftLoop {
     reads.collect(sink);
   }
 
-  /** The published status. Any thread may call its accessors. */
+  /** Returns the status publisher. Any thread may call its accessors. */
   StatusPublisher statusPublisher() {
     return statusPublisher;
   }
@@ -313,7 +314,7 @@ final class RaftLoop {
         }
       }
       case RaftRequests.Read read -> {
-        // All reads of one drain share one read-index request to the core.
+        // All reads that are dequeued together share one read-index request to the core.
         ReadWaiters.Group group = reads.openAt(time.nanos(), limits.requestTimeoutNanos());
         if (group.isEmpty()) {
           inputs.add(new Input.ReadIndex(group));
@@ -355,8 +356,8 @@ final class RaftLoop {
   }
 
   /**
-   * Steps the core with {@code first}. The effects of a step may produce new inputs, so this method
-   * keeps stepping until no inputs are left.
+   * Runs a step of the core with the inputs {@code first}. A step may produce new inputs, so this
+   * method runs further steps until no inputs are left.
    */
   private void run(List<Input> first) {
     if (stopped) {
@@ -414,7 +415,8 @@ final class RaftLoop {
     if (persist != null) {
       logSealer.persisting();
       syncs.persist(persist);
-      // A single member applies a persisted entry within this call, so no deadline is needed.
+      // In a single-member cluster, the entries are applied within this call, so they need no
+      // deadline.
       if (!logPipeline.isInline()) {
         own.watch(persist.entries());
       }
@@ -453,7 +455,8 @@ final class RaftLoop {
     if (!leadership.self()) {
       exchange.stopSending();
     }
-    // Skip the notification if there is still no leader, even if the term has changed.
+    // Do not notify the state machine of a new term if there was no leader before and there is none
+    // now.
     if (leadership.leader() != 0 || notifiedLeader != 0) {
       notifiedLeader = leadership.leader();
       logPipeline.onApply(() -> {

@@ -14,7 +14,7 @@ import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
 
-/** Consensus by Raft, with the log in the member's data directory. */
+/** The Raft consensus plugin. It stores the log in the member's data directory. */
 public final class RaftPlugin implements ConsensusPlugin {
   @Override
   public PluginDescriptor descriptor() {

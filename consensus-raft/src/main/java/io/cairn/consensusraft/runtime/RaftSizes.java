@@ -8,10 +8,10 @@ import io.cairn.consensusraft.wal.WalOptions;
  * Sizes that operators do not configure. They determine which code paths are common, so simulations
  * make them small.
  *
- * @param wal the log's files
- * @param kept the applied entries that stay in the log for followers
- * @param appendBytesMax entry bytes per append message
- * @param inflightMax unacknowledged appends per follower
+ * @param wal the options for the log's files
+ * @param kept the limits on the applied entries that stay in the log for followers
+ * @param appendBytesMax the maximum size of the entries in one append message
+ * @param inflightMax the maximum number of unacknowledged append messages per follower
  * @param backlogBytesMax the bytes of unapplied entries that stay in memory; a small heap lowers
  *     this limit
  */
@@ -21,7 +21,7 @@ public record RaftSizes(
     int appendBytesMax,
     int inflightMax,
     long backlogBytesMax) {
-  /** Creates sizes that keep as many unapplied entries in memory as the heap permits. */
+  /** Creates an instance in which only the heap size limits the unapplied entries in memory. */
   public RaftSizes(WalOptions wal, LogCompactor.Kept kept, int appendBytesMax, int inflightMax) {
     this(wal, kept, appendBytesMax, inflightMax, Long.MAX_VALUE);
   }
@@ -31,7 +31,7 @@ public record RaftSizes(
       new RaftSizes(
           WalOptions.in(RaftConsensus.DIRECTORY), LogCompactor.Kept.STANDARD, 512 << 10, 512);
 
-  /** Returns a copy with other log sizes. */
+  /** Returns a copy with the given WAL options and log retention limits. */
   RaftSizes with(WalOptions otherWal, LogCompactor.Kept otherKept) {
     return new RaftSizes(otherWal, otherKept, appendBytesMax, inflightMax, otherKept.memoryBytes());
   }

@@ -13,12 +13,12 @@ import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Callers that wait for a read index. All callers that the raft lane takes from the inbox at once
+ * Tracks the reads that are waiting for a read index. Reads that the raft lane dequeues together
  * share one request to the core.
  */
 @OnLane("raft")
 final class ReadWaiters {
-  /** Callers that share one request. */
+  /** A group of reads that share one read-index request. */
   static final class Group {
     private final List<CompletableFuture<Long>> futures = new ArrayList<>();
     private final long deadline;
@@ -48,7 +48,8 @@ final class ReadWaiters {
 
   private final LongAdder timedOut = new LongAdder();
 
-  /** Returns the open group, or creates one with a deadline. */
+  /** Returns the group that new reads join. If there is none, this method creates a group with the
+   * given timeout. */
   Group openAt(long now, long timeoutNanos) {
     Group group = open;
     if (group == null) {
@@ -59,7 +60,7 @@ final class ReadWaiters {
     return group;
   }
 
-  /** Closes the open group for further callers. */
+  /** Closes the current group, so that later reads start a new group. */
   void close() {
     open = null;
   }

@@ -17,8 +17,8 @@ import io.cairn.spi.environment.TimeSource;
 @OnLane("raft")
 final class SlowDiskWatch {
   /**
-   * The disk counts as slow if an entry becomes durable on this member this long after it was
-   * committed.
+   * The disk counts as slow if a committed entry takes at least this long to become durable on this
+   * member.
    */
   private static final long LAG_NANOS = 20_000_000;
 
@@ -46,7 +46,7 @@ final class SlowDiskWatch {
   private int slowTicks;
   private int restTicks;
 
-  /** Notes the state after a step of the core. */
+  /** Updates the measurement of the disk's lag after a step of the Raft core. */
   void stepped(RoleView role, long durable, TimeSource time) {
     if (role.kind() != RoleKind.LEADER) {
       awaited = 0;
@@ -72,7 +72,7 @@ final class SlowDiskWatch {
     slowTicks = 0;
   }
 
-  /** A heartbeat interval has passed. Returns whether leadership should be transferred. */
+  /** Called once per heartbeat interval. Returns whether leadership should be transferred. */
   boolean tick(long now) {
     if (wasSlowInTick || (awaited != 0 && now - awaitedSince >= LAG_NANOS)) {
       slowTicks++;

@@ -45,7 +45,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
   /** A connected leader that ignores this many requests is assumed to run an older release. */
   private static final int IGNORED_REQUESTS_MAX = 15;
 
-  /** The member's parts that a fetch uses. */
+  /** The components that are needed to fetch a snapshot. */
   record Parts(
       Inbox inbox,
       PeerMessageReceiver peerMessageReceiver,
@@ -64,7 +64,8 @@ final class SnapshotFetch implements SnapshotOutcomes {
   private boolean stopped;
   private int ticksUntilRequest;
 
-  /** The header of the highest-term heartbeat received since the last snapshot request was due. */
+  /** The header of the heartbeat with the highest term. Only heartbeats since the last scheduled
+   * snapshot request are considered. */
   private Message.@Nullable Header leader;
 
   private long asked;
@@ -147,7 +148,8 @@ final class SnapshotFetch implements SnapshotOutcomes {
   private void heard(Message.Heartbeat heartbeat) {
     Message.Header header = heartbeat.header();
     RecoveredLog log = parts.log().found();
-    // A snapshot would hide the loss of acknowledged entries; see IncarnationGuard.check.
+    // Check whether the log has lost acknowledged entries, because installing a snapshot would hide
+    // that loss. See IncarnationGuard.check.
     if (header.term() >= log.hardState().term()
         && heartbeat.commit() > log.lastIndex()
         && !fetched.isDone()) {

@@ -18,16 +18,17 @@ import org.jspecify.annotations.Nullable;
 final class StatusPublisher {
   private final RaftCore core;
 
-  /** The index to apply before the first read of this term, or NO_INDEX while not known. */
+  /** The index that must be applied before reads are served in this term, or NO_INDEX if it is not
+   * known yet. */
   private long readableFrom = Consensus.NO_INDEX;
 
   /**
-   * The last commit index while there were other members. They may have responded to clients for
-   * entries up to this index.
+   * The commit index at the last time the cluster had other members. Those members may have
+   * responded to clients for entries up to this index.
    */
   private long commitWithOtherVoters;
 
-  /** The published configuration, both as the core's type and as the SPI's type. */
+  /** The published configuration. It is kept in both the core's and the SPI's representation. */
   private Configuration published;
 
   private io.cairn.spi.consensus.Configuration publishedConfiguration;
@@ -118,7 +119,7 @@ final class StatusPublisher {
     return now.equals(before) ? null : now;
   }
 
-  /** Stops serving reads that skip the read-index round. */
+  /** Disables the fast path that serves reads without a read-index request. */
   void close() {
     readable = Consensus.NO_INDEX;
   }

@@ -8,7 +8,8 @@ import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
 
-/** Knows the files that Raft keeps in {@link RaftConsensus#DIRECTORY}. */
+/** Gives access to the Raft files of a stopped member, which are in {@link
+ * RaftConsensus#DIRECTORY}. */
 @ThreadSafe
 final class StoppedRaftMember implements StoppedMember {
   @Override

@@ -3,10 +3,10 @@
  * The runtime around the Raft core. It handles lanes, time and files, and drives the core as {@code
  * io.cairn.spi.consensus} requires.
  *
- * <p>All events enter through one {@code Inbox}, which the raft lane drains at once: the events
- * that waited together become one step of the core, one append, one write, one sync. A single
- * member writes, syncs and applies on the raft lane, because a handover between threads costs more
- * than the work itself; otherwise the log and the state machine have separate lanes. Both cases run
+ * <p>All events enter through one {@code Inbox}, which the raft lane drains in batches. Each batch
+ * results in one step of the core, one append, one write and one sync. In a single-member cluster,
+ * the raft lane also writes, syncs and applies, because a handover between threads costs more than
+ * the work itself. Otherwise the log and the state machine have separate lanes. Both cases run
  * the same code: work is either done at once or handed to its lane, and its outcome enters the core
  * as an input.
  *

@@ -19,7 +19,7 @@ final class IncomingTransfer {
   /** The position that the sender was asked to resume from. */
   final Bytes resumeFrom;
 
-  /** The number of the next part. */
+  /** The sequence number of the next expected snapshot part. */
   long next;
 
   /** Whether the snapshot is complete and has been passed to the raft lane. */

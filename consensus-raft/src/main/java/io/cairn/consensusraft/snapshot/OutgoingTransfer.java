@@ -20,27 +20,29 @@ final class OutgoingTransfer {
   final long term;
   final long begunNanos;
 
-  /** The source of the parts. It is set once the receiver has reported its start position. */
+  /** The source of the snapshot parts. It is set once the receiver has reported its start position.
+   */
   @Nullable SnapshotSource source;
 
-  /** The parts that were sent but not yet acknowledged. The end message counts as the last part. */
+  /** The snapshot parts that were sent but not yet acknowledged. The end message counts as the last
+   * part. */
   private final Deque<Unacknowledged> unacknowledged = new ArrayDeque<>();
 
   private long unacknowledgedBytes;
 
   /**
-   * The last frame that was sent. After a timeout, this frame is resent if all parts have been
-   * acknowledged.
+   * The last frame that was sent. It is resent after a timeout if there are no unacknowledged parts
+   * to resend.
    */
   private Bytes last;
 
   long nextSequence;
   boolean ended;
 
-  /** Whether the next part is being produced. */
+  /** Whether the next snapshot part is being produced. */
   boolean pumping;
 
-  /** When the receiver last acknowledged a part, or when a frame was last resent. */
+  /** The time of the latest acknowledgement or retransmission. */
   long lastNewsNanos;
 
   long lastSentNanos;
@@ -55,7 +57,8 @@ final class OutgoingTransfer {
     this.lastSentNanos = now;
   }
 
-  /** Records the frame that is sent next. */
+  /** Assigns the next sequence number to an outgoing frame, and keeps the frame until it is
+   * acknowledged. */
   void sent(Bytes frame, long now) {
     unacknowledged.addLast(new Unacknowledged(nextSequence++, frame));
     unacknowledgedBytes += frame.length();

@@ -7,11 +7,11 @@ import io.cairn.spi.consensus.SnapshotSink;
 /**
  * A snapshot that has arrived completely and was checked.
  *
- * @param transfer the ID of its transfer
- * @param from its sender
+ * @param transfer the ID of the transfer
+ * @param from the sender's member ID
  * @param incarnation the incarnation of the sender's directory
  * @param term the term in which the sender is the leader
- * @param point the log position of its state
+ * @param point the log position at which the snapshot was taken
  * @param sink installs the snapshot
  */
 public record ReceivedSnapshot(

@@ -10,7 +10,7 @@ import io.cairn.spi.store.Bytes;
 
 /** Sends messages to other members, with this member as the sender. */
 record SnapshotMessenger(long self, long incarnation, PeerNetwork network) {
-  /** Sends a message that is never repeated. */
+  /** Sends a message that will not be retransmitted. */
   void send(long to, SnapshotMessage message) {
     send(to, encode(to, message));
   }

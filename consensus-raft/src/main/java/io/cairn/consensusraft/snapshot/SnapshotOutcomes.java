@@ -5,12 +5,13 @@ import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.environment.ThreadSafe;
 
-/** Receives the outcome of transfers. Called on the transfer lane; must not block. */
+/** Receives the outcomes of snapshot transfers. The methods are called on the transfer lane and
+ * must not block. */
 @ThreadSafe
 public interface SnapshotOutcomes {
   /**
-   * Reports that {@code member} has installed a snapshot at {@code index}, which is 0 if the
-   * transfer failed.
+   * Reports that {@code member} has installed the snapshot at {@code index}. An index of 0 means
+   * that the transfer failed.
    */
   void sent(long member, long index);
 

@@ -48,8 +48,8 @@ final class SnapshotReceiver {
   void onBegin(Frame frame, SnapshotMessage.Begin begin) {
     IncomingTransfer current = incomingTransfer;
     if (current != null && current.transfer == begin.transfer()) {
-      // The sender has resent this part, because the acknowledgement was lost or is still in
-      // flight.
+      // The sender has resent the Begin message, because the acknowledgement was lost or is still
+      // in flight.
       snapshotMessenger.send(
           frame.from(), new SnapshotMessage.Ready(begin.transfer(), current.resumeFrom));
       return;
@@ -131,7 +131,7 @@ final class SnapshotReceiver {
   }
 
   /**
-   * Called when the raft lane has decided on the received snapshot.
+   * Called when the raft lane has accepted or rejected the received snapshot.
    *
    * @param reached whether this member's state is at least as new as the snapshot
    */
@@ -196,7 +196,7 @@ final class SnapshotReceiver {
   /**
    * Aborts the transfer if the sender has timed out.
    *
-   * @return whether a transfer remains to be checked
+   * @return whether a transfer is still in progress and needs further timeout checks
    */
   boolean check(long now) {
     IncomingTransfer current = incomingTransfer;

@@ -42,7 +42,8 @@ final class SnapshotSender {
   private static final long TIMEOUT_NANOS = 20 * SECOND;
 
   /**
-   * How long a connected receiver may work on a part. Meanwhile the source may hold a view of the
+   * The timeout for a connected receiver to process one snapshot part. During that time the sender
+   * may hold a view of the
    * engine, and the engine cannot free space until the view is closed. A receiver whose disk hangs
    * must not fill the disk of the leader.
    */
@@ -66,7 +67,7 @@ final class SnapshotSender {
   /**
    * Creates an idle sender.
    *
-   * @param bytesPerSecondMax 0 for no limit
+   * @param bytesPerSecondMax the maximum send rate, or 0 for no limit
    */
   SnapshotSender(
       SnapshotMessenger snapshotMessenger,
@@ -87,7 +88,7 @@ final class SnapshotSender {
     this.transferThrottle = new TransferThrottle(bytesPerSecondMax, time.nanos());
   }
 
-  /** Begins to send to a member, as the leader of {@code term}. */
+  /** Starts sending a snapshot to {@code member}. This member is the leader in {@code term}. */
   void begin(long member, long term) {
     OutgoingTransfer earlier = transfers.get(member);
     if (earlier != null && earlier.term == term) {
@@ -145,7 +146,8 @@ final class SnapshotSender {
     }
   }
 
-  /** Produces one part, and lets other tasks of the lane run before the next part. */
+  /** Produces one snapshot part, and then yields to the lane's other tasks before producing the
+   * next part. */
   private void pump(OutgoingTransfer outgoingTransfer) {
     if (outgoingTransfer.pumping
         || outgoingTransfer.ended
@@ -194,7 +196,8 @@ final class SnapshotSender {
     }
     long now = time.nanos();
     if (!source.fallsBehind()) {
-      // An unthrottled transfer must not lengthen the pauses of another transfer.
+      // Count only throttled transfers, so that an unthrottled transfer does not slow the others
+      // down.
       transferThrottle.sent(frame.length(), begun);
     }
     outgoingTransfer.sent(frame, now);
@@ -217,7 +220,7 @@ final class SnapshotSender {
         : null;
   }
 
-  /** Ends all transfers. */
+  /** Aborts all outgoing transfers. */
   void endAll(String why) {
     for (OutgoingTransfer outgoingTransfer : transfers.values().toArray(new OutgoingTransfer[0])) {
       end(outgoingTransfer, why, 0);
@@ -266,7 +269,7 @@ final class SnapshotSender {
   /**
    * Sends unacknowledged parts again, and abandons receivers that do not respond.
    *
-   * @return whether a transfer remains to be checked
+   * @return whether any transfer is still in progress and needs further timeout checks
    */
   boolean check(long now) {
     for (Iterator<OutgoingTransfer> i = transfers.values().iterator(); i.hasNext(); ) {

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Both ends of snapshot transfers (C13). Public methods may be called from any thread and return at
+ * Sends and receives snapshots (C13). Public methods may be called from any thread and return at
  * once; the work happens on one lane.
  *
  * <p>{@link SnapshotSender} sends and {@link SnapshotReceiver} receives. This class passes messages
@@ -45,7 +45,7 @@ public final class SnapshotTransfers {
   private final SnapshotOutcomes outcomes;
   private final SnapshotMessenger snapshotMessenger;
 
-  // All fields below belong to the lane.
+  // The fields below are accessed only on the transfer lane.
   private final SnapshotSender sender;
   private final SnapshotReceiver receiver;
   private boolean checking;
@@ -56,7 +56,7 @@ public final class SnapshotTransfers {
   private final AtomicLong waitingBytes = new AtomicLong();
 
   /**
-   * The member that exchanges snapshots.
+   * The identity and the rate limit of the local member.
    *
    * @param bytesPerSecondMax the maximum rate of outgoing snapshots, 0 for no limit
    */
@@ -91,7 +91,7 @@ public final class SnapshotTransfers {
     this.receiver = new SnapshotReceiver(snapshotMessenger, sinks, outcomes, surroundings);
   }
 
-  /** Sends a snapshot to a member, as the leader of {@code term}. */
+  /** Sends a snapshot to {@code member}. This member is the leader in {@code term}. */
   public void send(long member, long term) {
     lane.execute(() -> {
       if (!closed) {
@@ -125,7 +125,7 @@ public final class SnapshotTransfers {
   /**
    * Called when a received snapshot is not needed.
    *
-   * @param reached whether this member has reached the snapshot's position by itself
+   * @param reached whether this member has reached the snapshot's position without the snapshot
    */
   public void ignored(ReceivedSnapshot receivedSnapshot, boolean reached) {
     lane.execute(() -> {
@@ -147,7 +147,8 @@ public final class SnapshotTransfers {
   }
 
   /**
-   * Aborts all transfers. {@code then} runs on the lane, after the last call to the state machine.
+   * Aborts all transfers. The callback {@code then} runs on the lane, after the last call to the
+   * state machine.
    */
   public void close(Runnable then) {
     if (!lane.isCreated()) {
@@ -204,7 +205,7 @@ public final class SnapshotTransfers {
     }
   }
 
-  /** Checks transfers periodically while there are any. */
+  /** Schedules periodic timeout checks for as long as any transfer is in progress. */
   private void keepChecking() {
     if (!checking) {
       checking = true;

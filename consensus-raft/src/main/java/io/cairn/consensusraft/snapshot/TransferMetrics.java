@@ -15,17 +15,17 @@ public final class TransferMetrics implements MetricSource {
   private final Direction outgoing = new Direction("send", "To");
   private final Direction incoming = new Direction("receive", "From");
 
-  /** The snapshots that this member sends. */
+  /** Returns the metrics for the snapshots that this member sends. */
   Direction outgoing() {
     return outgoing;
   }
 
-  /** The snapshots that this member receives. */
+  /** Returns the metrics for the snapshots that this member receives. */
   Direction incoming() {
     return incoming;
   }
 
-  /** The metrics of snapshots in one direction, by peer. */
+  /** Per-peer metrics for either sent or received snapshots. */
   static final class Direction {
     private final String verb;
     private final String label;

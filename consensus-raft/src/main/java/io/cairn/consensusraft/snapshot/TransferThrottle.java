@@ -4,8 +4,8 @@ package io.cairn.consensusraft.snapshot;
 import io.cairn.spi.environment.OnLane;
 
 /**
- * Limits the rate of all outgoing snapshots together. The time that it takes to produce a part is
- * deducted from the pause after that part.
+ * Limits the combined rate of all outgoing snapshots by pausing after each snapshot part. The time
+ * spent producing a part is deducted from the pause.
  */
 @OnLane("snapshot")
 final class TransferThrottle {
@@ -18,21 +18,23 @@ final class TransferThrottle {
   private long nextNanos;
 
   /**
-   * A throttle.
+   * Creates a throttle.
    *
-   * @param bytesPerSecondMax 0 for no limit
+   * @param bytesPerSecondMax the maximum send rate, or 0 for no limit
    */
   TransferThrottle(long bytesPerSecondMax, long now) {
     this.bytesPerSecondMax = bytesPerSecondMax;
     this.nextNanos = now;
   }
 
-  /** The time until the next part may be sent; 0 or less if it may be sent at once. */
+  /** Returns the time until the next snapshot part may be sent, or a value of 0 or less if no wait
+   * is needed. */
   long waitNanos(long now) {
     return nextNanos - now;
   }
 
-  /** Accounts for a part of {@code bytes} whose production began at {@code begun}. */
+  /** Counts a snapshot part of size {@code bytes} against the rate limit. {@code begun} is the time
+   * at which the sender began to produce the part. */
   void sent(long bytes, long begun) {
     if (bytesPerSecondMax > 0) {
       long share = (long) (bytes * SECOND / bytesPerSecondMax);

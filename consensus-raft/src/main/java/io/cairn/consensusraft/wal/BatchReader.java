@@ -5,7 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads batches from the content of a segment, or from a part of it that begins at a known offset.
+ * Reads batches from a buffer that holds either a whole segment or a byte range at a known offset
+ * in the segment.
  */
 final class BatchReader {
   /** Receives the frames of a batch. */
@@ -26,7 +27,7 @@ final class BatchReader {
   private final long base;
 
   /**
-   * A reader of {@code content}, little endian.
+   * Creates a reader for {@code content}, which is little endian.
    *
    * @param base the offset in the segment at which the content begins
    */
@@ -37,7 +38,7 @@ final class BatchReader {
     this.base = base;
   }
 
-  /** Whether a valid batch header is at {@code at} within the content. */
+  /** Whether a valid batch header starts at buffer offset {@code at}. */
   boolean isHeader(int at) {
     if (at + WalFormat.BATCH_HEADER_BYTES > content.limit()
         || content.getInt(at + WalFormat.BATCH_MAGIC_AT) != WalFormat.BATCH_MAGIC) {
@@ -55,7 +56,8 @@ final class BatchReader {
     return content.getLong(at + WalFormat.BATCH_COMMIT);
   }
 
-  /** The log position that was durable when the batch at {@code at} was written. */
+  /** Returns the position up to which the log was durable when the batch at offset {@code at} was
+   * written. */
   Position durable(int at) {
     return new Position(
         content.getLong(at + WalFormat.BATCH_DURABLE_SEQUENCE),
@@ -63,14 +65,15 @@ final class BatchReader {
   }
 
   /**
-   * Returns the end of the batch whose header is at {@code at}, if the content includes its whole
-   * body.
+   * Returns the end offset of the batch that starts at offset {@code at}. The result is usable only
+   * if the buffer contains the whole batch.
    */
   int end(int at) {
     return at + WalFormat.BATCH_HEADER_BYTES + content.getInt(at + WalFormat.BATCH_BODY);
   }
 
-  /** Whether all frames of the batch at {@code at} are intact. The batch's header must be valid. */
+  /** Whether all frames of the batch at offset {@code at} are intact. The batch's header must be
+   * valid. */
   boolean isWhole(int at) {
     int end = end(at);
     if (end < at || end > content.limit()) {
@@ -93,7 +96,7 @@ final class BatchReader {
     return frameAt == end;
   }
 
-  /** The last checksum of the intact batch at {@code at}. */
+  /** Returns the last checksum in the batch at offset {@code at}. The batch must be intact. */
   int lastChecksum(int at) {
     int frames = content.getInt(at + WalFormat.BATCH_FRAMES);
     int frameAt = at + WalFormat.BATCH_HEADER_BYTES;
@@ -105,7 +108,8 @@ final class BatchReader {
     return content.getInt(checksumAt);
   }
 
-  /** Passes the frames of the intact batch at {@code at} to {@code target}, in order. */
+  /** Passes each frame to {@code target}, in order. The batch starts at offset {@code at} and must
+   * be intact. */
   void read(int at, Frames target) {
     int frames = content.getInt(at + WalFormat.BATCH_FRAMES);
     int frameAt = at + WalFormat.BATCH_HEADER_BYTES;
@@ -129,7 +133,8 @@ final class BatchReader {
     crc.update(view.limit(at + WalFormat.BATCH_HEADER_BYTES).position(at + 4));
   }
 
-  /** The length of the frame at {@code at} with header and padding, or -1 if it is invalid. */
+  /** Returns the length of the frame at offset {@code at}, including its header and padding, or -1
+   * if the frame is invalid. */
   private int frameLength(int at, int end) {
     if (at + WalFormat.FRAME_HEADER_BYTES > end) {
       return -1;

@@ -27,7 +27,7 @@ final class BatchWriter {
     return buffer.position();
   }
 
-  /** Begins a batch at the start of the buffer, after {@code header} if there is one. */
+  /** Clears the buffer, writes the segment header, and begins a batch after that header. */
   void begin(SegmentHeader header) {
     buffer.clear();
     header.write(buffer);
@@ -62,7 +62,7 @@ final class BatchWriter {
     buffer.putInt(at + WalFormat.FRAME_LENGTH, length);
     buffer.putLong(at + WalFormat.FRAME_TERM, term);
     buffer.putLong(at + WalFormat.FRAME_INDEX, index);
-    // The upper half is reserved for the ID of the payload's encryption key, and is zero.
+    // The upper 32 bits are zero. They are reserved for the ID of the payload's encryption key.
     buffer.putLong(at + WalFormat.FRAME_KIND, kind | (format & 0xffL) << 8 | (flags & 0xffL) << 16);
     // Zero the last word first, so that its unused bytes are zero after the payload is copied.
     if ((length & 7) != 0) {
@@ -74,9 +74,10 @@ final class BatchWriter {
   }
 
   /**
-   * Completes the batch and makes the buffer ready to be written at {@code offset}.
+   * Completes the batch and makes the buffer ready to be written.
    *
-   * @param batchOffset the file offset of the batch itself, after a segment header
+   * @param batchOffset the file offset at which the batch starts; any segment header in the buffer
+   * precedes this offset
    * @return the last checksum, which becomes the chain field of the next batch
    */
   int finish(long salt, long batchOffset, Position durable, long commit, int chain) {
@@ -107,7 +108,7 @@ final class BatchWriter {
     return checksum;
   }
 
-  /** The bytes to write, once finished. */
+  /** Returns the bytes to write. Call {@link #finish} first. */
   ByteBuffer buffer() {
     return buffer;
   }

@@ -32,7 +32,8 @@ final class FoundSegments implements AutoCloseable {
   }
 
   /**
-   * Searches the directory. Call this method only once. If it throws, the caller must close the
+   * Finds and opens the segments in the log's directory. Call this method only once. If it throws,
+   * the caller must close the
    * open segments.
    */
   void search() throws IOException {
@@ -91,8 +92,8 @@ final class FoundSegments implements AutoCloseable {
 
   /**
    * Finds missing segments. Segments before a missing segment are leftovers: a crash interrupted
-   * their recycling after the missing segment had been recycled. The remaining records decide
-   * whether the missing segments had been compacted away.
+   * their recycling after the missing segment had been recycled. The remaining records show whether
+   * the missing segments had been compacted away.
    *
    * <p>Segments are prepared in order, and each is durable before the next is prepared. The log
    * never recycles the segment that it writes to. So if a segment is missing before a prepared
@@ -133,17 +134,17 @@ final class FoundSegments implements AutoCloseable {
     }
   }
 
-  /** The headers of the segments in use, by sequence. */
+  /** Returns the headers of the segments in use, keyed by sequence number. */
   NavigableMap<Long, SegmentHeader> used() {
     return used;
   }
 
-  /** The prepared segments. */
+  /** Returns the preallocated segments that have not been used yet. */
   Collection<Segment> ready() {
     return segments.tailMap(used.isEmpty() ? 0 : used.lastKey(), false).values();
   }
 
-  /** The segment of that sequence. */
+  /** Returns the segment with the given sequence number, which must exist. */
   Segment require(long sequence) {
     Segment segment = segments.get(sequence);
     if (segment == null) {
@@ -157,12 +158,12 @@ final class FoundSegments implements AutoCloseable {
     return missing;
   }
 
-  /** The highest sequence of all segments, 0 if there are none. */
+  /** Returns the highest segment sequence number, or 0 if there are no segments. */
   long highestSequence() {
     return segments.isEmpty() ? 0 : segments.lastKey();
   }
 
-  /** Removes segments before a gap, which are no longer needed. */
+  /** Removes the obsolete segments that precede a gap in the sequence numbers. */
   void removeLeftOver() throws IOException {
     for (Segment segment : leftOver) {
       segment.file().close();

@@ -16,7 +16,7 @@ public final class PendingSync {
     this.end = end;
   }
 
-  /** Makes everything durable that was written before this object was created. */
+  /** Syncs all data that was written before this object was created. */
   public void run() throws IOException {
     file.sync();
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.wal;
 
-/** A place in the log: a segment and an offset in it. */
+/** A position in the log, given as a segment's sequence number and an offset in that segment. */
 record Position(long sequence, long offset) implements Comparable<Position> {
   static final Position NOWHERE = new Position(0, 0);
 

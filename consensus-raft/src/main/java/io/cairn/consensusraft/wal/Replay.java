@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Accumulates the state from the records of a log, read in order. */
+/** Rebuilds the log's state by reading its records in order. */
 final class Replay {
   private final long after;
   private final long contentBytesMax;
@@ -30,7 +30,7 @@ final class Replay {
   private @Nullable Configuration configuration;
 
   /**
-   * Creates an empty replay, which collects the entries after {@code after}.
+   * Creates a replay that collects the entries with an index greater than {@code after}.
    *
    * @param contentBytesMax commands beyond this many bytes are collected without their content, so
    *     that they do not fill a small heap
@@ -40,12 +40,13 @@ final class Replay {
     this.contentBytesMax = contentBytesMax;
   }
 
-  /** Sets the last log index that precedes the first segment to be read. */
+  /** Sets the index of the entry just before the first segment that will be read. */
   void beginAfter(long index) {
     lastIndex = index;
   }
 
-  /** Adds the intact batch at {@code at}, whose place in the log is {@code position}. */
+  /** Replays the intact batch at buffer offset {@code at}. {@code position} is the batch's position
+   * in the log. */
   void take(BatchReader reader, int at, Position position) {
     commit = Math.max(commit, reader.commit(at));
     reader.read(
@@ -84,8 +85,8 @@ final class Replay {
         runs.clear();
         entries.clear();
         contentBytes = 0;
-        // The snapshot's configuration has the committed bindings. All other bindings were never
-        // committed.
+        // Discard the bindings collected so far. Those that were committed are in the snapshot's
+        // configuration.
         bindings.clear();
       }
       case WalFormat.SEAL -> {} // The batch header holds the durable position.
@@ -125,7 +126,7 @@ final class Replay {
     }
   }
 
-  /** The positions of the entries. */
+  /** Returns the index that locates entries in the segment files. */
   RunIndex runs() {
     return runs;
   }
@@ -140,7 +141,7 @@ final class Replay {
     return runs.first(lastIndex + 1) <= cutIndex + 1;
   }
 
-  /** The accumulated state; {@code fresh} if the log has never been written to. */
+  /** Returns the recovered state. {@code fresh} is true if the log has never been written to. */
   RecoveredLog result(boolean fresh, long tornBytes) {
     return new RecoveredLog(
         fresh,

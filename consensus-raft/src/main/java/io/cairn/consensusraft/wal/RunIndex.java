@@ -9,15 +9,17 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * A coarse index of the log: the entries are divided into consecutive runs, and each run begins at
- * a batch in a segment. Reading an entry scans from the beginning of its run.
+ * A sparse index that locates entries in the segment files. It divides the log into runs of
+ * consecutive entries and stores the position of each run's first batch. To find an entry, a reader
+ * scans from the start of the entry's run.
  */
 final class RunIndex {
-  // This size is a compromise. One run per batch would create too many runs under a single busy
-  // client, and one run per segment would make reading back slow.
+  // The target size of an indexed run of entries. Indexing every batch would make the index too
+  // large under a single busy client. Indexing only whole segments would make reads slow.
   private static final int RUN_BYTES = 128 << 10;
 
-  /** Entries first..last, beginning in the batch at {@code position}. */
+  /** The consecutive entries from index {@code first} to index {@code last}. The first entry is in
+   * the batch at {@code position}. */
   static final class Run {
     final Position position;
     final long first;
@@ -59,8 +61,8 @@ final class RunIndex {
     }
     Run last = runs.peekLast();
     if (last != null && last.last >= index) {
-      // The entries from this index on have been replaced, so the remaining batches of this run are
-      // invalid.
+      // Truncate and close this run of entries, because the entries from this index on have been
+      // replaced.
       last.last = index - 1;
       last.closed = true;
     }
@@ -80,7 +82,7 @@ final class RunIndex {
     return runs.isEmpty() ? none : runs.getLast().last;
   }
 
-  /** The run that holds {@code index}, and all later runs. */
+  /** Returns the run of entries that contains {@code index}, followed by all later runs. */
   List<Run> from(long index) {
     List<Run> result = new ArrayList<>();
     for (Run run : runs) {
@@ -92,8 +94,8 @@ final class RunIndex {
   }
 
   /**
-   * The first index in the segments from {@code sequence} on; the last index plus 1 if they have no
-   * entries.
+   * Returns the index of the first entry in segment {@code sequence} or a later segment. If there
+   * is no such entry, the result is the last index plus 1.
    */
   long firstFrom(long sequence) {
     for (Run run : runs) {

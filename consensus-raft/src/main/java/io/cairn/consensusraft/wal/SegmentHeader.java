@@ -8,7 +8,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of a segment in use, written twice.
+ * The header of a segment in use. Each segment stores two copies of its header.
  *
  * @param previousEnd where the log ended in the previous segment when this segment was started
  * @param chain the last checksum of the previous segment
@@ -62,7 +62,8 @@ record SegmentHeader(
     ByteBuffer in = ByteBuffer.allocate(WalFormat.FIRST_BATCH).order(ByteOrder.LITTLE_ENDIAN);
     segment.read(0, in);
     in.flip();
-    // Read the second copy first, because only that copy can be marked as continued.
+    // Read the second copy first, because only that copy records whether the log continues in the
+    // next segment.
     for (int at = WalFormat.HEADER_BYTES; at >= 0; at -= WalFormat.HEADER_BYTES) {
       if (in.getLong(at + 4) != WalFormat.SEGMENT_MAGIC || in.getInt(at) != checksum(in, at)) {
         continue;

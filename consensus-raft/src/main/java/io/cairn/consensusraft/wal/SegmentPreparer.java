@@ -34,8 +34,8 @@ final class SegmentPreparer {
   private static final String SPARE_PREFIX = "spare-";
 
   /**
-   * How much of a new file is written between syncs. The file system makes a sync of the log wait
-   * for the dirty data of other files too.
+   * The number of bytes written to a new file between two syncs. The amount is limited because the
+   * file system makes a log sync wait for the dirty data of other files too.
    */
   private static final int CHUNK_BYTES = 1 << 20;
 
@@ -51,8 +51,8 @@ final class SegmentPreparer {
   private final Lane background;
   private final EventLog log;
 
-  // The prepared segments in sequence order, at most readyMin. Filled under the lock {@code
-  // making}, and emptied by the log.
+  // The prepared segments, in sequence order. There are at most {@code readyMin} of them. Segments
+  // are added under the lock {@code making} and removed by the log.
   private final ConcurrentLinkedQueue<Segment> ready = new ConcurrentLinkedQueue<>();
   // Ensures that at most one refill is queued. The thread that schedules a refill sets the flag,
   // and the refill clears the flag when it begins.
@@ -81,7 +81,8 @@ final class SegmentPreparer {
     return name.equals(PREPARING) || name.startsWith(SPARE_PREFIX);
   }
 
-  /** Takes over the unused segments, in order, and the recyclable files that recovery has found. */
+  /** Takes ownership of the unused segments and the recyclable files that recovery has found.
+   * {@code unused} must be in sequence order. */
   void adopt(long next, List<Segment> unused) throws IOException {
     synchronized (making) {
       nextSequence = next;
@@ -108,7 +109,7 @@ final class SegmentPreparer {
     refillLater();
   }
 
-  /** The next segment, which the caller owns. */
+  /** Returns the next prepared segment. The caller takes ownership of it. */
   Segment take() throws IOException {
     Segment segment = ready.poll();
     if (segment == null) {
@@ -124,12 +125,12 @@ final class SegmentPreparer {
     return segment;
   }
 
-  /** How often the log had to wait for a new segment. */
+  /** Returns the number of times that the log had to wait for a new segment. */
   long stalls() {
     return stalls.get();
   }
 
-  /** Recycles obsolete segments. Neither the log nor any reader may still use them. */
+  /** Recycles obsolete segments. The log and all readers must have stopped using them. */
   void recycle(List<Segment> obsolete) {
     background.execute(() -> {
       try {
@@ -226,12 +227,14 @@ final class SegmentPreparer {
     return new Segment(sequence, path, file, WalFormat.salt(identity, sequence));
   }
 
-  /** A spare file with its header erased, or null. */
+  /** Erases the header of a spare file and returns the file's path. Returns null if no spare file
+   * is available. */
   private @Nullable String recycled() throws IOException {
     for (String spare = spares.poll(); spare != null; spare = spares.poll()) {
       try (DiskFile file = disk.open(spare)) {
         if (file.size() == options.segmentBytes()) {
-          // Old batches may remain: their checksums are salted with another sequence number.
+          // Only the headers need erasing. Old batches will fail their checksums, which were salted
+          // with a different sequence number.
           zero(file, WalFormat.FIRST_BATCH);
           return spare;
         }

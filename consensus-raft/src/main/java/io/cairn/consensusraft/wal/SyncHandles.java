@@ -20,10 +20,11 @@ import org.jspecify.annotations.Nullable;
 final class SyncHandles implements AutoCloseable {
   private final Disk disk;
 
-  /** The handle that each slot used last. A sync on that handle may still be in flight. */
+  /** The file handle that each sync slot used last. A sync on that handle may still be in flight.
+   */
   private final @Nullable DiskFile[] used = new DiskFile[Wal.SYNCS_MAX];
 
-  /** The handles of the current segment that are still unused, by slot. */
+  /** The current segment's file handles that have not been used yet, indexed by sync slot. */
   private final @Nullable DiskFile[] fresh = new DiskFile[Wal.SYNCS_MAX];
 
   private long sequence = -1;

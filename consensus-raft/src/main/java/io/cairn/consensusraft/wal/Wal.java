@@ -22,13 +22,15 @@ import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The open log.
+ * An open write-ahead log.
  *
- * <p>{@link #append} buffers, and {@link #sync} flushes the buffer with one write and one sync.
+ * <p>{@link #append} adds records to a buffer, and {@link #sync} flushes the buffer with one write
+ * and one sync.
  * Everything before a completed sync survives a power failure. Any suffix of the later writes may
  * be lost.
  *
- * <p><b>Threads.</b> One thread at a time, the log lane. <b>Failure.</b> An {@link IOException} is
+ * <p><b>Threads.</b> Only one thread, the log lane, uses the log at a time. <b>Failure.</b> An
+ * {@link IOException} is
  * fatal: the content of the disk is unknown, and the process must exit.
  */
 @OnLane("log")
@@ -39,7 +41,8 @@ public final class Wal implements AutoCloseable {
   private static final int PAGE_BYTES = 4096;
   private static final byte[] PADDING = new byte[PAGE_BYTES];
 
-  // The size of the write buffer. A larger persist takes several writes, followed by one sync.
+  // The size of the write buffer. Data that exceeds the buffer takes several writes, followed by
+  // one sync.
   private static final int BUFFER_BYTES = 4 << 20;
   private static final int INITIAL_BUFFER_BYTES = 256 << 10;
 
@@ -51,7 +54,7 @@ public final class Wal implements AutoCloseable {
   private final RunIndex runs;
   private RecoveredLog recovered;
 
-  /** The segments in use, ascending. The last one is written to. */
+  /** The segments in use, oldest first. New records go to the last segment. */
   private final Deque<Segment> segments = new ArrayDeque<>();
 
   /**
@@ -60,10 +63,10 @@ public final class Wal implements AutoCloseable {
    */
   private final List<Segment> obsolete = new ArrayList<>();
 
-  /** Where the next write goes in the current segment; buffered bytes are not counted. */
+  /** The offset of the next write in the current segment. Buffered bytes are not counted. */
   private long offset;
 
-  /** Where the open batch will begin in the current segment. */
+  /** The offset in the current segment at which the buffered batch will be written. */
   private long batchOffset;
 
   private final LongAdder writtenBytes = new LongAdder();
@@ -75,7 +78,7 @@ public final class Wal implements AutoCloseable {
   private Position durable;
   private HardState hardState;
 
-  /** The commit index that the open batch will carry. */
+  /** The commit index that will be stored in the header of the buffered batch. */
   private long commit;
 
   private long cutIndex;
@@ -107,7 +110,8 @@ public final class Wal implements AutoCloseable {
     this.configuration = recorded == null ? Configuration.EMPTY : recorded;
   }
 
-  /** Opens the log, and recovers the content of all entries after {@code after}. */
+  /** Opens the log, and loads the content of all entries with an index greater than {@code after}.
+   */
   public static Wal open(
       Disk disk,
       WalOptions options,
@@ -162,8 +166,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Reads the last index that was compacted away, without opening the log for use; 0 if there is
-   * none.
+   * Returns the index of the last compacted entry, or 0 if there is none. The log is not opened for
+   * use.
    *
    * @throws WalDamagedException if data that had been durable is missing
    */
@@ -178,7 +182,7 @@ public final class Wal implements AutoCloseable {
     return disk.list(directory).stream().anyMatch(name -> name.endsWith(WalFormat.SUFFIX));
   }
 
-  /** Whether a file of that name in the log's directory belongs to the log. */
+  /** Whether {@code name} is the name of a file that the log manages in its directory. */
   public static boolean owns(String name) {
     return name.endsWith(WalFormat.SUFFIX) || SegmentPreparer.owns(name);
   }
@@ -189,7 +193,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Releases the entries of {@link #recovered}, once the caller has them. After a crash the entries
+   * Releases the {@linkplain #recovered recovered} entries. Call this method after reading them.
+   * After a crash the entries
    * can take tens of megabytes, and this object lives as long as the member.
    */
   public void releaseRecovered() {
@@ -201,7 +206,7 @@ public final class Wal implements AutoCloseable {
     SnapshotPoint snapshot = persist.snapshot();
     HardState state = persist.hardState();
     boolean stateChanged = state.term() != hardState.term() || state.vote() != hardState.vote();
-    // A persist with nothing else to write serves only to record the commit index.
+    // A request without a snapshot or entries is used to record the commit index.
     boolean recordsCommit = snapshot == null && persist.entries().isEmpty();
     InvariantViolation.check(
         persist.truncateFrom() == 0 || !persist.entries().isEmpty(),
@@ -211,9 +216,9 @@ public final class Wal implements AutoCloseable {
       addState();
     }
     if (snapshot != null || replaces(persist.entries())) {
-      // The open batch keeps the old commit index, because the new index may cover entries that are
-      // written next. If a crash left this batch as the last one, the entries that are about to be
-      // replaced would be applied, although they were never committed.
+      // Write the buffered batch with the old commit index, because the new index may cover entries
+      // that are not written yet. Otherwise, after a crash right after this batch, recovery would
+      // apply uncommitted entries that were about to be replaced.
       write();
     }
     commit = state.commit();
@@ -340,7 +345,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Returns the last index before the newest segments that hold about {@code bytes} bytes in total.
+   * Returns the index up to which the log must be compacted so that about {@code bytes} bytes of
+   * segments remain.
    */
   public long endBefore(long bytes) {
     if (segments.isEmpty()) {
@@ -354,12 +360,13 @@ public final class Wal implements AutoCloseable {
     return cutIndex;
   }
 
-  /** The last entry of the log, or {@link #cutIndex} if the log is empty. */
+  /** Returns the index of the last entry, or {@link #cutIndex} if the log is empty. */
   public long lastIndex() {
     return runs.last(cutIndex);
   }
 
-  /** The term of an entry in the log, or of the last entry that was compacted away. */
+  /** Returns the term of the entry at {@code index}. That entry must be in the log or be the last
+   * compacted entry. */
   public long termAt(long index) throws IOException {
     if (index == cutIndex) {
       return cutTerm;
@@ -368,8 +375,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Reads the entries from {@code from} on until their size exceeds {@code bytesMax}. It returns at
-   * least one entry.
+   * Reads entries, starting at index {@code from}, until their total size exceeds {@code bytesMax}.
+   * At least one entry is returned.
    *
    * @throws IllegalArgumentException if the log does not hold {@code from}
    */
@@ -387,7 +394,7 @@ public final class Wal implements AutoCloseable {
     return writtenBytes.sum();
   }
 
-  /** How often a write had to wait for a new segment. */
+  /** Returns the number of times that a write had to wait for a new segment. */
   public long stalls() {
     return preparer.stalls();
   }
@@ -467,7 +474,7 @@ public final class Wal implements AutoCloseable {
       batchOffset = offset;
       writer.begin();
       if (offset == WalFormat.FIRST_BATCH) {
-        // The segment was taken into use, but its first batch was torn.
+        // Write the segment's initial records again, because its first batch was torn.
         addBase();
         addState();
       }
@@ -479,8 +486,8 @@ public final class Wal implements AutoCloseable {
     Position end = Position.NOWHERE;
     if (previous != null) {
       end = new Position(previous.sequence(), offset);
-      // Without this mark in the previous segment, a log that has lost its newest files would
-      // appear complete.
+      // Record in the previous segment that the log continues. Otherwise a log that has lost its
+      // newest files would appear complete.
       SegmentHeader.markContinued(previous);
       // A segment may be used only if all earlier segments are durable; otherwise a crash could
       // leave a gap.
@@ -501,7 +508,8 @@ public final class Wal implements AutoCloseable {
     return segments.getLast();
   }
 
-  /** The first segment to keep when entries up to {@code index} may be removed. */
+  /** Returns the sequence number of the oldest segment that must be kept if the log is compacted up
+   * to {@code index}. */
   private long keptFrom(long index) {
     long keep = current().sequence();
     for (RunIndex.Run run : runs.from(index + 1)) {

@@ -4,13 +4,15 @@ package io.cairn.consensusraft.wal;
 import java.io.IOException;
 
 /**
- * The log has lost data that was durable. Opening the log would break guarantees made to clients
+ * Thrown if the log has lost data that was durable. Opening the log would break guarantees made to
+ * clients
  * and other members.
  */
 public final class WalDamagedException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Reports what was found at an offset of a file in the log's directory. */
+  /** Creates an exception for damage at {@code offset} in {@code file}. {@code found} describes the
+   * damage. */
   public WalDamagedException(String file, long offset, String found) {
     super(
         "the log is damaged in '"

@@ -48,8 +48,8 @@ final class WalFormat {
   static final int SNAPSHOT = 18;
 
   /**
-   * The kind of frame that has no meaningful content. It marks the log as durable (a seal), or pads
-   * a batch.
+   * The frame kind whose content is ignored. Such a frame either marks the log as durable (a seal)
+   * or pads a batch.
    */
   static final int SEAL = 19;
 
@@ -69,7 +69,7 @@ final class WalFormat {
     return FRAME_HEADER_BYTES + ((payloadLength + 7) & ~7);
   }
 
-  /** Makes the checksums of a segment differ from those of any other segment. */
+  /** Computes the salt that makes a segment's checksums differ from those of any other segment. */
   static long salt(WalIdentity identity, long sequence) {
     long salt = 0x9e3779b97f4a7c15L;
     for (long part :

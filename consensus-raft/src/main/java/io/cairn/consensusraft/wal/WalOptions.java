@@ -2,7 +2,7 @@
 package io.cairn.consensusraft.wal;
 
 /**
- * The files of a log.
+ * The location and size of a log's segment files.
  *
  * @param directory the directory of the segments, relative to the disk
  * @param segmentBytes the size of a segment, a multiple of 4096
@@ -10,7 +10,7 @@ package io.cairn.consensusraft.wal;
  */
 public record WalOptions(String directory, int segmentBytes, int readyMin) {
 
-  /** Refuses sizes that cannot work. */
+  /** Validates the sizes. */
   public WalOptions {
     if (segmentBytes < 8192 || segmentBytes % 4096 != 0) {
       throw new IllegalArgumentException(
@@ -26,7 +26,7 @@ public record WalOptions(String directory, int segmentBytes, int readyMin) {
     return new WalOptions(directory, 16 << 20, 2);
   }
 
-  /** The largest payload of an entry that fits into a segment along with its headers. */
+  /** Returns the maximum payload size for which an entry and its headers fit into one segment. */
   public int payloadBytesMax() {
     return segmentBytes - segmentBytes / 8 - WalFormat.FIRST_BATCH;
   }

@@ -29,8 +29,8 @@ final class WalReader {
   }
 
   /**
-   * Reads the entries of {@code runs} from {@code from} on, until the byte limit is exceeded. It
-   * returns at least one entry.
+   * Reads entries from {@code runs}, starting at index {@code from}, until their total size exceeds
+   * {@code bytesMax}. At least one entry is returned.
    */
   List<Entry> read(List<RunIndex.Run> runs, long from, long bytesMax) throws IOException {
     EntryCollector collector = new EntryCollector(from, bytesMax);
@@ -59,7 +59,8 @@ final class WalReader {
     }
   }
 
-  /** Reads the valid batches of one piece, and returns the offset of the first unread batch. */
+  /** Reads up to {@link #PIECE_BYTES} bytes and collects the valid batches in them. Returns the
+   * offset of the first unread batch. */
   private static long readBatches(Segment segment, long at, EntryCollector collector)
       throws IOException {
     int length = (int) Math.min(Scale.bytes(PIECE_BYTES), segment.file().size() - at);
@@ -76,7 +77,8 @@ final class WalReader {
     return at + next;
   }
 
-  /** Reads a batch that is larger than a piece, or reports that the batch is damaged. */
+  /** Reads a batch that is larger than {@link #PIECE_BYTES}, or reports that the batch is damaged.
+   */
   private static long readBatch(Segment segment, long at, EntryCollector collector)
       throws IOException {
     ByteBuffer header = read(segment, at, WalFormat.BATCH_HEADER_BYTES);
@@ -98,7 +100,7 @@ final class WalReader {
     return target.flip();
   }
 
-  /** Collects consecutive entries from a given index on, up to a size limit. */
+  /** Collects consecutive entries, starting at a given index, until a size limit is reached. */
   private static final class EntryCollector implements BatchReader.Frames {
     private final List<Entry> entries = new ArrayList<>();
     private final long bytesMax;
@@ -115,7 +117,7 @@ final class WalReader {
       return !entries.isEmpty() && bytes >= bytesMax;
     }
 
-    /** Ignores entries after {@code index} in everything that is read from now on. */
+    /** Makes the collector ignore any further entries with an index greater than {@code index}. */
     void limitTo(long index) {
       last = index;
     }

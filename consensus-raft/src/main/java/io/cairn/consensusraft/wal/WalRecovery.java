@@ -33,7 +33,7 @@ final class WalRecovery implements AutoCloseable {
   private final List<Segment> usedSegments = new ArrayList<>();
   private final List<Segment> unusedSegments = new ArrayList<>();
 
-  /** The furthest position that any record claims to be durable. */
+  /** The highest durable position that is recorded anywhere in the log. */
   private Position claimedDurable = Position.NOWHERE;
 
   /** The end of the last batch found by the latest call of {@link #claimIn}. */
@@ -64,7 +64,7 @@ final class WalRecovery implements AutoCloseable {
     return replay.result(found.used().isEmpty(), tornBytes);
   }
 
-  /** Closes all segments that were found, after a failure. */
+  /** Closes all segments that recovery has opened. Call this method if recovery fails. */
   @Override
   public void close() throws IOException {
     found.close();
@@ -82,7 +82,7 @@ final class WalRecovery implements AutoCloseable {
     return replay.runs();
   }
 
-  /** The position at which the log continues. */
+  /** Returns the position at which the next batch will be written. */
   Position end() {
     return end;
   }
@@ -95,7 +95,7 @@ final class WalRecovery implements AutoCloseable {
     return found.highestSequence();
   }
 
-  /** Searches a segment that should be unused for batches. */
+  /** Checks whether a supposedly unused segment contains any batches. */
   private void examineUnused(Segment segment) throws IOException {
     load(segment);
     boolean clean = true;
@@ -174,7 +174,8 @@ final class WalRecovery implements AutoCloseable {
       tornBytes += lastSign - at;
       overwrite(segment, at, Math.min(dirtyEnd, lastSign));
     } else if (at < dirtyEnd) {
-      // Always clear the position of the next batch header, which may hold a partial header.
+      // Always erase the bytes where the next batch header goes, because they may hold a partly
+      // written header.
       overwrite(segment, at, Math.min(dirtyEnd, at + WalFormat.BATCH_HEADER_BYTES));
     }
   }

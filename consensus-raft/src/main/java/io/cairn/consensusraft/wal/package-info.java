@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The write-ahead log: the entries and votes that a member has promised to keep, on disk.
+ * The write-ahead log, which stores a member's entries and votes on disk.
  *
  * <p>The log is the only data that Cairn syncs before responding. The package knows entries and
  * hard state as the core defines them, and files through {@code io.cairn.spi.environment.Disk}; it

@@ -6,7 +6,8 @@ import io.cairn.spi.store.Bytes;
 import java.nio.ByteBuffer;
 
 /**
- * The payload of binding entries: member, incarnation (8 bytes each, big endian).
+ * The payload of a log entry that binds a member to its data directory. It consists of the member
+ * ID and the incarnation (8 bytes each, big endian).
  *
  * @param member the member that is bound
  * @param incarnation the ID of the member's valid data directory from this entry on

@@ -39,7 +39,7 @@ public final class ChangeFormat {
     return new ConfigurationChange(kind, member, payload.slice(HEADER_BYTES, payload.length()));
   }
 
-  /** The configuration once the change is in force. */
+  /** Returns the configuration that results from applying {@code change} to {@code before}. */
   public static Configuration apply(Configuration before, ConfigurationChange change) {
     long id = change.member();
     long incarnation = incarnation(before, id);

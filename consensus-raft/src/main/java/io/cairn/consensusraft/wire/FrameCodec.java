@@ -22,7 +22,8 @@ public final class FrameCodec {
   /** The version that this code writes, and the only one it reads. */
   public static final int VERSION = 1;
 
-  // The codes of messages and of origin kinds. They are wire format and must never change.
+  // The numeric codes for message types and origin kinds. They are part of the wire format and must
+  // never change.
   private static final int VOTE_REQUEST = 1;
   private static final int VOTE_RESPONSE = 2;
   private static final int APPEND_REQUEST = 3;
@@ -61,7 +62,7 @@ public final class FrameCodec {
    * @param id the member
    * @param incarnation the incarnation of its directory
    * @param boot its restart count
-   * @param recoveredIndex the last entry of its log at its last start
+   * @param recoveredIndex the last index in the sender's log when the sender last started
    */
   public record Sender(long id, long incarnation, long boot, long recoveredIndex) {}
 
@@ -102,7 +103,7 @@ public final class FrameCodec {
       return out.size();
     }
 
-    /** Completes the frame; nothing can be added any more. */
+    /** Completes and returns the frame. No more messages can be added. */
     public Bytes finish() {
       return out.finish();
     }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.wire;
 
-/** A frame from another member could not be decoded. The message is for logs. */
+/** Thrown if a frame from another member cannot be decoded. The exception's message is intended for
+ * logging. */
 public final class MalformedException extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,7 @@ import java.util.List;
 
 /** A message on the consensus channel. */
 public sealed interface PeerMessage {
-  /** A message between the cores. */
+  /** A message from one member's Raft core to another's. */
   record Raft(Message message) implements PeerMessage {}
 
   /**
@@ -33,9 +33,9 @@ public sealed interface PeerMessage {
 
   /** Why a proposal was refused. The codes are part of the wire format and must never change. */
   enum Refusal {
-    /** The receiver does not lead that term. */
+    /** The receiver is not the leader in the term for which the proposal was forwarded. */
     NOT_LEADER(1),
-    /** Leadership is being transferred, or has just begun. */
+    /** The leader is transferring leadership or has only just been elected. */
     NOT_NOW(2),
     /** Too many proposals are uncommitted. */
     OVERLOADED(3),

@@ -7,14 +7,15 @@ import io.cairn.spi.store.Bytes;
 import java.util.zip.CRC32C;
 
 /**
- * Encodes the frames of the snapshot channel, one message per frame. Parts carry a CRC-32C of their
+ * Encodes the frames of the snapshot channel, one message per frame. Snapshot parts carry a CRC-32C
+ * of their
  * content. They are not compressed, because that would add load to the leader.
  */
 public final class SnapshotCodec {
   /** The version that this code writes, and the only one it reads. */
   public static final int VERSION = 1;
 
-  // The message codes. They are wire format and must never change.
+  // The message codes. They are part of the wire format and must never change.
   private static final int BEGIN = 1;
   private static final int READY = 2;
   private static final int PART = 3;

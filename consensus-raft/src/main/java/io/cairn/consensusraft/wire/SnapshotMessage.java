@@ -31,15 +31,17 @@ public sealed interface SnapshotMessage {
   /** A part of the snapshot. */
   record Part(long transfer, long sequence, Bytes content) implements SnapshotMessage {}
 
-  /** All parts before {@code next} have arrived and were stored. */
+  /** Acknowledges that all snapshot parts with a sequence number below {@code next} have been
+   * stored. */
   record Taken(long transfer, long next) implements SnapshotMessage {}
 
-  /** All parts were sent; {@code point} is the log position of the snapshot. */
+  /** Reports that all snapshot parts have been sent. {@code point} is the log position of the
+   * snapshot. */
   record End(long transfer, long sequence, SnapshotPoint point) implements SnapshotMessage {}
 
-  /** The receiver has installed that snapshot, or has a later state. */
+  /** Reports that the receiver has installed the snapshot or already has a newer state. */
   record Done(long transfer, long index) implements SnapshotMessage {}
 
-  /** Either side has aborted the transfer. */
+  /** Reports that the sender or the receiver has aborted the transfer. */
   record Cancelled(long transfer, String why) implements SnapshotMessage {}
 }

@@ -46,7 +46,7 @@ final class WireReader {
     return value;
   }
 
-  /** A number that is not negative. */
+  /** Reads a non-negative varint. */
   long readVarint() throws MalformedException {
     long value = 0;
     for (int shift = 0; shift < 63; shift += 7) {
@@ -71,7 +71,7 @@ final class WireReader {
     return (int) count;
   }
 
-  /** A slice of the input, not a copy. */
+  /** Reads a length-prefixed byte string. The result is a slice of the input, not a copy. */
   Bytes readBytes() throws MalformedException {
     int length = readCount(1);
     Bytes slice = bytes.slice(at, at + length);

@@ -7,7 +7,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** Writes numbers and bytes one after the other. */
+/** Appends numbers and byte strings to a growing buffer. */
 final class WireWriter {
   static final int VARINT_BYTES_MAX = 10;
 
@@ -37,14 +37,15 @@ final class WireWriter {
     buffer[size++] = (byte) value;
   }
 
-  /** Writes eight bytes. This suits IDs, which are large. */
+  /** Writes a number as eight bytes. This encoding is used for IDs, which are large. */
   void writeLong(long value) {
     reserve(8);
     LONGS.set(buffer, size, value);
     size += 8;
   }
 
-  /** Writes seven bits per byte. This suits terms, indexes and lengths, which are small. */
+  /** Writes a number as a varint, with seven bits per byte. This encoding is used for terms,
+   * indexes and lengths, which are small. */
   void writeVarint(long value) {
     reserve(VARINT_BYTES_MAX);
     long rest = value;
@@ -63,7 +64,7 @@ final class WireWriter {
     size += bytes.length();
   }
 
-  /** The bytes written, which must not be changed any more. */
+  /** Returns the written bytes. They must not be modified afterwards. */
   Bytes finish() {
     Bytes result = Bytes.of(buffer, 0, size);
     buffer = new byte[0];

@@ -49,7 +49,7 @@ public final class AuthFacade implements AuthService {
   private final AuthLog log;
   private final LoginQueue loginQueue;
 
-  /** Serves requests. */
+  /** Creates the auth service. */
   public AuthFacade(
       ServiceContext context,
       FeatureGate features,
@@ -151,8 +151,8 @@ public final class AuthFacade implements AuthService {
   }
 
   /**
-   * Authorizes the change of a setting without contacting a majority, because operators raise the
-   * log level when the cluster has lost its quorum.
+   * Authorizes a setting change without contacting a majority. Operators must be able to raise the
+   * log level even when the cluster has lost its quorum.
    */
   @Override
   public CompletableFuture<AuthResult> authorizeSetting(
@@ -175,7 +175,8 @@ public final class AuthFacade implements AuthService {
 
   // Queries.
 
-  /** A permission check that returns the reason why a query is refused, or null. */
+  /** A permission check for a query. It returns the reason for a refusal, or null if the query is
+   * allowed. */
   private interface Check {
     @Nullable Reason of(Identity identity, AccessDirectory users);
   }
@@ -243,7 +244,8 @@ public final class AuthFacade implements AuthService {
   }
 
   /**
-   * Hashes a password and makes the change. The caller's permission is checked first, because
+   * Hashes a password and proposes the request with the hash. The caller's permission is checked
+   * first, because
    * hashing is slow and delays other logins.
    */
   private CompletableFuture<AuthResult> hashed(
@@ -324,7 +326,8 @@ public final class AuthFacade implements AuthService {
             StoreFutures.then(
                 token(caller, request, login),
                 token ->
-                    // The password may have been changed while it was being checked.
+                    // Repeat the login if users or roles have changed, because the password may
+                    // have been changed during the check.
                     users().revision() == checked.revision()
                         ? CompletableFuture.completedFuture(new AuthResult.Token(header(), token))
                         : login(caller, request, logins)));

@@ -5,7 +5,7 @@ import io.cairn.spi.store.AuthRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
 
-/** Checks the names and passwords of requests. */
+/** Validates the names and passwords in auth requests. */
 final class AuthNames {
   private AuthNames() {}
 
@@ -30,7 +30,7 @@ final class AuthNames {
       case AuthRequest.RoleDelete(String name) -> Stream.of(name);
       case AuthRequest.RoleGrantPermission grant -> Stream.of(grant.role());
       case AuthRequest.RoleRevokePermission revoke -> Stream.of(revoke.role());
-      // Queries compare names without encoding them.
+      // Queries need no check, because they compare names without encoding them.
       case AuthRequest.UserGet _,
           AuthRequest.RoleGet _,
           AuthRequest.UserList _,

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 final class LoginQueue {
   /**
-   * The maximum number of logins in flight. This many logins add little to other traffic, and the
-   * limit still permits thousands of logins a second.
+   * The maximum number of logins in flight. The limit is low enough to have little effect on other
+   * traffic, but still permits thousands of logins a second.
    */
   static final int RUNNING_MAX = 16;
 
-  /** The memory of a queued login, without its name and password. */
+  /** The memory used by a queued login, excluding the user name and password. */
   static final int LOGIN_BYTES = 128;
 
   private static final long BYTES_MIN = 128 << 10;

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.ToLongFunction;
 
 /**
- * The smallest memory limits among the members. Every member has to apply what any member admits,
- * so the member with the least memory decides.
+ * The smallest memory limits among the members. Every member must apply every admitted write, so
+ * the member with the least memory sets the limits for the cluster.
  *
  * <p>The other members are asked for their limits every five seconds while this member receives
  * writes. A member's last reported limits stay in force until the member is removed, because that
@@ -28,20 +28,21 @@ import java.util.function.ToLongFunction;
 final class ClusterLimits {
   private static final long INTERVAL_NANOS = 5_000_000_000L;
 
-  /** A limit, and the member that has it. */
+  /** The value of a limit, and the ID of the member that imposes it. */
   record Limit(long value, long member) {}
 
   private final ServiceContext context;
   private final PeerCalls calls;
 
-  // Owned by the background lane. Includes this member.
+  // Maps each member ID, including this member's, to the member's limits. Only the background lane
+  // accesses the map.
   private final Map<Long, MemoryLimits> known = new TreeMap<>();
 
-  // Set by the request that starts a round of queries to the other members, and cleared by the lane
-  // when the next round is due.
+  // Whether the other members were recently asked for their limits. The request that triggers the
+  // queries sets the flag. The background lane clears it when the next queries are due.
   private final AtomicBoolean isFresh = new AtomicBoolean();
 
-  // Written by the lane and read by requests.
+  // The background lane writes these limits, and request threads read them.
   private volatile Limit indexBytes;
   private volatile Limit leases;
 

@@ -6,17 +6,18 @@ import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.memory.ClientMemory;
 
 /**
- * Divides a part of the heap among three consumers by priority. The sum of their limits exceeds
- * that part.
+ * Divides a heap budget among three consumers by priority. Their individual limits add up to more
+ * than the budget.
  *
  * <p>Leases and users come first, because they are replicated and cannot be evicted. Clients come
  * second: once leases and users take more than half of the client limit, that limit shrinks, down
- * to a quarter. The value cache comes last, and shrinks when either of the others needs the memory.
+ * to a quarter of its initial value. The value cache comes last, and shrinks when either of the
+ * others needs the memory.
  */
 @ThreadSafe
 public final class HeapShares {
   /**
-   * The size of the replicated state is rounded down in steps of 1/STEPS of the client memory
+   * The size of the replicated state is rounded down to a multiple of 1/STEPS of the client memory
    * limit.
    */
   private static final int STEPS = 64;
@@ -25,12 +26,13 @@ public final class HeapShares {
   private final ValueCache cache;
   private final long clientBytesMax;
 
-  // Written by the lane that publishes states, and read by the threads that charge clients.
+  // Written by the lane that publishes states, and read by the threads that account for client
+  // memory.
   private volatile long stateBytes;
 
   /**
-   * Takes over managing the memory limit of {@code clients}. The limit will never exceed its
-   * current value.
+   * Creates an instance that adjusts the memory limit of {@code clients}. The limit is never raised
+   * above its initial value.
    */
   public HeapShares(ClientMemory clients, ValueCache cache) {
     this.clients = clients;
@@ -40,8 +42,8 @@ public final class HeapShares {
   }
 
   /**
-   * Records the number of leases and the memory of users and roles. Only one thread may call it at
-   * a time.
+   * Records the number of leases and the memory used by users and roles. Only one thread may call
+   * this method at a time.
    */
   public void stateChanged(int leases, long accessBytes) {
     long bytes = (long) leases * MemoryAdmission.LEASE_BYTES + accessBytes;

@@ -35,21 +35,21 @@ import java.util.concurrent.atomic.LongAdder;
  */
 @ThreadSafe
 public final class MemoryAdmission {
-  /** The minimum lease limit, which applies however small the memory is. */
+  /** The lowest possible limit on the number of leases, regardless of the available memory. */
   public static final int LEASES_MIN = 10_000;
 
-  /** The heap memory of a lease without keys, on the leader. */
+  /** The heap memory that the leader uses for a lease with no attached keys. */
   static final int LEASE_BYTES = 288;
 
   /**
-   * A write whose estimated index memory is at most this many bytes is not counted while it is in
-   * flight. The limit on waiting proposals keeps the total of such writes to a few megabytes.
+   * In-flight writes are not counted if they add at most this many bytes to the index. The limit on
+   * waiting proposals keeps their total to a few megabytes.
    */
   private static final long UNCOUNTED_BYTES_MAX = 256;
 
   private static final long LOG_INTERVAL_NANOS = 60_000_000_000L;
 
-  /** The memory of the tombstones at a compact revision. */
+  /** The index memory used by the tombstones that were written at the compact revision. */
   private record Tombstones(long compactRevision, long bytes) {}
 
   private final ServiceContext context;
@@ -62,7 +62,7 @@ public final class MemoryAdmission {
   // Set by the thread that schedules a count of tombstones, and cleared when the count begins.
   private final AtomicBoolean isCountDue = new AtomicBoolean();
 
-  // Written by the background lane and read by requests.
+  // The background lane writes this field, and request threads read it.
   private volatile Tombstones tombstones = new Tombstones(-1, 0);
 
   /**
@@ -96,7 +96,7 @@ public final class MemoryAdmission {
         });
   }
 
-  /** The limits of this member, which other members ask for. */
+  /** Returns this member's own memory limits, which it reports to other members on request. */
   public MemoryLimits ownLimits() {
     return own;
   }
@@ -121,7 +121,8 @@ public final class MemoryAdmission {
     return sum;
   }
 
-  /** Whether a write of that {@link #cost} may be proposed. A cost of 0 is always admitted. */
+  /** Whether a write with the given {@link #cost} may be proposed. A cost of 0 is always admitted.
+   */
   public boolean admitsWrite(long cost) {
     if (cost == 0) {
       return true;
@@ -155,7 +156,7 @@ public final class MemoryAdmission {
     return outcome;
   }
 
-  /** Whether another lease may be granted in addition to {@code leases}. */
+  /** Whether another lease may be granted. {@code leases} is the current number of leases. */
   public boolean admitsLease(int leases) {
     limits.refresh();
     Limit limit = limits.leases();
@@ -166,7 +167,8 @@ public final class MemoryAdmission {
     return true;
   }
 
-  /** Reports the size of the index, this member's limit, and the refusals. */
+  /** Reports the size of the key index, this member's memory limit for it, and the number of
+   * refused requests. */
   public void collect(MetricSink sink) {
     sink.gauge("cairn_index_bytes", "Off-heap memory used by the key index.")
         .add(indexBytes(context.statePublisher().state()));
@@ -199,12 +201,14 @@ public final class MemoryAdmission {
     }
   }
 
-  /** Counts the refusals at one limit, and logs at most one a minute. */
+  /** Counts the requests that are refused because of one limit, and logs at most one refusal per
+   * minute. */
   private final class Refusals {
     private final String message;
     private final LongAdder count = new LongAdder();
 
-    // The thread that advances this time writes the log line.
+    // The time of the last log message. Only the thread that succeeds in updating this value logs
+    // the next message.
     private final AtomicLong loggedNanos =
         new AtomicLong(context.time().nanos() - LOG_INTERVAL_NANOS);
 

@@ -63,7 +63,7 @@ final class CommandExecution {
   }
 
   /**
-   * Executes {@code command} on the private key space and the registries.
+   * Executes {@code command} on the unpublished key space and the registries.
    *
    * @param entry the command's entry; its index and term are known to every member
    * @param mutations receives the rows to store in addition to the key space

@@ -25,7 +25,8 @@ final class CompactionMetrics {
   private final Histogram pauses = Histogram.doubling(NANOS_PER_MILLI, 0.5, 14);
   private final LongAdder freed = new LongAdder();
 
-  // Written by the compaction lane and read by the metrics collector. A stale value is harmless.
+  // The compaction lane writes this field, and the metrics collector reads it. A stale value is
+  // harmless.
   private volatile long lastSeconds;
 
   CompactionMetrics(TimeSource time, EventLog log) {
@@ -38,8 +39,8 @@ final class CompactionMetrics {
   }
 
   /**
-   * Records the pause for freeing one batch of compacted records. Applying was blocked from {@code
-   * begunNanos} until now.
+   * Records how long the apply lane was blocked while one batch of compacted records was freed. The
+   * pause lasted from {@code begunNanos} until now.
    */
   void paused(long begunNanos) {
     pauses.record(time.nanos() - begunNanos);

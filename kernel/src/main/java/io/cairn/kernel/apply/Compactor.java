@@ -38,39 +38,40 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class Compactor {
-  /** Records visited per piece. */
+  /** The number of records that one compaction step visits. */
   private static final int PIECE = 1000;
 
   private static final long PAUSE_NANOS = 2_000_000;
 
   /**
-   * The minimum number of records freed per pause, even without writes. It amounts to 25 000 per
-   * second.
+   * The minimum number of records that may be freed after each throttling pause, even without
+   * writes. This equals 25 000 records per second.
    */
   private static final long FREED_PER_PAUSE_MIN = 50;
 
   /**
-   * The minimum number of records freed per pause while a client waits. It amounts to 100 000 per
-   * second, etcd's default rate.
+   * The minimum number of records that may be freed after each throttling pause while a client
+   * waits for the compaction. This equals 100 000 records per second, etcd's default rate.
    */
   private static final long FREED_PER_PAUSE_MIN_AWAITED = 200;
 
   /**
-   * The number of pieces that run between two pauses while a client waits, if the rate limit allows
-   * them.
+   * The maximum number of compaction steps between two pauses while a client waits for the
+   * compaction. The rate limit still applies.
    */
   private static final int PIECES_PER_TURN_AWAITED = 8;
 
   /**
-   * The number of pauses without a write after which a member counts as idle. They last 100 ms in
-   * total.
+   * A member counts as idle after this many consecutive compaction pauses without a write, or 100
+   * ms in total.
    */
   private static final int QUIET_PAUSES = 50;
 
-  /** Compaction pauses when this many changes are waiting for the engine. */
+  /** Compaction pauses when this many changes are waiting to be written to the engine. */
   private static final long QUEUED_MAX = 50_000;
 
-  /** The pause when all remaining records of a pass are pinned by responses in progress. */
+  /** How long compaction pauses if responses in progress have pinned all the records that remain to
+   * be freed. */
   private static final long PINNED_PAUSE_NANOS = 100_000_000;
 
   private record Waiter(long compactRevision, CompletableFuture<Void> done) {}
@@ -84,7 +85,8 @@ public final class Compactor {
   private final List<Waiter> waiters = new ArrayList<>();
   private long compactRevision;
 
-  /** The compaction that has raised the compact revision; null if it was not applied here. */
+  /** The compaction that set the current compact revision, or null if this process did not apply
+   * it. */
   private @Nullable AppliedCompaction applied;
 
   private long compacted;
@@ -97,8 +99,8 @@ public final class Compactor {
   private AppliedCompaction.Witness witness = applied -> CompletableFuture.completedFuture(null);
 
   /**
-   * Records may be freed up to this revision. The witness has already been notified of the
-   * compaction to this revision.
+   * The latest compact revision that has been reported to the {@code witness} callback. Records may
+   * be freed only up to this revision.
    */
   private long witnessed = -1;
 
@@ -107,22 +109,23 @@ public final class Compactor {
   private int quietPauses;
 
   /**
-   * How many records may be freed now. The value becomes negative if a piece frees too many. Later
-   * pauses make up for the excess.
+   * The number of records that the rate limit allows to be freed now. If a compaction step frees
+   * more, the value becomes negative, and later pauses make up for the excess.
    */
   private long allowance;
 
   private int restartsSeen;
 
-  /** When the current pass began. */
+  /** The time at which the current pass over the index began. */
   private long begunNanos;
 
   private final CompactionMetrics metrics;
 
   /**
-   * A compactor for a store that has freed everything below {@code compacted}.
+   * Creates the compactor.
    *
-   * @param compacted -1 if there never was a compaction
+   * @param compacted the revision below which compacted records have already been freed, or -1 if
+   * the store was never compacted
    */
   public Compactor(
       Scheduler scheduler,
@@ -177,7 +180,7 @@ public final class Compactor {
   }
 
   /**
-   * Continues with the records of a newly installed snapshot.
+   * Restarts compaction on a newly installed snapshot.
    *
    * @param compactedThere the revision up to which the snapshot's records have been freed, -1 for
    *     none
@@ -200,8 +203,8 @@ public final class Compactor {
   }
 
   /**
-   * Completes once everything below {@code revision} has been freed and the engine has the
-   * deletions.
+   * Returns a future that completes when all compacted records below {@code revision} have been
+   * freed and deleted from the engine.
    */
   public CompletableFuture<Void> whenCompacted(long revision) {
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -215,7 +218,8 @@ public final class Compactor {
     return done;
   }
 
-  /** Completes once every applied compaction has been carried out. */
+  /** Returns a future that completes when all compactions applied so far have freed their records.
+   */
   public CompletableFuture<Void> whenIdle() {
     long target;
     synchronized (this) {
@@ -229,7 +233,7 @@ public final class Compactor {
     metrics.collect(sink);
   }
 
-  /** Frees no more records, and completes the futures of waiting clients. */
+  /** Stops freeing records, and completes the futures of waiting clients. */
   public void stop() {
     List<Waiter> left;
     synchronized (this) {
@@ -246,7 +250,8 @@ public final class Compactor {
     AppliedCompaction latest;
     boolean awaited;
     synchronized (this) {
-      // A snapshot that was installed meanwhile may need no freeing.
+      // Check again whether there is work to do. A snapshot with no records to free may have been
+      // installed in the meantime.
       running = compacted < compactRevision;
       if (stopped || !running) {
         return;
@@ -313,7 +318,8 @@ public final class Compactor {
   }
 
   /**
-   * Returns whether there have been no writes for several pauses. If there were recent writes, this
+   * Returns whether the last several compaction pauses have passed without a write. If there were
+   * recent writes, this
    * method raises the number of records that may be freed. A single pause without writes does not
    * count as idle, because the writers may just be waiting for a CPU.
    */
@@ -337,7 +343,7 @@ public final class Compactor {
     List<Waiter> ready = new ArrayList<>();
     synchronized (this) {
       if (begun != restarts) {
-        // The finished pass belongs to a state that has been replaced.
+        // Start again, because a snapshot has replaced the state that this pass compacted.
         lane.execute(this::piece);
         return;
       }

@@ -26,23 +26,24 @@ public final class Compares {
    */
   static final int READ_AT_ONCE = 16;
 
-  /** Finds the records of revisions from the index. */
+  /** Fetches the records for revisions that were found in the key index. */
   @FunctionalInterface
   public interface Records {
-    /** Fetches all records of the first {@code count} revisions. */
+    /** Fetches the records for the first {@code count} revisions in {@code mains} and {@code subs}.
+     */
     void fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into);
   }
 
   private final IndexReader index;
   private final Records records;
 
-  /** Compares with the newest state of {@code index}. */
+  /** Creates an instance that evaluates comparisons against the newest state of {@code index}. */
   public Compares(IndexReader index, Records records) {
     this.index = index;
     this.records = records;
   }
 
-  /** Whether all comparisons hold; true for none. */
+  /** Whether all comparisons are true. Returns true for an empty list. */
   public boolean hold(List<Compare> compares) {
     for (Compare compare : compares) {
       if (!holds(compare)) {
@@ -89,7 +90,7 @@ public final class Compares {
     };
   }
 
-  /** Compares the values of the current key and of all that follow. */
+  /** Whether a value comparison is true for the cursor's current key and all remaining keys. */
   private boolean holdsForValues(Compare compare, IndexCursor keys) {
     long[] mains = new long[READ_AT_ONCE];
     int[] subs = new int[READ_AT_ONCE];

@@ -15,8 +15,8 @@ import io.cairn.spi.store.KeyValueFormat;
 import java.util.function.BiConsumer;
 
 /**
- * A range of revisions of the stored history, which recovery loads into the index. The index keeps
- * the lease of the newest record of each key.
+ * A revision range of the stored history that recovery loads into the key index. For each key, the
+ * index keeps the lease from the newest record.
  */
 @OnLane("the one that loads the part")
 final class HistoryPart {
@@ -32,7 +32,8 @@ final class HistoryPart {
   private final IndexLoader.Partition partition;
 
   /**
-   * Covers the revisions from {@code from}, inclusive, to {@code to}, exclusive.
+   * Creates the revision range that starts at {@code from} (inclusive) and ends at {@code to}
+   * (exclusive).
    *
    * @param partition the number of the loader's partition that receives these revisions
    */
@@ -43,15 +44,16 @@ final class HistoryPart {
     this.partition = loader.partition(partition);
   }
 
-  /** Loads revisions concurrently with other parts, until the loader needs to merge its runs. */
+  /** Loads this revision range concurrently with other ranges. Loading stops early if the loader
+   * must merge its sorted runs. */
   void loadConcurrently(StorageView view, BiConsumer<Bytes, Bytes> witness) {
     read(view, to, Long.MAX_VALUE, witness);
     partition.pause();
   }
 
   /**
-   * Loads the remaining revisions and completes the partition. All earlier parts must be complete,
-   * and no other part may be loading.
+   * Loads the remaining revisions and completes the partition. All earlier revision ranges must be
+   * fully loaded, and no other range may be loading.
    *
    * @param witness receives the key and the content of each record
    */

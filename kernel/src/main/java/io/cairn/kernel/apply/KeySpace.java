@@ -55,9 +55,9 @@ public final class KeySpace {
   private static final int READ_AT_ONCE = 16;
 
   /**
-   * Bytes that a transaction may read without reserving memory. This exceeds the usual limit of a
-   * value, so that a failed compare-and-swap returns the current value however much memory other
-   * requests hold.
+   * The number of bytes that a transaction may read without reserving memory. This exceeds the
+   * usual maximum size of a value, so that a failed compare-and-swap returns the current value even
+   * if other requests hold all the memory.
    */
   private static final int UNCHARGED_READ_BYTES = 2 << 20;
 
@@ -65,8 +65,8 @@ public final class KeySpace {
   private static final int RECORD_BYTES = 40;
 
   /**
-   * The limits on the number of keys, and on their total bytes, that a range deletion collects at a
-   * time.
+   * A range deletion collects its keys in batches. These constants limit the number of keys and the
+   * total bytes in a batch.
    */
   private static final int DELETED_AT_ONCE = 1000;
 
@@ -83,7 +83,7 @@ public final class KeySpace {
   /** The previous compact revision. */
   private long formerCompactRevision;
 
-  // The sub revision of the next change; 0 while the entry has changed nothing.
+  // The sub-revision of the next change. It is 0 until the current entry changes something.
   private int nextSub;
 
   /**
@@ -95,15 +95,16 @@ public final class KeySpace {
   private boolean complete = true;
   private long unchargedBytes;
 
-  /** Whether some of the entry's records are in the engine, and may have left the recent log. */
+  /** Whether some of the current entry's records were flushed to the engine early. Those records
+   * may no longer be in the recent log. */
   private boolean flushedAhead;
 
-  // Counted since the start of this process.
+  // These counters cover the time since this process started.
   private long puts;
   private long putBytes;
   private long deletions;
 
-  /** A key space at {@code revision}. */
+  /** Creates a key space whose current revision is {@code revision}. */
   public KeySpace(
       IndexWriter index,
       RecentLog recent,
@@ -121,7 +122,7 @@ public final class KeySpace {
     this.compactRevision = compactRevision;
   }
 
-  /** Continues from an installed snapshot, between two entries. */
+  /** Resets the key space to a newly installed snapshot. Call this method only between entries. */
   void restart(IndexWriter writer, long atRevision, long atFloor) {
     InvariantViolation.check(
         nextSub == 0, "no entry is being applied while a snapshot is installed");
@@ -139,8 +140,8 @@ public final class KeySpace {
   }
 
   /**
-   * The revision that a read sees. Once the entry has changed something, this is the entry's own
-   * revision.
+   * The revision that a read sees. Once the current entry has changed something, this is the
+   * revision that the entry creates.
    */
   long visibleRevision() {
     return nextSub == 0 ? revision : revision + 1;
@@ -160,7 +161,7 @@ public final class KeySpace {
   }
 
   /**
-   * Begins an entry.
+   * Begins applying an entry.
    *
    * @param responseRoom the memory reservation for the entry's response; null if no client is
    *     waiting
@@ -174,7 +175,8 @@ public final class KeySpace {
   }
 
   /**
-   * Ends the entry. The revision advances only if the entry has changed something.
+   * Finishes applying the current entry. The revision advances only if the entry has changed
+   * something.
    *
    * @return whether there was memory for all reads that the response needs
    */
@@ -225,7 +227,7 @@ public final class KeySpace {
     }
   }
 
-  /** Executes a put, after {@link #check}. */
+  /** Executes a put that has passed {@link #check}. */
   PutResult put(PutRequest put, ResponseHeader header) {
     Bytes key = put.key();
     Bytes value = put.value();
@@ -252,7 +254,8 @@ public final class KeySpace {
     return new PutResult(header, put.prevKv() ? retainedForClient(previous) : null);
   }
 
-  /** Returns the record if a client waits for it and there is memory for it, otherwise null. */
+  /** Returns the record if a client is waiting for the response and enough memory is available.
+   * Otherwise returns null. */
   private @Nullable Bytes retainedForClient(@Nullable Bytes record) {
     AnswerRoom within = room;
     if (record == null || within == null) {
@@ -267,7 +270,8 @@ public final class KeySpace {
   }
 
   /**
-   * Commits the records that the entry has written so far, if there are many. Otherwise a huge
+   * Flushes the current entry's records to the engine early if too many have accumulated. Otherwise
+   * a huge
    * deletion, or puts that retain a key's existing large value, could exhaust the heap on every
    * member and at every replay.
    */
@@ -305,8 +309,9 @@ public final class KeySpace {
   }
 
   /**
-   * The first keys of a range that is to be deleted. A change invalidates the cursor, so the keys
-   * are collected first. They are collected in batches, because every member executes the deletion,
+   * Returns the next batch of keys to delete from a range. A change invalidates the cursor, so the
+   * keys are collected before they are deleted. They are collected in batches, because every member
+   * executes the deletion,
    * and a range may have more keys than fit into the heap.
    */
   private List<Bytes> firstKeys(KeyRange range) {
@@ -415,7 +420,7 @@ public final class KeySpace {
     }
   }
 
-  /** Comparisons with the current key space. */
+  /** Returns an evaluator for comparisons against the current key space. */
   Compares compares() {
     return new Compares(index, this::fetch);
   }
@@ -475,7 +480,7 @@ public final class KeySpace {
     return found[0];
   }
 
-  /** Reports the counters. */
+  /** Reports the key space's operation counters. */
   void collect(MetricSink sink) {
     sink.counter("etcd_mvcc_put_total", "Puts that this member has applied.").add(puts);
     sink.counter("etcd_mvcc_delete_total", "Deletes that this member has applied.").add(deletions);

@@ -28,9 +28,10 @@ import org.jspecify.annotations.Nullable;
  * Rebuilds the state from an engine: the stored indexes and revisions, the registries, and the key
  * index from the history of keys.
  *
- * <p>The history is divided by revisions, and each lane loads a part. The checksum of every record
- * is verified. Records beyond the stored revision belong to an entry that was split and not
- * completed; they are removed, and the log delivers that entry again.
+ * <p>The history is divided into revision ranges, which the lanes load in parallel. The checksum of
+ * every record
+ * is verified. Records beyond the stored revision belong to an entry that was only partly flushed.
+ * They are removed, and the log delivers that entry again.
  */
 @OnLane("start")
 public final class Recovery {
@@ -47,7 +48,7 @@ public final class Recovery {
    * @param appliedTerm that entry's term
    * @param compactRevision the replicated compact revision
    * @param compacted the compact revision up to which records have been freed here
-   * @param index the keys
+   * @param index the key index
    */
   public record Recovered(
       long revision,
@@ -62,7 +63,7 @@ public final class Recovery {
   private final ReplicatedState.Registries registries;
   private final List<Lane> lanes;
 
-  /** The records that have been read ahead. */
+  /** The state of {@link #readAhead}, which loads records before the rest of recovery runs. */
   private @Nullable Ahead ahead;
 
   private record Ahead(IndexLoader loader, HistoryPart part) {}
@@ -93,7 +94,7 @@ public final class Recovery {
    * revision.
    *
    * @param bytesMax the size limit of the batch; at least one record is read
-   * @param witness the same witness as for {@link #run(BiConsumer)}
+   * @param witness the callback that is later passed to {@link #run(BiConsumer)}
    */
   public void readAhead(Bytes until, long bytesMax, BiConsumer<Bytes, Bytes> witness) {
     InvariantViolation.check(lanes.isEmpty(), "only one lane performs read-ahead");
@@ -217,7 +218,7 @@ public final class Recovery {
     return loader.finish(revision);
   }
 
-  /** Runs {@code work} for every part, on the lanes. */
+  /** Runs {@code work} for each revision range in {@code parts}, in parallel on the lanes. */
   private void onLanes(List<HistoryPart> parts, Consumer<HistoryPart> work) {
     List<CompletableFuture<Void>> running = new ArrayList<>();
     for (int i = 0; i < parts.size(); i++) {
@@ -234,14 +235,15 @@ public final class Recovery {
         work.run();
         done.complete(null);
       } catch (RuntimeException failure) {
-        // The failure is reported to the caller that starts the member, not to the lane.
+        // Report the failure to the thread that is starting the member, instead of throwing it on
+        // the lane.
         done.completeExceptionally(failure);
       }
     });
     return done;
   }
 
-  /** Waits for all tasks, even after one has failed, because they use the view. */
+  /** Waits for all tasks, even if one has failed, because the others still use the engine view. */
   private static void await(List<CompletableFuture<Void>> running) {
     @Nullable RuntimeException failure = null;
     for (CompletableFuture<Void> part : running) {

@@ -49,26 +49,28 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine: applies entries to the private key space and the registries, publishes the new
+ * The state machine: applies entries to the unpublished key space and the registries, publishes the
+ * new
  * state, passes the changes to the flusher, and then completes the proposals.
  *
  * <p>The apply lane owns all data that this class changes. The only other writer is physical
- * compaction, which trims the private index between batches. A lock serializes the two writers
+ * compaction, which trims the unpublished index between batches. A lock serializes the two writers
  * ({@link #trim}).
  */
 @OnLane("apply")
 public final class ReplicatedState implements StateMachine {
   /**
-   * A probe that makes this member decode its own command from bytes, although the decoded form is
-   * available.
+   * The name of a probe that forces this member to decode a command that it proposed itself.
+   * Normally the member reuses the original command object.
    */
   public static final String DECODE_AGAIN = "apply.decode-again";
 
-  /** The registries that applying reads and changes in addition to the key space. */
+  /** The registries that commands read and change, in addition to the key space. */
   public record Registries(
       LeaseRegistry leases, MemberRegistry members, AlarmRegistry alarms, AccessControl access) {
 
-    /** Takes over the content of {@code other}, except for access control. */
+    /** Replaces the leases, members and alarms with those in {@code other}. Access control is not
+     * replaced. */
     void replaceWith(Registries other) {
       leases.replaceWith(other.leases);
       members.replaceWith(other.members);
@@ -91,16 +93,16 @@ public final class ReplicatedState implements StateMachine {
   private final ProposalTraces traces;
   private final ChangeJournal journal;
 
-  // Guarded by this object's lock, which is held while a batch is applied or a piece of the index
-  // is trimmed.
+  // These fields are guarded by this object's lock. The lock is held while a batch is applied and
+  // during each step of index compaction.
   private StateStore store;
   private @Nullable IndexCompaction trimming;
   private List<Mutation> mutations = new ArrayList<>();
 
-  /** The changes of small tables by the current entry. */
+  /** The current entry's changes to tables other than the key history. */
   private final List<Mutation> entryRows = new ArrayList<>();
 
-  /** The size of the commands since the last published state. */
+  /** The total size of the commands that were applied since the state was last published. */
   private long commandBytes;
 
   private long appliedIndex;
@@ -282,19 +284,20 @@ public final class ReplicatedState implements StateMachine {
     flush.logged(index);
   }
 
-  /** Reports the counters of applying; waits for the current batch. */
+  /** Reports the apply metrics. This method blocks until the current batch has been applied. */
   public synchronized void collect(MetricSink sink) {
     keys.collect(sink);
     metrics.collect(sink);
   }
 
-  /** The store's revision, from which compaction derives the rate of writes. */
+  /** Returns the store's revision. The compactor uses it to estimate the write rate. */
   synchronized long revision() {
     return keys.revision();
   }
 
   /**
-   * Starts to trim the index to {@code compactRevision}. This method runs outside the apply lane.
+   * Starts compacting the key index up to {@code compactRevision}. This method runs outside the
+   * apply lane.
    */
   synchronized IndexCompaction beginTrim(long compactRevision) {
     IndexCompaction begun = store.index().writer().compaction(compactRevision);
@@ -311,7 +314,8 @@ public final class ReplicatedState implements StateMachine {
   }
 
   /**
-   * Trims a piece of the index and passes the deletions to the flusher. This method runs outside
+   * Performs one step of index compaction and passes the deletions to the flusher. This method runs
+   * outside
    * the apply lane.
    *
    * @return true if there is more to do, or if a snapshot was installed meanwhile; false if the
@@ -419,7 +423,8 @@ public final class ReplicatedState implements StateMachine {
   }
 
   /**
-   * Appends {@code rows} and drops earlier versions of them. Each grant of a permission rewrites
+   * Appends {@code rows} to {@code mutations}, and removes earlier mutations of the same rows. Each
+   * grant of a permission rewrites
    * its whole role, so a batch of grants would otherwise hold one copy of the role per grant.
    */
   private static void supersede(List<Mutation> mutations, List<Mutation> rows) {

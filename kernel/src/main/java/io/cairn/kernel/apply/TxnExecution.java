@@ -34,7 +34,8 @@ final class TxnExecution {
     this.compares = keys.compares();
   }
 
-  /** Executes the transaction; throws {@link StoreException} before anything has changed. */
+  /** Executes the transaction. If this method throws {@link StoreException}, nothing has changed.
+   */
   TxnResult run(TxnRequest txn, KeySpace.HeaderSource headers) {
     Path path = choose(txn);
     check(path);
@@ -45,7 +46,7 @@ final class TxnExecution {
   /**
    * The branch that a transaction takes.
    *
-   * @param nested the paths of its nested transactions, in order
+   * @param nested the branches that the nested transactions take, in order
    */
   private record Path(boolean succeeded, List<Operation> operations, List<Path> nested) {}
 
@@ -61,7 +62,7 @@ final class TxnExecution {
     return new Path(succeeded, operations, nested);
   }
 
-  /** Checks the operations in their order; the first error is reported, as in etcd. */
+  /** Validates the operations in order and reports the first error, as etcd does. */
   private void check(Path path) {
     int nested = 0;
     for (Operation operation : path.operations()) {

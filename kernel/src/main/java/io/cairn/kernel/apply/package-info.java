@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Applies entries: the only code that changes the key space.
+ * Applies log entries. This is the only code that changes the key space.
  *
  * <p>The result of applying depends only on the entry and on the state after earlier entries: not
  * on the clock, sizes, configuration, or anything else that could differ between members. Start at

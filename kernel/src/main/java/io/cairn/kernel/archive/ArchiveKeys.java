@@ -13,10 +13,11 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The encryption keys of an archive. The first key encrypts, and all keys decrypt. */
+/** The encryption keys of an archive. New objects are encrypted with the first key. Any of the keys
+ * can be used for decryption. */
 @ThreadSafe
 public final class ArchiveKeys {
-  /** No encryption. */
+  /** The key set of an unencrypted archive. */
   public static final ArchiveKeys NONE = new ArchiveKeys(List.of(), true);
 
   private static final int KEY_BYTES = 32;
@@ -25,7 +26,8 @@ public final class ArchiveKeys {
   private final List<Key> keys;
   private final boolean acceptsUnencrypted;
 
-  /** A key of the key file. Its id is written into objects and does not reveal the key. */
+  /** One key from the key file. The key's ID is stored in encrypted objects and does not reveal the
+   * key. */
   static final class Key {
     private final SecretKeySpec secret;
     private final long id;
@@ -107,7 +109,8 @@ public final class ArchiveKeys {
     return keys.isEmpty() ? this : new ArchiveKeys(keys.subList(0, 1), false);
   }
 
-  /** The id of the key that encrypts, or {@code none}. */
+  /** Returns the ID of the current encryption key, or the string {@code none} if encryption is
+   * disabled. */
   @Override
   public String toString() {
     return keys.isEmpty() ? "none" : HexFormat.of().toHexDigits(keys.getFirst().id());

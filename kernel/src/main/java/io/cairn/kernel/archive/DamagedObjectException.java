@@ -3,7 +3,7 @@ package io.cairn.kernel.archive;
 
 import java.io.IOException;
 
-/** An object of an archive is missing or cannot be used. Reading it again does not help. */
+/** Thrown if an archive object is missing or unusable. Retrying the read does not help. */
 public final class DamagedObjectException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -5,15 +5,16 @@ import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.Bytes;
 
-/** An element of the content of an object. An item never spans two objects. */
+/** A unit of data stored in an archive object. An item never spans two objects. */
 public sealed interface Item {
-  /** The first item of a delta: the name of the delta that precedes it. */
+  /** The first item of a delta. It holds the name of the preceding delta. */
   record Previous(String name) implements Item {}
 
-  /** A record of the history of keys. */
+  /** A record from the key history. */
   record KeyChange(RevisionKey at, Bytes record) implements Item {}
 
-  /** A change of the leases or of access control. It takes effect at the next {@link Reached}. */
+  /** A change to the leases or to access control. It takes effect at the next {@link Reached} item.
+   */
   record RowChange(Mutation mutation) implements Item {}
 
   /**
@@ -26,8 +27,8 @@ public sealed interface Item {
   record SnapshotPart(Bytes part) implements Item {}
 
   /**
-   * The number of a base's parts that hold records. This is the only item in the base's final
-   * object.
+   * Gives the number of objects in a base that contain key records. This is the only item in the
+   * base's final object.
    */
   record RecordParts(int count) implements Item {}
 }

@@ -9,7 +9,8 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WireCursor;
 
 /**
- * The encoding of items: a kind and its fields. Numbers are varints; byte strings are prefixed with
+ * Encodes and decodes archive items. An item is encoded as its kind, followed by its fields.
+ * Numbers are varints; byte strings are prefixed with
  * their length.
  */
 public final class ItemFormat {

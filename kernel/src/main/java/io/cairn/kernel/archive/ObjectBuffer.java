@@ -8,7 +8,8 @@ import io.cairn.spi.store.WireCursor;
 import java.util.Arrays;
 
 /**
- * Collects the content of one object at a time. It reserves space for the object's header and
+ * Buffers the content of one archive object at a time. It reserves space for the object's header
+ * and
  * trailer.
  */
 @OnLane("owner")
@@ -48,7 +49,8 @@ final class ObjectBuffer {
     return end - START;
   }
 
-  /** Completes the object. The result is valid until {@link #clear}. */
+  /** Adds the header and trailer, and returns the finished object. The result is valid until {@link
+   * #clear} is called. */
   Bytes seal(String name, ArchiveKeys keys, Rng rng) {
     return ObjectEnvelope.seal(name, array, end, keys, rng);
   }

@@ -44,7 +44,8 @@ final class ObjectEnvelope {
   private ObjectEnvelope() {}
 
   /**
-   * Turns content into an object, in place. The content lies in {@code buffer} from {@link
+   * Adds the header and trailer to the content, in place, and encrypts the content if there is a
+   * key. The content lies in {@code buffer} from {@link
    * #HEADER_BYTES_MAX} to {@code end}.
    */
   static Bytes seal(String name, byte[] buffer, int end, ArchiveKeys keys, Rng rng) {

@@ -9,7 +9,7 @@ package io.cairn.kernel.archive;
  */
 public record Point(long index, long revision) {
   /**
-   * Whether both the index and the revision of this point are at or before those of {@code limit}.
+   * Whether this point is at or before {@code limit} in both index and revision.
    */
   public boolean isWithin(Point limit) {
     return index <= limit.index && revision <= limit.revision;

@@ -10,24 +10,25 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * A base or a delta. It consists of numbered parts and a final object, which is written last. The
+ * A base (snapshot) or a delta (set of changes) in an archive. It consists of numbered parts and a
+ * final object, which is written last. The
  * name of the final object holds all components of this record, so a listing is enough to plan a
  * restore.
  *
  * @param from the point to which a delta applies; equal to {@code to} for a base and for a start
  *     marker
  * @param millis the time at which the cluster was at {@code to}
- * @param bytes the size of the content of all objects
+ * @param bytes the total content size of the segment's objects
  * @param parts the number of objects before the final one
  */
 public record Segment(Kind kind, Point from, Point to, long millis, long bytes, int parts, Id id) {
-  /** The directory of the final objects of bases. */
+  /** The directory that holds the final object of each base. */
   public static final String BASES = "bases/";
 
-  /** The directory of the final objects of all other segments. */
+  /** The directory that holds the final object of each segment that is not a base. */
   public static final String DELTAS = "deltas/";
 
-  /** The directory of parts. */
+  /** The directory that holds the numbered parts of all segments. */
   public static final String PARTS = "parts/";
 
   private static final String NUMBER = "(\\d{1,19})-";
@@ -40,24 +41,27 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
     BASE,
     /** All changes between two points. Every revision between them can be restored. */
     CHANGES,
-    /** All records between two points, and the leases and users at the second point only. */
+    /** All key records between two points. Leases and users are included only as of the second
+     * point. */
     JUMP,
-    /** A marker without content: the deltas begin here, or begin again after a gap. */
+    /** An empty marker that shows where a chain of deltas begins, either initially or after a gap.
+     */
     START
   }
 
   /**
-   * Makes the names of a segment unique.
+   * An identifier that makes the names of a segment's objects unique.
    *
    * @param begunMillis the time at which the upload began
    */
   public record Id(long begunMillis, long random) {
-    /** The name of the part with that number, from 0. */
+    /** Returns the object name for part {@code number} of the segment. Parts are numbered from 0.
+     */
     public String partName(int number) {
       return directory() + padded(number, 8);
     }
 
-    /** The directory of the parts. */
+    /** Returns the directory that holds this segment's parts. */
     public String directory() {
       return PARTS + this + "/";
     }
@@ -68,7 +72,8 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
     }
   }
 
-  /** Parses a name within a timeline. Returns nothing if it is not the name of a segment. */
+  /** Parses an object name that is relative to its timeline. The result is empty if the name does
+   * not denote a segment. */
   public static Optional<Segment> parse(String name) {
     Matcher fields = NAME.matcher(name);
     if (!fields.matches()) {
@@ -101,7 +106,7 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
     return padded(millis, 13);
   }
 
-  /** The name of the final object within its timeline. */
+  /** Returns the name of this segment's final object, relative to the timeline. */
   public String name() {
     return (kind == Kind.BASE ? BASES : DELTAS)
         + indexText(to.index())
@@ -114,7 +119,8 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
   }
 
   /**
-   * The name of the part with that number. Passing {@link #parts} gives the name of the final
+   * Returns the object name for part {@code number} of this segment. Passing {@link #parts} gives
+   * the name of the final
    * object.
    */
   public String objectName(int number) {

@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uploads segments, one after the other, through one buffer.
+ * Uploads archive segments one at a time, reusing a single buffer.
  *
  * <p><b>Blocking.</b> {@link #uploadPart} and {@link #finish} block on the object store.
  * <b>Failure.</b> If either method fails, the caller must repeat that call or begin another
@@ -28,11 +28,11 @@ public final class SegmentWriter {
   /** The object whose upload has failed, kept for the retry. */
   private @Nullable Bytes unsent;
 
-  /** Creates a writer for objects of about {@code objectBytes}. */
+  /** Creates a writer whose target object size is {@code objectBytes}. */
   public SegmentWriter(Timeline timeline, int objectBytes, Rng rng) {
     this.timeline = timeline;
-    // An object counts as full at three quarters of its size, so that its last item usually still
-    // fits.
+    // An object counts as full at three quarters of the target size, so that its last item usually
+    // still fits.
     this.fullBytes = objectBytes - objectBytes / 4;
     this.rng = rng;
     this.buffer = new ObjectBuffer(objectBytes);
@@ -59,23 +59,23 @@ public final class SegmentWriter {
     return buffer.length() >= fullBytes || unsent != null;
   }
 
-  /** Whether the segment is large enough to end at the next opportunity. */
+  /** Whether the segment is so large that the caller should finish it at the next opportunity. */
   public boolean isLarge() {
     return bytes >= fullBytes / 2;
   }
 
-  /** The number of uploaded parts. */
+  /** Returns the number of parts uploaded so far for the current segment. */
   public int parts() {
     return parts;
   }
 
-  /** Uploads the current object as the next part. */
+  /** Uploads the buffered object as the segment's next part. */
   public void uploadPart() throws IOException {
     upload(id.partName(parts));
     parts++;
   }
 
-  /** Uploads the current object as the final one. */
+  /** Uploads the buffered object as the segment's final object, which completes the segment. */
   public Segment finish(Segment.Kind kind, Point from, Point to, long millis) throws IOException {
     Segment segment = new Segment(kind, from, to, Math.max(0, millis), bytes, parts, id);
     upload(segment.name());

@@ -20,19 +20,20 @@ import java.util.regex.Pattern;
  * @param name the cluster id and a random number, both hexadecimal
  */
 public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
-  /** The directory of the markers that successful verifications leave. */
+  /** The directory that holds a marker for each successful verification of the archive. */
   public static final String VERIFIED = "verified/";
 
   private static final Pattern NAME = Pattern.compile("[0-9a-f]{1,16}-[0-9a-f]{16}");
   private static final Pattern MARKER = Pattern.compile(VERIFIED + "(\\d{13})-\\d+");
 
-  /** The name of the timeline {@code id} of a cluster. */
+  /** Builds a timeline's name from the cluster ID and the timeline ID. */
   public static String nameOf(long clusterId, long id) {
     return Long.toHexString(clusterId) + "-" + HexFormat.of().toHexDigits(id);
   }
 
   /**
-   * The names of all timelines in {@code store}. This method makes one list request per directory.
+   * Lists the names of all timelines in {@code store}. This method makes one list request per
+   * directory.
    */
   public static List<String> listNames(ObjectStore store) throws IOException {
     List<String> names = new ArrayList<>();
@@ -58,7 +59,7 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
     }
   }
 
-  /** The name of an object in the object store. */
+  /** Converts a name that is relative to this timeline into a full name in the object store. */
   public String path(String object) {
     return name + "/" + object;
   }
@@ -75,8 +76,8 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
   }
 
   /**
-   * Lists the segments of {@code directory} that end at {@code index} or later, ordered by their
-   * end.
+   * Lists the segments in {@code directory} whose last log index is at least {@code index}, in
+   * order of that last index.
    */
   public void listSegments(String directory, long index, Predicate<Segment> visitor)
       throws IOException {

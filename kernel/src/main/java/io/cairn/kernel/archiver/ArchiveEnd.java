@@ -20,8 +20,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a timeline's deltas. A new leader continues there if the deltas are a part of its own
- * history.
+ * The newest archived position in a timeline. A new leader resumes archiving there if the archived
+ * deltas match the leader's own history.
  *
  * <p>The deltas may belong to a different history if the leader's data is a copy, or if a database
  * failover has lost entries of the log. Such a cluster reuses revisions, so comparing revision
@@ -31,13 +31,14 @@ import org.jspecify.annotations.Nullable;
  * @param record the newest record, or null if it could not be found
  */
 record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
-  /** The search for the end begins this many entries before the applied index. */
+  /** The search for the newest delta begins this many entries before the applied index. */
   private static final int SEARCH_ENTRIES = 1024;
 
   private static final RecordFormat FORMAT = new RecordFormat(Tables.REVISIONS);
 
   /**
-   * Searches {@code timeline} backwards from {@code appliedIndex}. This blocks on the object store.
+   * Finds the newest delta in {@code timeline}, searching backwards from {@code appliedIndex}. This
+   * method blocks on the object store.
    */
   static ArchiveEnd find(Timeline timeline, long appliedIndex) throws IOException {
     AtomicReference<@Nullable Segment> newest = new AtomicReference<>();
@@ -62,12 +63,13 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
     return new ArchiveEnd(newest.get(), written == null ? null : findLastRecord(timeline, written));
   }
 
-  /** The revision at the end, or 0 if there are no deltas. */
+  /** Returns the last archived revision, or 0 if there are no deltas. */
   long revision() {
     return delta == null ? 0 : delta.to().revision();
   }
 
-  /** Whether the history in {@code view} passes through this end. */
+  /** Whether the history in {@code view} includes the newest archived position and agrees with the
+   * newest archived record. */
   boolean isPartOf(StorageView view) {
     StoredNumbers stored = StoredNumbers.of(view);
     if (delta != null
@@ -79,7 +81,7 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
       return true;
     }
     Bytes key = archived.at().encode();
-    // If the record is missing from the engine, the histories match only if a compaction can have
+    // If the record is missing from the engine, the histories match only if a compaction could have
     // removed it.
     boolean[] matches = {archived.at().main() <= stored.compactRevision()};
     view.get(

@@ -21,7 +21,7 @@ public record ArchiveOptions(
     int objectBytes,
     long journalBytes,
     boolean newTimeline) {
-  /** Options that use at most a sixteenth of {@code heapBytes}. */
+  /** Returns options that limit the archiver's memory to a sixteenth of {@code heapBytes}. */
   public static ArchiveOptions forHeap(
       long heapBytes,
       ObjectStore store,

@@ -9,7 +9,7 @@ import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.State;
 
 /**
- * The parts of a member that the archiver reads.
+ * The components from which the archiver reads a member's state.
  *
  * @param snapshots provides the content of bases
  */

@@ -18,13 +18,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** The progress and the failures of the archiver, for metrics, health checks and the log. */
+/** Tracks the archiver's progress and failures, and reports them through metrics, health checks and
+ * the log. */
 @ThreadSafe
 public final class ArchiveStatus implements MetricSource, HealthCheck {
   private static final long HEALTHY_LAG_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);
   private static final long LOG_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /** The activities that can fail independently. */
+  /** The archiver's activities, each of which can fail independently. */
   enum Activity {
     DELTA,
     BASE,
@@ -38,16 +39,16 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   private final TimeSource time;
   private final EventLog log;
 
-  // All following fields are guarded by this.
+  // All following fields are guarded by this object's lock.
 
-  /** The failing activities, each with the time at which its failure was last logged. */
+  /** Maps each failing activity to the time at which its failure was last logged. */
   private final Map<Activity, Long> failing = new EnumMap<>(Activity.class);
 
   private final Map<Activity, Long> failures = new EnumMap<>(Activity.class);
   private boolean leading;
   private Point head = new Point(0, 0);
 
-  /** The deltas hold everything that was applied before this time. */
+  /** Everything that was applied before this time has been archived in deltas. */
   private long headMillis;
 
   /**
@@ -56,7 +57,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
    */
   private long basedIndex = Long.MAX_VALUE;
 
-  /** The index at which the deltas began again after the last gap. */
+  /** The log index at which the deltas resume after the most recent gap in the archive. */
   private long gapIndex;
 
   private long restorableRevision;
@@ -101,7 +102,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
     restorableMillis = time.wallMillis();
   }
 
-  /** The end of the newest delta. */
+  /** Returns the point at which the newest delta ends. */
   synchronized Point head() {
     return head;
   }
@@ -129,8 +130,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   }
 
   /**
-   * Records that a listing has found {@code base}, and an unbroken chain of deltas from that base
-   * to {@code point}.
+   * Records that the archive was found to contain {@code base} and an unbroken chain of deltas from
+   * that base to {@code point}.
    */
   synchronized void based(Segment base, Point point) {
     baseMillis = base.millis();
@@ -141,8 +142,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   }
 
   /**
-   * Records that a listing has found no base with an unbroken chain of deltas up to the newest
-   * delta.
+   * Records that no base in the archive is linked to the newest delta by an unbroken chain of
+   * deltas.
    */
   synchronized void unbased() {
     basedIndex = Long.MAX_VALUE;

@@ -21,7 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the archive while this member leads. Each term of leadership has its own state. */
+/** Writes the archive while this member is the leader. The archiver starts with fresh state in each
+ * term. */
 @ThreadSafe
 public final class Archiver {
   private final ArchiveSources sources;
@@ -31,12 +32,13 @@ public final class Archiver {
   private final Lane lane;
   private final Lane baseLane;
 
-  // Owned by the lane.
+  // This state is accessed only on the archive lane.
   private @Nullable Term term;
   private boolean needsNewTimeline;
   private boolean stopped;
 
-  /** Creates the lanes and enables the journal. It must be called before an entry is applied. */
+  /** Creates the archiver and its lanes, and enables the change journal. Call this constructor
+   * before any entry is applied. */
   public Archiver(ArchiveSources sources, ArchiveOptions options, Rng rng) {
     ServiceContext context = sources.context();
     this.sources = sources;
@@ -50,14 +52,14 @@ public final class Archiver {
     context.memberStatus().listen(_ -> lane.execute(this::followLeadership));
   }
 
-  /** The progress and the failures. */
+  /** Returns the archiver's progress and failures. */
   public ArchiveStatus status() {
     return status;
   }
 
   /**
-   * Uploads the entries that have been applied so far, without retrying, and stops. The stage
-   * completes on a lane. A slow object store delays the stage, so callers should wait with a
+   * Uploads the entries that have been applied so far, without retrying, and stops. The returned
+   * stage completes on a lane. A slow object store delays the stage, so callers should wait with a
    * timeout.
    */
   public CompletionStage<Void> stop() {
@@ -88,7 +90,8 @@ public final class Archiver {
     }
   }
 
-  /** Finds the cluster's timeline and the end of its deltas, and then starts the uploads. */
+  /** The archiver's work during one term as leader. It finds the cluster's timeline and newest
+   * delta, and then starts the uploads. */
   @OnLane("archive")
   private final class Term {
 
@@ -149,7 +152,7 @@ public final class Archiver {
 
     private void findHead(Timeline timeline) throws IOException {
       ArchiveEnd end = ArchiveEnd.find(timeline, sources.state().appliedIndex());
-      // After this read barrier, the member has applied every entry that any earlier leader can
+      // After this read barrier, the member has applied every entry that any earlier leader could
       // have archived.
       worker.when(flushCommitted(), () -> resume(timeline, end), this::begin);
     }

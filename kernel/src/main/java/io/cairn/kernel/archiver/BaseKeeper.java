@@ -43,7 +43,7 @@ final class BaseKeeper {
    */
   private static final long REQUEST_BYTES = 128 << 10;
 
-  /** Deltas whose total cost is below this value never trigger a new base. */
+  /** The restore cost of the deltas must reach this value before it can trigger a new base. */
   private static final long COST_MIN = 1L << 30;
 
   private final ArchiveSources sources;
@@ -80,16 +80,17 @@ final class BaseKeeper {
   }
 
   /**
-   * Returns how often {@link #wake} should be called: whenever the restore cost of new deltas adds
-   * up to this many bytes.
+   * Returns the interval between calls to {@link #wake}, measured in bytes of restore cost that new
+   * deltas add.
    */
   static long costBetweenSurveys() {
     return Scale.bytes(COST_MIN) / 4;
   }
 
   /**
-   * Deletes expired objects until the first {@link #wake}. That call follows the upload of a delta,
-   * which a full object store refuses. Any thread may call this method.
+   * Starts deleting expired objects without waiting for the first {@link #wake}. That method is
+   * called only after a delta has been uploaded, which is impossible while the object store is
+   * full. Any thread may call this method.
    */
   void start() {
     lane.execute(() -> worker.after(FIRST_EXPIRY_NANOS, this::expireOnly));
@@ -136,7 +137,7 @@ final class BaseKeeper {
         bases.isEmpty()
             ? Optional.of("the timeline has no base")
             : findReason(bases.getLast(), head);
-    // Expiry does not wait for the new base, which may need the space.
+    // Delete expired objects before uploading a new base, because the base may need the space.
     boolean hasMoreExpired = expire(bases);
     if (reason.isPresent()) {
       beginBase(reason.get());
@@ -192,8 +193,8 @@ final class BaseKeeper {
     BaseUpload begun =
         new BaseUpload(sources, new SegmentWriter(timeline, options.objectBytes(), rng));
     upload = begun;
-    // Flush first, so that the engine reaches the start of the deltas. Otherwise there would be a
-    // gap between the base and the deltas.
+    // Flush first, so that the engine contains everything up to the point where the deltas start.
+    // Otherwise there would be a gap between the base and the deltas.
     Worker.Step step = () -> continueBase(begun);
     worker.when(sources.flushed().flush(), step, step);
   }
@@ -230,7 +231,7 @@ final class BaseKeeper {
 
   /**
    * Deletes a batch of expired objects, and returns whether more may remain. After a failure, the
-   * next survey tries again.
+   * next check of the archive tries again.
    */
   private boolean expire(List<Segment> bases) {
     if (options.retentionMillis() == 0) {

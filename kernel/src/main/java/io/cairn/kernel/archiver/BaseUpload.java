@@ -16,7 +16,8 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Uploads one base in small steps. Its content is the snapshot that a member would receive. */
+/** Uploads one base in small steps. A base has the same content as a snapshot that is sent to a
+ * member. */
 @OnLane("archive-base")
 final class BaseUpload implements AutoCloseable {
   /**
@@ -26,8 +27,9 @@ final class BaseUpload implements AutoCloseable {
   private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
 
   /**
-   * A base that has fallen behind may grow to this multiple of its size at that time. It then still
-   * finishes if clients write at up to five sixths of the upload rate.
+   * Limits the growth of a base once its upload falls behind client writes. The base may grow to
+   * this multiple of the size that it had at that moment. This is enough to finish if clients write
+   * at up to five sixths of the upload rate.
    */
   private static final int GROWTH_MAX = 4;
 
@@ -36,12 +38,12 @@ final class BaseUpload implements AutoCloseable {
   private final SnapshotSource snapshot;
 
   /**
-   * The first snapshot part that follows the records. It is held here until the records have been
-   * uploaded.
+   * The first snapshot part after the parts that contain key records. It is held here until those
+   * records have been uploaded.
    */
   private @Nullable Bytes firstLaterPart;
 
-  /** The number of objects with records; -1 until all of them are uploaded. */
+  /** The number of objects that contain key records, or -1 until all of them have been uploaded. */
   private int recordParts = -1;
 
   /** The snapshot's applied index and revisions, known once the whole snapshot has been read. */

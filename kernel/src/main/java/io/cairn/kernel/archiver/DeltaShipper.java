@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Uploads deltas, twice a second while there are new entries.
  *
  * <table>
- *   <caption>The delta that follows the head</caption>
+ *   <caption>The kind of delta that follows the newest archived delta (the head)</caption>
  *   <tr><th>the member still has</th><th>kind</th></tr>
  *   <tr><td>the records and the journal since the head</td><td>changes</td></tr>
  *   <tr><td>the records only, as after a crash</td><td>jump</td></tr>
@@ -56,7 +56,7 @@ final class DeltaShipper {
   private long cost = BaseKeeper.costBetweenSurveys();
 
   /**
-   * Continues after {@code head}.
+   * Creates a shipper that resumes after {@code head}, the newest archived delta.
    *
    * @param wakeBases is called when a new base may be needed
    */
@@ -77,7 +77,7 @@ final class DeltaShipper {
     this.head = head;
   }
 
-  /** Uploads one delta if there are new entries, and schedules the next round. */
+  /** Uploads one delta if there are new entries, and schedules the next upload. */
   void round() throws IOException {
     long begunNanos = sources.context().time().nanos();
     long begunMillis = sources.wallMillis();
@@ -104,7 +104,7 @@ final class DeltaShipper {
     }
   }
 
-  /** Returns whether a delta was uploaded. */
+  /** Tries to upload the next delta, and returns whether one was uploaded. */
   private boolean shipNext() throws IOException {
     Segment last = head;
     Segment next = last == null ? start() : after(last);

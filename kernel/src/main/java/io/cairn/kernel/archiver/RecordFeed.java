@@ -31,12 +31,12 @@ final class RecordFeed implements AutoCloseable {
   private static final long HELD_NANOS_MAX = TimeUnit.MINUTES.toNanos(15);
 
   /**
-   * The longest delay of compaction while a client waits for a compaction, or while the store is
-   * close to its quota.
+   * The maximum time for which archiving may delay an urgent compaction. A compaction is urgent if
+   * a client is waiting for it or the store is close to its quota.
    */
   private static final long URGENT_HELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
-  /** The value of {@link #sub} after the last record of a revision. */
+  /** The value of {@link #sub} that means that all records of the revision have been copied. */
   private static final int ALL = Integer.MAX_VALUE;
 
   /** The result of copying. */
@@ -52,13 +52,15 @@ final class RecordFeed implements AutoCloseable {
   private final ArchiveSources sources;
   private RevisionPins.Pin pin;
 
-  /** The store whose records the pin protects. Installing a snapshot replaces the store. */
+  /** The store whose records are pinned against compaction. Installing a snapshot replaces the
+   * store. */
   private StateStore pinnedStore;
 
-  // Written by the archive lane, and read by the compaction lane through the pin.
+  // The archive lane writes this field. The compaction lane reads it when checking the revision
+  // pin.
   private volatile boolean nearQuota;
 
-  // The last record that was copied.
+  // The main revision and sub-revision of the last record that was copied.
   private long main;
   private int sub;
 
@@ -68,7 +70,8 @@ final class RecordFeed implements AutoCloseable {
     this.pin = sources.pins().pinAll(this::heldNanosMax);
   }
 
-  /** Continues after {@code revision}, and lets compaction free the records up to that revision. */
+  /** Resumes copying after {@code revision}, and lets compaction free the records up to that
+   * revision. */
   void resumeAfter(long revision) {
     main = revision;
     sub = ALL;
@@ -82,7 +85,8 @@ final class RecordFeed implements AutoCloseable {
     nearQuota = sources.flushed().engine().size().inUseBytes() > quota - quota / 4;
   }
 
-  /** Adds the records up to {@code revision} to {@code out}, and uploads the parts that fill up. */
+  /** Copies the records up to {@code revision} into {@code out}, and uploads each object as it
+   * becomes full. */
   Outcome copyUpTo(long revision, SegmentWriter out) throws IOException {
     while (firstMissing() <= revision) {
       if (out.isFull()) {
@@ -107,7 +111,8 @@ final class RecordFeed implements AutoCloseable {
     pin.close();
   }
 
-  /** Copies records until {@code out} is full. */
+  /** Copies records from the recent log until {@code out} is full or {@code revision} has been
+   * copied. */
   private void copyRecent(RecentCursor records, long revision, SegmentWriter out) {
     while (records.next() && records.main() <= revision) {
       if (records.main() > main || records.sub() > sub) {
@@ -123,7 +128,7 @@ final class RecordFeed implements AutoCloseable {
     complete(revision);
   }
 
-  /** Copies records until {@code out} is full or the engine has no more. */
+  /** Copies records from the engine until {@code out} is full or no records remain. */
   private Outcome copyStored(State state, long revision, SegmentWriter out) {
     try (StorageView view = state.store().tryView()) {
       if (view == null) {
@@ -176,7 +181,7 @@ final class RecordFeed implements AutoCloseable {
             + " or the next one is missing in table 'revisions'");
   }
 
-  /** The first revision that may have records that were not copied. */
+  /** Returns the first revision that may not have been copied completely. */
   private long firstMissing() {
     return sub == ALL ? main + 1 : main;
   }

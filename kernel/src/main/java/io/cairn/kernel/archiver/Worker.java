@@ -11,7 +11,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the steps of one activity on a lane, for one term of leadership. At most one step is
+ * Runs the steps of one archiving activity on a lane, for one term of leadership. At most one step
+ * is
  * scheduled at a time. A step that fails is reported and retried with backoff.
  */
 @OnLane("archive or archive-base")
@@ -19,7 +20,7 @@ final class Worker {
   private static final long RETRY_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(8);
 
-  /** A step, which schedules its successor. */
+  /** One unit of the worker's activity. Each step schedules the next one. */
   @FunctionalInterface
   interface Step {
     void run() throws IOException;
@@ -43,7 +44,7 @@ final class Worker {
     this.activity = activity;
   }
 
-  /** Schedules {@code step}, replacing the step that is scheduled. */
+  /** Schedules {@code step}, and cancels any previously scheduled step. */
   void after(long delayNanos, Step step) {
     timer.cancel();
     timer = sources.context().scheduler().after(delayNanos, lane, () -> run(step));
@@ -58,7 +59,8 @@ final class Worker {
               if (failure == null) {
                 run(next);
               } else {
-                // The member may have lost its majority, which is not a failure of the archive.
+                // Retry without reporting an archive failure, because the cause may be a loss of
+                // quorum.
                 after(Scale.nanos(RETRY_NANOS_MIN), retry);
               }
             }));

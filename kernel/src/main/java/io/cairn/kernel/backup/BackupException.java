@@ -15,7 +15,8 @@ public final class BackupException extends IOException {
     super(message);
   }
 
-  /** The file is damaged; {@code where} and {@code what} complete the sentence. */
+  /** Creates an exception for a damaged backup. {@code where} gives the location of the damage, and
+   * {@code what} describes it. */
   public static BackupException damaged(String where, String what) {
     return new BackupException(
         "the backup is damaged: %s: %s. Copy the file again, or use another backup"

@@ -49,7 +49,7 @@ public final class BucketEntries {
     path.push(new Frame(root));
   }
 
-  /** Goes to the next entry; false if there is none. */
+  /** Advances to the next entry. Returns false if there is none. */
   public boolean next() throws IOException {
     for (Frame top = path.peek(); top != null; top = path.peek()) {
       if (top.next == top.page.count()) {

@@ -17,7 +17,7 @@ import java.util.List;
  */
 @OnLane("owner")
 final class BucketTree {
-  /** The children of the branch that is being filled on one level. */
+  /** One level of the tree. It holds the children of the branch page that is being filled. */
   private static final class Level {
     final List<Child> children = new ArrayList<>();
     long bytes = Pages.HEADER_BYTES;
@@ -35,7 +35,8 @@ final class BucketTree {
   private long leafBytes = Pages.HEADER_BYTES;
   private long nextPage;
 
-  /** Writes to {@code out}, beginning with page {@code firstPage}. */
+  /** Creates a tree builder that writes pages to {@code out}, starting with page number {@code
+   * firstPage}. */
   BucketTree(PageOutput out, long firstPage) {
     this.out = out;
     this.nextPage = firstPage;

@@ -9,7 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** Divides the file into the chunks to send, and computes its digest. */
+/** Splits a backup file into chunks for sending, and computes the file's digest. */
 @OnLane("owner")
 final class ChunkAssembler implements PageOutput {
   /** The chunk size of etcd, which is also the buffer size of its clients. */
@@ -64,12 +64,12 @@ final class ChunkAssembler implements PageOutput {
     return !ready.isEmpty();
   }
 
-  /** The next chunk, or null if there is none yet. */
+  /** Removes and returns the next chunk, or returns null if none is ready. */
   @Nullable Bytes poll() {
     return ready.poll();
   }
 
-  /** The digest of all chunks. Call it once, at the end. */
+  /** Returns the digest of all chunks. Call this method once, after the last chunk. */
   Bytes digest() {
     return Bytes.of(digest.digest());
   }

@@ -5,7 +5,7 @@ import io.cairn.spi.environment.OnLane;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The bytes of a read-only file that does not change. */
+/** Provides read access to an immutable file. */
 @OnLane("caller")
 public interface DatabaseBytes {
   /** The size of the file. */

@@ -8,7 +8,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.function.LongConsumer;
 
-/** Writes a backup to a stream, for tools. */
+/** Writes a backup to an output stream. Command-line tools use this class. */
 @OnLane("caller")
 public final class DatabaseFile implements AutoCloseable {
   private static final long STEP_BYTES = 256 * 1024;
@@ -16,7 +16,7 @@ public final class DatabaseFile implements AutoCloseable {
   private final ChunkAssembler chunks = new ChunkAssembler();
   private final DatabaseWriter writer;
 
-  /** Creates a writer of the buckets {@code sources}. */
+  /** Creates a writer for the buckets in {@code sources}. */
   public DatabaseFile(List<BucketSource> sources) {
     writer = new DatabaseWriter(sources, chunks);
   }

@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A leaf or a branch of a database that is being read. The page's content is untrusted: every
+ * A leaf page or branch page in a bbolt database that is being read. The page's content is
+ * untrusted: every
  * offset and length is checked against the page, and every page number against the database.
  *
  * <p>The elements are held in memory, with as much of the page as fits into {@link #HELD_BYTES};
@@ -39,7 +40,7 @@ final class DatabasePage {
 
   private final ByteBuffer held;
 
-  /** An entry of a leaf. */
+  /** An entry in a leaf page. */
   record Entry(Bytes key, Bytes value, boolean bucket) {}
 
   private DatabasePage(
@@ -57,7 +58,7 @@ final class DatabasePage {
     }
   }
 
-  /** The page of that number. */
+  /** Reads the page with the given number. */
   static DatabasePage read(DatabaseReader database, long number) throws IOException {
     int pageBytes = database.pageBytes();
     String where = "page " + Long.toUnsignedString(number);
@@ -92,7 +93,8 @@ final class DatabasePage {
     return new DatabasePage(database, at, where, bytes, held, branch);
   }
 
-  /** The inline leaf of a small bucket. It follows the root's number in the bucket's value. */
+  /** Parses the inline leaf page of a small bucket. The page is stored in the bucket's value, after
+   * the root page number. */
   static DatabasePage inline(DatabaseReader database, String where, Bytes page) throws IOException {
     ByteBuffer held = page.asByteBuffer().slice().order(ByteOrder.LITTLE_ENDIAN);
     if (held.remaining() < Pages.HEADER_BYTES || held.getShort(8) != Pages.LEAF) {
@@ -109,12 +111,12 @@ final class DatabasePage {
     return count;
   }
 
-  /** The number of the child page that element {@code i} of a branch points to. */
+  /** Returns the page number of child {@code i} of this branch page. */
   long child(int i) {
     return held.getLong(element(i) + 8);
   }
 
-  /** An entry of a leaf, copied into new arrays. */
+  /** Reads entry {@code i} of this leaf page. The key and value are copied into new arrays. */
   Entry entry(int i) throws IOException {
     int element = element(i);
     int flags = held.getInt(element);

@@ -134,12 +134,12 @@ public final class DatabaseReader {
     return meta.end() * meta.pageBytes();
   }
 
-  /** The names of the buckets, ascending. */
+  /** Returns the bucket names in ascending order. */
   public List<String> buckets() {
     return List.copyOf(buckets.navigableKeySet());
   }
 
-  /** The entries of a bucket; none if there is no such bucket. */
+  /** Returns a cursor over a bucket's entries. The cursor is empty if the bucket does not exist. */
   public BucketEntries entries(String bucket) throws IOException {
     Bytes location = buckets.get(bucket);
     if (location == null) {

@@ -36,12 +36,12 @@ public final class DatabaseStream implements BackupStream {
   private final ChunkAssembler chunks = new ChunkAssembler();
   private final DatabaseWriter writer;
 
-  // Owned by the lane.
+  // This state is accessed only on the stream's lane.
   private long sent;
   private boolean ended;
 
   /**
-   * Creates the stream of a database with the buckets {@code sources}, which are sorted by name.
+   * Creates a backup stream for the buckets in {@code sources}, which must be sorted by name.
    *
    * @param view the source of the entries; the stream takes ownership of the view
    * @param lane the lane that reads the entries

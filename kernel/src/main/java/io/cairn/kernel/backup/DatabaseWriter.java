@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a whole database in bounded steps. The first pass over all buckets computes the page
- * numbers, the second one writes.
+ * numbers. The second pass writes the pages.
  */
 @OnLane("owner")
 final class DatabaseWriter implements AutoCloseable {
@@ -41,7 +41,8 @@ final class DatabaseWriter implements AutoCloseable {
     return measured;
   }
 
-  /** The length of the file, once it is known. */
+  /** Returns the length of the file. Call this method only after {@link #isMeasured} returns true.
+   */
   long fileBytes() {
     InvariantViolation.check(measured, "a backup is measured before its size is requested");
     return end * Pages.PAGE_BYTES;

@@ -15,7 +15,7 @@ public final class EntryList implements Cursor {
   private final Iterator<Entry<Bytes, Bytes>> rest;
   private Entry<Bytes, Bytes> present = Map.entry(Bytes.EMPTY, Bytes.EMPTY);
 
-  /** Iterates over {@code entries}, which must not change meanwhile. */
+  /** Creates a cursor over {@code entries}. The map must not change while the cursor is in use. */
   public EntryList(NavigableMap<Bytes, Bytes> entries) {
     this.rest = entries.entrySet().iterator();
   }

@@ -3,7 +3,7 @@ package io.cairn.kernel.backup;
 
 /** Receives the bytes of the file in order. */
 interface PageOutput {
-  /** Discards everything, for the pass that computes the size of the file. */
+  /** An output that discards all bytes. It is used by the pass that computes the file's size. */
   PageOutput NONE =
       new PageOutput() {
         @Override
@@ -17,7 +17,7 @@ interface PageOutput {
         }
       };
 
-  /** Receives the next bytes; the caller may reuse the array after return. */
+  /** Receives the next bytes. The caller may reuse the array after this method returns. */
   void write(byte[] bytes, int offset, int length);
 
   /** Receives {@code count} zero bytes. */

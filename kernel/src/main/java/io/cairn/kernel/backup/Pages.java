@@ -34,7 +34,8 @@ final class Pages {
   private static final short FREE_LIST = 0x10;
   static final int BUCKET = 0x01;
 
-  /** The size of a bucket's location: the number of its root, and a sequence number. */
+  /** The size of a bucket header, which holds the bucket's root page number and a sequence number.
+   */
   static final int BUCKET_BYTES = 16;
 
   private static final int MAGIC = 0xED0CDAED;
@@ -42,7 +43,8 @@ final class Pages {
   static final int META_BYTES = 64;
 
   /**
-   * The page of the free list. The first four pages are two meta pages, the free list, and the
+   * The page number of the free list. The first four pages are two meta pages, the free list, and
+   * the
    * root.
    */
   static final int FREE_LIST_PAGE = 2;
@@ -64,18 +66,19 @@ final class Pages {
   /**
    * The content of a meta page.
    *
-   * @param root the page of the root
-   * @param end the number after the last page
+   * @param root the root's page number
+   * @param end the last page number plus one
    * @param transaction the number of the transaction that wrote the meta page
    */
   record Meta(int pageBytes, long root, long end, long transaction) {}
 
-  /** The number of pages for {@code bytes} bytes. */
+  /** Returns the number of pages needed to hold the given number of bytes. */
   static long count(long bytes) {
     return (bytes + PAGE_BYTES - 1) / PAGE_BYTES;
   }
 
-  /** Writes the pages before the first bucket; {@code end} is the number after the last page. */
+  /** Writes the pages that precede the first bucket. {@code end} is the database's last page number
+   * plus one. */
   static void writeFront(PageOutput out, List<Bucket> buckets, long end) {
     writeMeta(out, 0, TRANSACTION, end);
     writeMeta(out, 1, TRANSACTION - 1, end);
@@ -132,12 +135,13 @@ final class Pages {
     write(out, page);
   }
 
-  /** The bytes that an entry adds to a leaf: an element, its key and its value. */
+  /** Returns the space that an entry takes in a leaf page, including its element header, key and
+   * value. */
   static long leafBytes(Bytes key, Bytes value) {
     return (long) ELEMENT_BYTES + key.length() + value.length();
   }
 
-  /** Writes a leaf; returns the number of pages that it took. */
+  /** Writes a leaf, and returns the number of pages that it occupies. */
   static long writeLeaf(PageOutput out, long number, List<Bytes> keys, List<Bytes> values) {
     long size = HEADER_BYTES;
     for (int i = 0; i < keys.size(); i++) {
@@ -158,12 +162,12 @@ final class Pages {
     return pad(out, size);
   }
 
-  /** The bytes that a child adds to a branch. */
+  /** Returns the space that a child reference takes in a branch page. */
   static long branchBytes(Child child) {
     return (long) ELEMENT_BYTES + child.firstKey().length();
   }
 
-  /** Writes a branch; returns the number of pages that it took. */
+  /** Writes a branch, and returns the number of pages that it occupies. */
   static long writeBranch(PageOutput out, long number, List<Child> children) {
     long size = HEADER_BYTES;
     for (Child child : children) {

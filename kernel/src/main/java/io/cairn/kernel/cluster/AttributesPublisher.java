@@ -38,10 +38,10 @@ public final class AttributesPublisher {
   private final Supplier<List<String>> unreached;
   private final CompletableFuture<Void> published = new CompletableFuture<>();
 
-  // Owned by the lane.
+  // This state is accessed only on the publisher's lane.
   private boolean stopped;
 
-  /** The number of the newest proposal; 0 before the start. */
+  /** The sequence number of the latest attempt to publish, or 0 before the first attempt. */
   private long attempt;
 
   /**
@@ -70,7 +70,8 @@ public final class AttributesPublisher {
   /**
    * Starts publishing.
    *
-   * @return completes when the cluster has applied the attributes, which shows that this member can
+   * @return a future that completes when the cluster has applied the attributes, which shows that
+   * this member can
    *     serve
    */
   public CompletableFuture<Void> start() {
@@ -79,8 +80,8 @@ public final class AttributesPublisher {
   }
 
   /**
-   * Proposes the attributes again without a delay. The snapshot may contain the entry of the
-   * pending proposal, and that proposal would then end only by its timeout.
+   * Proposes the attributes again as soon as a snapshot has been installed. The snapshot may cover
+   * the pending proposal's entry, in which case that proposal would wait until it timed out.
    */
   public void snapshotInstalled() {
     lane.execute(() -> {
@@ -152,7 +153,8 @@ public final class AttributesPublisher {
             + " If it is not in the member list, restart it with an empty data directory";
   }
 
-  /** Whether retrying is useless. A removed member is stopped by {@link RemovalDetector}. */
+  /** Whether the failure means that this member has stopped, so that retrying is useless. This also
+   * covers a removed member, because {@link RemovalDetector} stops it. */
   private static boolean isOver(Throwable failure) {
     return failure instanceof StoreException refusal && refusal.reason() instanceof Reason.Stopped;
   }

@@ -13,7 +13,8 @@ import java.util.List;
  * The description of the cluster that a member returns to any client of its peer URL. The main user
  * is a member that is about to join and does not know the ids yet.
  *
- * <p>A protobuf message with 1 the layout's version, 2 cluster id, 3 member (repeated: 1 id, 2
+ * <p>The description is encoded as a protobuf message with these field numbers: 1 the layout's
+ * version, 2 cluster id, 3 member (repeated: 1 id, 2
  * {@link MemberFormat}), 4 former member's id (repeated), 5 the version that the cluster has agreed
  * on, 6 the id of the responding member, 7 the feature level, 8 the responding member's {@link
  * JoinMode}. Unknown fields are skipped.
@@ -43,7 +44,7 @@ public record ClusterDescription(
   private static final int TAG_ID = 0x08;
   private static final int TAG_ATTRIBUTES = 0x12;
 
-  /** The description of a member that makes no automatic changes. */
+  /** Creates the description for a member that makes no automatic membership changes. */
   public ClusterDescription(long clusterId, long memberId, Membership membership) {
     this(clusterId, memberId, membership, JoinMode.MANUAL);
   }
@@ -70,7 +71,8 @@ public record ClusterDescription(
   }
 
   /**
-   * Fails with {@link IllegalArgumentException} if the message is malformed or has another layout.
+   * Decodes a description. Throws {@link IllegalArgumentException} if the message is malformed or
+   * has an unsupported layout version.
    */
   public static ClusterDescription decode(Bytes message) {
     long layout = 0;

@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster service. It makes the checks that are possible on this member, and then proposes the
- * change. The registry makes the final decision when the change is applied.
+ * The cluster service. It validates each membership change as far as it can locally, and then
+ * proposes the change. The registry makes the final decision when the change is applied.
  */
 @ThreadSafe
 public final class ClusterFacade implements ClusterService {
@@ -49,7 +49,7 @@ public final class ClusterFacade implements ClusterService {
   private final PromotionMetrics metrics = new PromotionMetrics();
   private final long timeoutNanos;
 
-  /** Serves requests. */
+  /** Creates the cluster service. */
   public ClusterFacade(
       ServiceContext context, MemberRegistry members, PeerHealth health, PeerCalls calls) {
     this.context = context;
@@ -134,7 +134,7 @@ public final class ClusterFacade implements ClusterService {
     return checks.membership().findMember(id).map(checks::rejectionToRemove).orElse(null);
   }
 
-  /** Makes a change unless the strict checks refuse it. */
+  /** Makes a membership change unless {@link StrictChecks} refuses it. */
   private <R> CompletableFuture<R> ifSafe(
       Function<StrictChecks, @Nullable Reason> check, Supplier<CompletableFuture<R>> change) {
     if (!strict) {
@@ -155,7 +155,8 @@ public final class ClusterFacade implements ClusterService {
         caller,
         () -> {
           List<String> urls = PeerUrls.parse(peerUrls).orElse(null);
-          // etcd accepts any URL here, and other members then crash on a malformed URL.
+          // Refuse malformed URLs. etcd accepts any URL here, and a malformed one then crashes the
+          // other members.
           return urls == null
               ? StoreFutures.refused(new Reason.BadMemberUrls())
               : change(caller, MemberChange.update(id, urls), null);
@@ -172,7 +173,7 @@ public final class ClusterFacade implements ClusterService {
     return leaderForwarder.run(Caller.LOCAL, new Promoting(Caller.LOCAL, memberStatus.memberId()));
   }
 
-  /** Serves a request that another member forwards to this member, the leader. */
+  /** Handles a promotion request that another member has forwarded to the leader. */
   public CompletionStage<PeerResponse> serve(PeerRequest.Promote request) {
     return leads()
         ? promoteHere(Caller.LOCAL, request.member())
@@ -239,7 +240,8 @@ public final class ClusterFacade implements ClusterService {
     return strict ? checks().rejectionToPromote() : null;
   }
 
-  /** Completes when {@code index} has been applied here; fails if that takes too long. */
+  /** Returns a future that completes when this member has applied {@code index}. The future fails
+   * after {@code waitNanos}. */
   private CompletableFuture<Boolean> applied(long index, long waitNanos) {
     CompletableFuture<Boolean> applied = new CompletableFuture<>();
     Scheduler.Cancellable timer =

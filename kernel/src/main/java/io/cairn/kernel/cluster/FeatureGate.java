@@ -14,14 +14,15 @@ public final class FeatureGate {
   private final MemberRegistry members;
   private final Proposer proposer;
 
-  /** Raises the level through {@code proposer}. */
+  /** Creates a gate that uses {@code proposer} to raise the feature level. */
   public FeatureGate(MemberRegistry members, Proposer proposer) {
     this.members = members;
     this.proposer = proposer;
   }
 
   /**
-   * Completes when the cluster has reached {@code level}. Fails with {@link
+   * Returns a future that completes when the cluster has reached the feature level {@code level}.
+   * The future fails with {@link
    * Reason.AuthNotKnownToAll} if a member does not support that level.
    */
   public CompletableFuture<?> require(int level) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param membership the members, as of a read index
  * @param self the leader
- * @param modes the modes of the other members that have just responded
+ * @param modes the join modes of the other members that have just responded
  * @param damaged the voters that have found damage in their engines; may include the leader
  * @param stableNanos how long a member must have been connected to count as healthy
  * @param learnersMax the configured limit on learners
@@ -27,8 +27,8 @@ record JoinChecks(
     long stableNanos,
     int learnersMax) {
   /**
-   * The reason to refuse {@code request} now, with advice for an operator; null if the request may
-   * be admitted.
+   * Returns the reason why {@code request} must be refused now, with advice for the operator.
+   * Returns null if the request may be admitted.
    */
   @Nullable String refusalOf(JoinRequest request) {
     Member old = membership.findMember(request.replaces()).orElse(null);
@@ -51,8 +51,8 @@ record JoinChecks(
         return manual(shown(other));
       }
     }
-    // Damage prevents only the removal of a voter. An addition may provide the intact majority that
-    // a rebuild needs.
+    // A damaged voter counts as unhealthy only if the request removes a voter. Adding a member
+    // stays possible, because the new member may complete the majority that a rebuild needs.
     String unhealthy = refusalForHealth(others, old != null && !old.learner());
     if (unhealthy != null) {
       return unhealthy;
@@ -90,7 +90,8 @@ record JoinChecks(
         .formatted(member);
   }
 
-  /** The healthy voters must be a majority of all voters, including the one that is replaced. */
+  /** Returns a refusal unless the healthy voters form a majority. The voter that is being replaced
+   * counts toward the total number of voters. */
   private @Nullable String refusalForHealth(List<Member> others, boolean removesVoter) {
     List<Member> voters = others.stream().filter(other -> !other.learner()).toList();
     List<String> unhealthy =
@@ -115,7 +116,7 @@ record JoinChecks(
     return membership.members().stream().filter(member -> member.id() != id).toList();
   }
 
-  /** The id of a member, with its name if it has one. */
+  /** Formats a member for messages: its ID, followed by its name if it has one. */
   static String shown(Member member) {
     return MemberIds.text(member.id())
         + (member.name().isEmpty() ? "" : " (" + member.name() + ")");

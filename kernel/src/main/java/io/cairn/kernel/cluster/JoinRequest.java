@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The request of a process to become a learner. It is a protobuf message with 1 cluster id, 2 id, 3
- * replaced id, 4 peer URL (repeated). Unknown fields are skipped.
+ * A request to join the cluster as a learner. It is a protobuf message with the fields cluster id
+ * (1), id (2), replaced id (3) and peer URL (4, repeated). Unknown fields are skipped.
  *
  * @param id the new id, which the process has drawn at random
  * @param replaces the member that had these URLs when the process last read the membership; 0 if
@@ -31,7 +31,8 @@ record JoinRequest(long clusterId, long id, long replaces, List<String> peerUrls
     return Bytes.of(out.toByteArray());
   }
 
-  /** Fails with {@link IllegalArgumentException} if the message is malformed or incomplete. */
+  /** Decodes a request. Throws {@link IllegalArgumentException} if the message is malformed or
+   * incomplete. */
   static JoinRequest decode(Bytes message) {
     long clusterId = 0;
     long id = 0;

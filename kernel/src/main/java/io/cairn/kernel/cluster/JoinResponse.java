@@ -6,11 +6,11 @@ import io.cairn.spi.store.WireCursor;
 import java.io.ByteArrayOutputStream;
 
 /**
- * The response to a {@link JoinRequest}. It is a protobuf message with 1 whether the caller is
- * admitted, 2 the refusal.
+ * The response to a {@link JoinRequest}. It is a protobuf message with the fields {@code
+ * isAdmitted} (1) and {@code refusal} (2).
  *
  * @param refusal why the leader does not admit the caller now, and what an operator can do; empty
- *     if the caller is admitted, or the responding member does not lead
+ *     if the caller is admitted, or the responding member is not the leader
  */
 record JoinResponse(boolean isAdmitted, String refusal) {
   static final JoinResponse ADMITTED = new JoinResponse(true, "");
@@ -30,7 +30,7 @@ record JoinResponse(boolean isAdmitted, String refusal) {
     return Bytes.of(out.toByteArray());
   }
 
-  /** Fails with {@link IllegalArgumentException} if the message is malformed. */
+  /** Decodes a response. Throws {@link IllegalArgumentException} if the message is malformed. */
   static JoinResponse decode(Bytes message) {
     boolean isAdmitted = false;
     String refusal = "";

@@ -42,10 +42,12 @@ final class JoinService implements PeerNetwork.JoinResponder {
   private final BooleanSupplier isSound;
   private final long electionNanos;
 
-  // Set by the network's lane when a request begins, and cleared by the lane that completes it.
+  // Whether a join request is in progress. The network's lane sets the flag, and the lane that
+  // completes the request clears it.
   private final AtomicBoolean isBusy = new AtomicBoolean();
 
-  // Written by the lane that logs a refusal. A race costs one additional line in the log.
+  // Refusals are not logged before this time. The lane that logs a refusal updates the field. A
+  // race causes at most an extra log line.
   private volatile long quietUntilNanos;
 
   JoinService(
@@ -140,8 +142,8 @@ final class JoinService implements PeerNetwork.JoinResponder {
     if (refusal != null) {
       return refused(refusal);
     }
-    // The entry's learner limit is the expected number of learners. So the entry has no effect if
-    // another leader has admitted a learner in the meantime.
+    // Set the entry's learner limit to the expected number of learners. The entry then has no
+    // effect if another leader has admitted a learner in the meantime.
     MemberChange add =
         MemberChange.add(request.id(), request.peerUrls(), true, checks.learnersAfter(request));
     return now.findMember(request.replaces())

@@ -39,11 +39,12 @@ import java.util.stream.Stream;
 public final class Joiner {
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** A request to join takes this many round trips: a survey, a read index and two changes. */
+  /** The number of round trips that a join request takes: one to query the members, one for a read
+   * index, and two for membership changes. */
   private static final int REQUEST_STEPS = 4;
 
   /**
-   * The ids of a process.
+   * The cluster ID and member ID under which a process starts.
    *
    * @param members the members of the running cluster that the process joins; empty if the process
    *     founds a cluster
@@ -60,8 +61,8 @@ public final class Joiner {
    * @param founder the process's ids as an initial member; empty if the process must not found a
    *     cluster
    * @param takesAddedId whether the process takes the id of an added member that has never started
-   * @param respectsRemoval whether the process stays out if {@code formerId} has already been
-   *     removed and has no successor. False if an earlier run may have asked for that removal
+   * @param respectsRemoval whether the process refrains from joining if {@code formerId} has been
+   * removed and not replaced. False if an earlier run may have asked for that removal
    */
   public record Candidate(
       List<String> peerUrls,
@@ -95,7 +96,8 @@ public final class Joiner {
 
   private long id;
 
-  /** Whether a removal of the former id is no obstacle. This process may cause that removal. */
+  /** Whether this process may join even if its former member ID has been removed. The process's own
+   * join request can cause that removal. */
   private boolean mayReturn;
 
   /**
@@ -133,8 +135,9 @@ public final class Joiner {
   }
 
   /**
-   * Whether {@code removed} has been replaced by another member with the same peer URLs, according
-   * to one of {@code contacts}. If so, the directory of {@code removed} is an outdated copy.
+   * Asks {@code contacts} whether the member {@code removed} has been replaced by another member
+   * with the same peer URLs. If any contact says so, the removed member's data directory is an
+   * outdated copy.
    */
   @OnLane("any")
   public static CompletableFuture<Boolean> hasSuccessor(
@@ -151,9 +154,9 @@ public final class Joiner {
   }
 
   /**
-   * Asks {@code contacts} once per election timeout whether {@code member} has been removed, until
-   * {@code removed} is done. Completes {@code removed} if so. A member with an open engine uses
-   * {@link RemovalDetector} instead.
+   * Asks {@code contacts} once per election timeout whether {@code member} has been removed, and
+   * completes the future {@code removed} if so. Polling stops when that future is done. A member
+   * with an open engine uses {@link RemovalDetector} instead.
    */
   @OnLane("any")
   public static void watchRemoval(
@@ -275,7 +278,8 @@ public final class Joiner {
             && running.stream().noneMatch(each -> hasStarted(listed.id(), each.membership())));
   }
 
-  /** Whether the described cluster still waits for the first start of an initial member. */
+  /** Whether {@code cluster} is still waiting for the initial member {@code founder} to start for
+   * the first time. */
   private static boolean awaits(ClusterDescription cluster, Ids founder) {
     return cluster.clusterId() == founder.clusterId()
         && !hasStarted(founder.memberId(), cluster.membership());
@@ -287,7 +291,8 @@ public final class Joiner {
   }
 
   /**
-   * Founds the cluster only if all other initial members confirm that it is new. A member that does
+   * Bootstraps the cluster, but only if all other initial members confirm that the cluster is new.
+   * A member that does
    * not respond may hold the only remaining copy of the data.
    */
   private void found(Ids founder, Survey survey) {
@@ -380,7 +385,8 @@ public final class Joiner {
     var _ = environment.scheduler().after(electionNanos / 2, environment.lane(), this::survey);
   }
 
-  /** Continues on the lane. An exception of {@code next} fails the join. */
+  /** Runs {@code next} on the joiner's lane after {@code step} completes. The join fails if {@code
+   * next} throws. */
   private <T> void then(CompletableFuture<T> step, Consumer<T> next) {
     var _ =
         step.thenAcceptAsync(

@@ -37,7 +37,7 @@ final class MemberFormat {
     return Bytes.of(out.toByteArray());
   }
 
-  /** Fails with {@link IllegalArgumentException} if the bytes are malformed. */
+  /** Decodes a member. Throws {@link IllegalArgumentException} if the bytes are malformed. */
   static Member decode(long id, Bytes encoded) {
     String name = "";
     List<String> peerUrls = new ArrayList<>();

@@ -19,17 +19,19 @@ import java.util.List;
 public final class MemberIds {
   private MemberIds() {}
 
-  /** The id of a founding member of a cluster with {@code clusterToken}. */
+  /** Derives a founding member's ID from its peer URLs and the cluster token. */
   public static long ofInitialMember(List<String> peerUrls, String clusterToken) {
     return digest(joined(peerUrls) + clusterToken);
   }
 
-  /** The id of a member that is added to a running cluster at {@code unixSeconds}. */
+  /** Derives the ID for a member that is added to a running cluster at the time {@code
+   * unixSeconds}. */
   public static long ofAddedMember(List<String> peerUrls, long unixSeconds) {
     return digest(joined(peerUrls) + unixSeconds);
   }
 
-  /** The id of a new cluster with the founding members {@code memberIds}, in any order. */
+  /** Derives a new cluster's ID from the IDs of its founding members. Their order does not matter.
+   */
   public static long ofCluster(List<Long> memberIds) {
     ByteBuffer ids = ByteBuffer.allocate(memberIds.size() * Long.BYTES);
     memberIds.stream().sorted(Long::compareUnsigned).forEach(ids::putLong);
@@ -37,8 +39,8 @@ public final class MemberIds {
   }
 
   /**
-   * The id of a restored cluster with the founding members {@code memberIds}, derived also from the
-   * digest of the restored content. Unlike in etcd, the id depends on the content. So a restored
+   * Derives a restored cluster's id from the ids of its founding members and the digest of the
+   * restored content. Unlike in etcd, the id depends on the content. So a restored
    * member refuses peers with different content or no content. It also refuses the members of the
    * original cluster.
    */

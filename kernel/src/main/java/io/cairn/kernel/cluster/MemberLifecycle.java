@@ -32,12 +32,12 @@ public final class MemberLifecycle {
   private volatile @Nullable SelfRegistration registration;
   private volatile @Nullable SelfPromotion promotion;
 
-  // Written before the start, and read by the network.
+  // This field is set before the member starts, and is read by the network's threads.
   private volatile JoinMode joinMode = JoinMode.MANUAL;
 
   /**
-   * Starts to serve requests for the description of the cluster; the registry must have been
-   * recovered.
+   * Creates the instance, which immediately starts serving the cluster description. The member
+   * registry must already have been recovered.
    */
   public MemberLifecycle(ServiceContext context, MemberRegistry members, PeerNetwork network) {
     this.context = context;
@@ -92,7 +92,8 @@ public final class MemberLifecycle {
   }
 
   /**
-   * Takes part in automatic membership changes. Call it before {@link #start}.
+   * Sets how this member takes part in automatic membership changes. Call this method before {@link
+   * #start}.
    *
    * @param isSound whether this member's engine is free of known damage
    */
@@ -113,9 +114,10 @@ public final class MemberLifecycle {
   }
 
   /**
-   * Starts the tasks. Call it after consensus has started.
+   * Starts the background membership tasks. Call this method after consensus has started.
    *
-   * @return completes, on a lane, when this member's attributes have been published. If this member
+   * @return a future that completes, on a lane, when this member's attributes have been published.
+   * If this member
    *     is a learner that requests promotion, the future also waits for the promotion
    */
   public CompletableFuture<Void> start() {
@@ -128,9 +130,10 @@ public final class MemberLifecycle {
   }
 
   /**
-   * Starts the tasks of a member that adds itself to a cluster with a shared log.
+   * Adds this member to a cluster that uses a shared log, and starts the background membership
+   * tasks.
    *
-   * @return completes, on a lane, when this member's attributes have been published
+   * @return a future that completes, on a lane, when this member's attributes have been published
    */
   public CompletableFuture<Void> register(List<String> peerUrls) {
     SelfRegistration begun = new SelfRegistration(context, members, peerUrls);
@@ -156,7 +159,7 @@ public final class MemberLifecycle {
     return removalDetector.departed();
   }
 
-  /** Stops the tasks. */
+  /** Stops the background membership tasks. */
   public void stop() {
     SelfRegistration running = registration;
     if (running != null) {

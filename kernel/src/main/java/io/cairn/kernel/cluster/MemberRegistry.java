@@ -44,7 +44,7 @@ public final class MemberRegistry {
   private static final Bytes LEVEL = Bytes.utf8("level");
   private static final int ID_KEY_LENGTH = 1 + Long.BYTES;
 
-  /** Called for each change, on the apply lane; must be short. */
+  /** A listener for membership changes. It is called on the apply lane and must return quickly. */
   @FunctionalInterface
   public interface Listener {
     /** Called when the membership has changed from {@code before} to {@code after}. */
@@ -53,15 +53,15 @@ public final class MemberRegistry {
 
   private final int newestLevel;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  // Written by the apply lane only; any thread reads one immutable value.
+  // Only the apply lane writes this field. The value is immutable, so any thread may read it.
   private volatile Membership membership = Membership.EMPTY;
 
-  /** An empty registry for this release. */
+  /** Creates an empty registry that supports all feature levels of this release. */
   public MemberRegistry() {
     this(FeatureLevel.NEWEST);
   }
 
-  /** An empty registry for a member that knows levels up to {@code newestLevel}. */
+  /** Creates an empty registry that supports feature levels up to {@code newestLevel}. */
   public MemberRegistry(int newestLevel) {
     this.newestLevel = newestLevel;
   }
@@ -78,20 +78,21 @@ public final class MemberRegistry {
     listeners.add(listener);
   }
 
-  /** The membership after the last applied entry. Any thread. */
+  /** Returns the membership as of the last applied entry. Any thread may call this method. */
   @OnLane("any")
   public Membership membership() {
     return membership;
   }
 
-  /** Loads the registry from {@code view}, at start. */
+  /** Loads the registry from {@code view} at startup. */
   public void load(StorageView view) {
     Membership read = StoredRows.decode(Tables.MEMBERS, () -> read(view));
     requireKnown(read.level());
     replaceWith(read);
   }
 
-  /** Takes over the content of {@code other}, when a snapshot is installed. */
+  /** Replaces this registry's content with that of {@code other}. This method is called when a
+   * snapshot is installed. */
   public void replaceWith(MemberRegistry other) {
     requireKnown(other.membership.level());
     replaceWith(other.membership);

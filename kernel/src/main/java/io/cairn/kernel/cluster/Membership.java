@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The members and versions of the cluster after one entry.
+ * The members and versions of the cluster as of a given log entry.
  *
  * @param members all members, ascending by unsigned id
  * @param removed the ids of removed members, in the same order; ids are never reused
@@ -37,7 +37,7 @@ public record Membership(
   /** The membership before the first member is added. */
   public static final Membership EMPTY = new Membership(List.of(), List.of(), "", "");
 
-  /** Sorts both lists. */
+  /** Sorts the lists by unsigned member ID. */
   public Membership {
     members =
         members.stream().sorted(Comparator.comparing(Member::id, Long::compareUnsigned)).toList();
@@ -67,12 +67,12 @@ public record Membership(
         : releases.stream().mapToInt(Release::level).min().orElse(level);
   }
 
-  /** The member with that id. */
+  /** Returns the member with the given ID, if there is one. */
   public Optional<Member> findMember(long id) {
     return members.stream().filter(member -> member.id() == id).findFirst();
   }
 
-  /** Whether a member with that id was removed. */
+  /** Whether the member with the given ID has been removed. */
   public boolean isRemoved(long id) {
     return removed.contains(id);
   }
@@ -87,7 +87,7 @@ public record Membership(
     return members.stream().filter(Member::learner).toList();
   }
 
-  /** The configuration for consensus. */
+  /** Returns the voters and learners in the form that the consensus engine uses. */
   public Configuration configuration() {
     return new Configuration(
         voters().stream().map(Member::id).toList(), learners().stream().map(Member::id).toList());

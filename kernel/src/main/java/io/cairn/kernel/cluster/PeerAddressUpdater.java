@@ -15,13 +15,14 @@ public final class PeerAddressUpdater implements MemberRegistry.Listener {
   private final PeerNetwork network;
   private final long self;
 
-  /** Updates {@code network} with all members except {@code self}. */
+  /** Creates an updater that passes the URLs of all members except {@code self} to {@code network}.
+   */
   public PeerAddressUpdater(PeerNetwork network, long self) {
     this.network = network;
     this.self = self;
   }
 
-  /** Starts with the recovered members. Call it before the registry changes. */
+  /** Passes the initial peer URLs to the network. Call this method before the registry changes. */
   public void start(Membership recovered, List<Member> joinedMembers) {
     if (recovered.members().isEmpty()) {
       reach(joinedMembers);

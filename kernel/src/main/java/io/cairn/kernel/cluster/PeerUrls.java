@@ -48,7 +48,8 @@ final class PeerUrls {
     return one.containsAll(other) && other.containsAll(one);
   }
 
-  /** Whether {@code rest}, from the colon on, may follow the scheme. */
+  /** Whether the remainder of a URL is valid for its scheme. {@code rest} starts at the colon after
+   * the scheme. */
   private static boolean isWellFormed(String scheme, String rest) {
     return switch (scheme) {
       case "http", "https" -> rest.startsWith("://") && isAuthority(rest.substring(3));

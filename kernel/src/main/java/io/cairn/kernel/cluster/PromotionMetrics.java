@@ -10,12 +10,13 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the successful and the refused promotions of learners while this member leads. */
+/** Counts the learner promotions that succeed or are refused while this member is the leader. */
 @ThreadSafe
 final class PromotionMetrics {
   private final LongAdder successes = new LongAdder();
 
-  /** Failures by reason. There are only a few reasons. */
+  /** Maps each failure reason to its count. The map stays small, because there are only a few
+   * reasons. */
   private final Map<String, LongAdder> failures = new ConcurrentSkipListMap<>();
 
   void promoted(@Nullable Throwable failure) {

@@ -39,10 +39,10 @@ public final class RemovalDetector implements MemberRegistry.Listener {
 
   private final CompletableFuture<Void> departed = new CompletableFuture<>();
 
-  // Owned by the lane.
+  // This state is accessed only on the detector's lane.
   private boolean stopped;
 
-  /** Runs on {@code lane}. */
+  /** Creates a detector that runs on {@code lane}. */
   public RemovalDetector(
       KernelOptions options,
       MemberRegistry members,
@@ -59,13 +59,13 @@ public final class RemovalDetector implements MemberRegistry.Listener {
     this.askAfterNanos = Math.max(LINGER_NANOS, options.electionMillis() * 1_000_000L);
   }
 
-  /** Starts. */
+  /** Starts checking whether this member has been removed. */
   public void start() {
     changed(Membership.EMPTY, members.membership());
     checkLater();
   }
 
-  /** Stops. */
+  /** Stops checking whether this member has been removed. */
   public void stop() {
     lane.execute(() -> stopped = true);
   }
@@ -137,7 +137,8 @@ public final class RemovalDetector implements MemberRegistry.Listener {
         network
             .ask(url, askAfterNanos)
             .thenApply(ClusterDescription::decode)
-            // A missing response proves nothing; the request is repeated.
+            // Ignore a failed request, because it does not show that this member was removed. The
+            // request is repeated later.
             .thenAccept(description -> {
               if (description.clusterId() == options.clusterId()
                   && description.membership().isRemoved(options.memberId())) {

@@ -31,7 +31,8 @@ final class SelfPromotion {
   // Set once when the kernel stops; checked at the beginning of each attempt.
   private volatile boolean stopped;
 
-  // Used by one attempt at a time, on the lane that completes the survey.
+  // The members that were in manual join mode at the previous attempt. Only one attempt uses the
+  // field at a time, on the lane that completes the query of join modes.
   private volatile List<String> lastManual = List.of();
 
   SelfPromotion(
@@ -47,7 +48,7 @@ final class SelfPromotion {
    * Starts requesting promotion. Call this method after this member's attributes have been
    * published.
    *
-   * @return completes, possibly on a lane, when this member is not a learner
+   * @return a future that completes, possibly on a lane, when this member is not a learner
    */
   CompletableFuture<Void> start() {
     if (isLearner()) {
@@ -106,8 +107,8 @@ final class SelfPromotion {
       schedule();
       return;
     }
-    // The read barrier shows that this member has applied all entries that were committed before
-    // the barrier.
+    // Pass a read barrier first, to ensure that this learner has applied all entries committed so
+    // far.
     var _ =
         context
             .barrier()

@@ -14,22 +14,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Maintains the membership of a cluster with a shared log. A member adds itself and replaces a
- * silent member with the same peer URL. The leader removes voters that have been silent for a long
+ * Maintains the membership of a cluster with a shared log. A member adds itself and replaces an
+ * unresponsive member with the same peer URL. The leader removes voters that have been unresponsive
+ * for a long
  * time.
  *
  * <p>A member that replaces a learner becomes a learner itself. So the operator adds a learner in
- * the same way as with Raft, and that member is still a learner after it has lost its data. A
- * silent learner is not removed, because it would return as a voter.
+ * the same way as with Raft, and that member is still a learner after it has lost its data. An
+ * unresponsive learner is not removed, because it would return as a voter.
  */
 @OnLane("background")
 final class SelfRegistration {
   private static final long EVICTION_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  /** A member is replaced after this many election timeouts of silence. */
+  /** A member is replaced after it has been unresponsive for this many election timeouts. */
   private static final int REPLACEMENT_ELECTIONS = 3;
 
-  /** The number of attempts to register per election timeout. */
+  /** The number of registration attempts per election timeout. */
   private static final int ATTEMPTS = 4;
 
   private final ServiceContext context;
@@ -50,7 +51,8 @@ final class SelfRegistration {
     this.electionNanos = TimeUnit.MILLISECONDS.toNanos(context.options().electionMillis());
   }
 
-  /** Completes when the membership includes this member with its peer URLs. */
+  /** Starts the registration. The returned future completes when the membership includes this
+   * member with its peer URLs. */
   @OnLane("any")
   CompletableFuture<Void> start() {
     context.background().execute(this::register);
@@ -66,7 +68,8 @@ final class SelfRegistration {
     then(context.barrier().pass(), this::takeNextStep, this::register);
   }
 
-  /** Each step is decided from the current membership, so any step may fail or be repeated. */
+  /** Performs the next step of the registration. The step is chosen from the current membership, so
+   * any step can safely fail or be repeated. */
   private void takeNextStep() {
     Membership now = members.membership();
     if (now.isRemoved(self)) {
@@ -93,8 +96,8 @@ final class SelfRegistration {
   }
 
   /**
-   * A member that has one of this member's peer URLs, or that must be removed because the cluster
-   * is full.
+   * Finds a member that must be removed before this member can register. Either that member has one
+   * of this member's peer URLs, or the cluster is full.
    */
   private Optional<Member> findRival(Membership now) {
     List<Member> others = now.members().stream().filter(member -> member.id() != self).toList();
@@ -162,7 +165,8 @@ final class SelfRegistration {
   }
 
   /**
-   * Runs {@code next} after {@code step}. A step fails only after losing a race with another
+   * Runs {@code next} if {@code step} succeeds, and {@code retry} otherwise. A step fails only
+   * after losing a race with another
    * member, or during an outage. The consensus engine reports outages itself.
    */
   private void then(CompletableFuture<?> step, Runnable next, Runnable retry) {

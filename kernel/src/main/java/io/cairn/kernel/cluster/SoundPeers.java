@@ -20,7 +20,7 @@ record SoundPeers(PeerHealth health, Set<Long> damaged) implements PeerHealth {
   private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * Asks the connected voters whether their engines are sound. A voter that does not respond is
+   * Asks the connected voters whether their engines are undamaged. A voter that does not respond is
    * judged by its connection alone.
    */
   static CompletableFuture<SoundPeers> ask(

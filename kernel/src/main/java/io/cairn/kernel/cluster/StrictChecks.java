@@ -27,7 +27,7 @@ record StrictChecks(Membership membership, long self, PeerHealth health) {
     List<Member> voters = membership.voters();
     int voting = voters.size();
     int quorumAfter = (voting + 1) / 2 + 1;
-    // A cluster of one started member may always grow.
+    // A member may always be added if the cluster has exactly one voter and that voter has started.
     boolean onlyOneAndStarted = voting == 1 && started(voters) == 1;
     if (!learner && !onlyOneAndStarted && started(voters) < quorumAfter) {
       return new Reason.NotEnoughStarted();

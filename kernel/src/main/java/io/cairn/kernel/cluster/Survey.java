@@ -24,7 +24,8 @@ record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> 
     return 2 * electionNanos + TimeUnit.SECONDS.toNanos(1);
   }
 
-  /** Asks all URLs concurrently. The result never fails. */
+  /** Requests the cluster description from all URLs concurrently. The returned future never fails.
+   */
   static CompletableFuture<Survey> of(
       PeerNetwork network, Collection<String> urls, long timeoutNanos) {
     Survey survey = new Survey(new ConcurrentSkipListMap<>(), new ConcurrentSkipListMap<>());
@@ -36,8 +37,8 @@ record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> 
   }
 
   /**
-   * Asks the connected ones of {@code members} for their modes. The result is keyed by member id,
-   * and leaves out a member that does not respond.
+   * Asks each connected member in {@code members} for its join mode. The result maps member IDs to
+   * modes, and omits members that do not respond.
    */
   static CompletableFuture<Map<Long, JoinMode>> ofModes(
       PeerNetwork network, long clusterId, List<Member> members, long electionNanos) {
@@ -73,7 +74,8 @@ record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> 
     failures.put(url, String.valueOf(StoreFutures.cause(failure).getMessage()));
   }
 
-  /** The responses of members that know their cluster, by URL. */
+  /** Returns the responses from members that already know their cluster's membership, keyed by URL.
+   */
   Map<String, ClusterDescription> running() {
     Map<String, ClusterDescription> running = new TreeMap<>(descriptions);
     running.values().removeIf(description -> description.membership().members().isEmpty());

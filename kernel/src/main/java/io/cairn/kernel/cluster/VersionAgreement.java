@@ -15,7 +15,8 @@ import io.cairn.spi.store.HeaderResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Agrees on versions while this member leads. It sets the cluster's API version if there is none
+ * Maintains the cluster-wide versions while this member is the leader. It sets the cluster's API
+ * version if there is none
  * yet, and raises the feature level once every member has published that it supports the next
  * level.
  */
@@ -31,7 +32,7 @@ public final class VersionAgreement {
   private final Lane lane;
   private final EventLog log;
 
-  // Owned by the lane.
+  // This state is accessed only on this task's lane.
   private boolean proposing;
   private boolean stopped;
 
@@ -58,14 +59,14 @@ public final class VersionAgreement {
     this.log = log;
   }
 
-  /** Starts. */
+  /** Starts checking the versions whenever the leader or the membership changes. */
   public void start() {
     memberStatus.listen(leadership -> lane.execute(this::check));
     members.listen((before, after) -> lane.execute(this::check));
     lane.execute(this::check);
   }
 
-  /** Stops. */
+  /** Stops checking the versions. */
   public void stop() {
     lane.execute(() -> stopped = true);
   }

@@ -30,14 +30,14 @@ final class AuthBodies {
   private static final int ROLE_GRANT_PERMISSION = 1203;
   private static final int ROLE_REVOKE_PERMISSION = 1204;
 
-  /** The options of a user without a password: field 1 is true. */
+  /** The encoded options for a user without a password. Protobuf field 1 is set to true. */
   private static final Bytes NO_PASSWORD = Bytes.of(new byte[] {0x08, 1});
 
   private static final int FIELDS = 4;
 
   private AuthBodies() {}
 
-  /** Whether {@code number} is in the range of these commands. */
+  /** Whether {@code number} is in the range of field numbers that auth commands use. */
   static boolean has(int number) {
     return number >= ENABLE && number <= ROLE_REVOKE_PERMISSION;
   }
@@ -143,7 +143,7 @@ final class AuthBodies {
     return out.finish();
   }
 
-  /** Reads the message of the command with that number. */
+  /** Decodes the auth command that has the given field number. */
   static AuthRequest read(int number, WireCursor in) {
     @Nullable Bytes[] fields = new Bytes[FIELDS + 1];
     while (in.hasMore()) {

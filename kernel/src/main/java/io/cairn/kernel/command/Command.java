@@ -40,7 +40,7 @@ public sealed interface Command<R> {
   /**
    * Grants a lease.
    *
-   * @param id its final id, never 0
+   * @param id the lease ID, which has already been chosen and is never 0
    */
   record LeaseGrant(long id, long ttlSeconds) implements Command<LeaseService.Granted> {}
 
@@ -56,7 +56,7 @@ public sealed interface Command<R> {
    */
   record LeaseRevoke(long id, long decidedInTerm, long grantIndex)
       implements Command<HeaderResult> {
-    /** Creates a revoke that a client has requested. */
+    /** Creates the command for a revocation that a client has requested. */
     public static LeaseRevoke asked(long id) {
       return new LeaseRevoke(id, 0, 0);
     }

@@ -26,7 +26,7 @@ import io.cairn.spi.store.WireCursor;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The field number and the message of each command within an envelope. */
+/** Defines each command's protobuf message and its field number in the envelope. */
 final class CommandBodies {
   private static final int PUT = 4;
   private static final int DELETE_RANGE = 5;
@@ -64,7 +64,7 @@ final class CommandBodies {
     };
   }
 
-  /** The size of the message. */
+  /** Returns the encoded size of the command's message. */
   static int size(Command<?> command) {
     return switch (command) {
       case Put put -> OperationCodec.size(put.request());
@@ -118,7 +118,7 @@ final class CommandBodies {
     return size;
   }
 
-  /** Writes the message, without field and length. */
+  /** Writes the command's message, without the field tag and length prefix. */
   static void write(MessageWriter out, Command<?> command) {
     switch (command) {
       case Put put -> OperationCodec.write(out, put.request());
@@ -170,7 +170,8 @@ final class CommandBodies {
     }
   }
 
-  /** Reads the message of a field; fails for fields that this member does not know. */
+  /** Decodes the command that has the given field number. Throws if this member does not know the
+   * number. */
   static Command<?> read(int field, WireCursor in) {
     return switch (field) {
       case PUT -> new Put(OperationCodec.readPut(in));
@@ -242,8 +243,8 @@ final class CommandBodies {
   }
 
   /**
-   * Reads a message that has only numbers, in fields 1 to {@code last}; the result is indexed by
-   * field number.
+   * Reads a message whose fields 1 to {@code last} are all numeric. The result is indexed by field
+   * number.
    */
   private static long[] numbers(WireCursor in, int last) {
     long[] numbers = new long[last + 1];

@@ -31,7 +31,7 @@ public final class CommandCodec {
 
   private CommandCodec() {}
 
-  /** The size of the result of {@link #encode}. */
+  /** Returns the number of bytes that {@link #encode} would produce. */
   public static int size(long requestId, Identity identity, Command<?> command) {
     return messageSize(HEADER, headerSize(requestId, identity))
         + messageSize(CommandBodies.field(command), CommandBodies.size(command));
@@ -40,13 +40,13 @@ public final class CommandCodec {
   /**
    * Encodes an envelope into a new array.
    *
-   * @throws ArithmeticException if it would be larger than an array can be
+   * @throws ArithmeticException if the result would exceed the maximum array size
    */
   public static Bytes encode(long requestId, Identity identity, Command<?> command) {
     return Objects.requireNonNull(encode(requestId, identity, command, Integer.MAX_VALUE));
   }
 
-  /** Encodes an envelope; null if it would have more than {@code bytesMax} bytes. */
+  /** Encodes an envelope. Returns null if the result would exceed {@code bytesMax} bytes. */
   public static @Nullable Bytes encode(
       long requestId, Identity identity, Command<?> command, int bytesMax) {
     int header = headerSize(requestId, identity);

@@ -29,7 +29,8 @@ final class MessageWriter {
     return value == 0 ? 0 : presentNumberSize(field, value);
   }
 
-  /** The size of a number that is written even if it is zero, as protobuf does within a oneof. */
+  /** Returns the encoded size of a numeric field that is written even if it is zero, such as a
+   * field in a protobuf oneof. */
   static int presentNumberSize(int field, long value) {
     return tagSize(field) + WireCursor.varintSize(value);
   }
@@ -46,7 +47,8 @@ final class MessageWriter {
     return value.isEmpty() ? 0 : messageSize(field, value.getBytes(StandardCharsets.UTF_8).length);
   }
 
-  /** The size of a field that holds a message of {@code size} bytes, which may be 0. */
+  /** Returns the encoded size of a field that holds a nested message. {@code size} is the message's
+   * size and may be 0. */
   static int messageSize(int field, int size) {
     return Math.addExact(tagSize(field) + WireCursor.varintSize(size), size);
   }
@@ -94,7 +96,7 @@ final class MessageWriter {
     at = WireCursor.writeVarint(out, at, (long) field << 3 | type);
   }
 
-  /** The written bytes, which must fill the array. */
+  /** Returns the encoded message. The array must have been filled completely. */
   Bytes finish() {
     InvariantViolation.check(at == out.length, "an encoded command has the computed length");
     return Bytes.of(out);

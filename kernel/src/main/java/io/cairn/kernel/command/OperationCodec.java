@@ -23,7 +23,7 @@ import io.cairn.spi.store.WireCursor;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The encoding of operations on keys: etcd's request messages. */
+/** Encodes and decodes key-value operations as etcd's request messages. */
 final class OperationCodec {
   private static final int OP_RANGE = 1;
   private static final int OP_PUT = 2;
@@ -37,7 +37,8 @@ final class OperationCodec {
   private static final int COMPARE_VALUE = 7;
   private static final int COMPARE_RANGE_END = 64;
 
-  /** The enumerations' constants in the order of etcd's numbers; higher numbers are unknown. */
+  /** These lists map etcd's enum numbers to constants by position. A number beyond the end of a
+   * list is treated as unknown. */
   private static final List<SortOrder> ORDERS =
       List.of(SortOrder.NONE, SortOrder.ASCEND, SortOrder.DESCEND);
 

@@ -7,7 +7,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The files {@code member/engine-<n>.damaged}. Such a file means that the engine must be rebuilt,
+ * Manages the marker files {@code member/engine-<n>.damaged}. Such a file means that the engine
+ * must be rebuilt,
  * and contains the cause. The file is needed because startup cannot detect every kind of damage.
  */
 @ThreadSafe
@@ -17,25 +18,26 @@ public final class DamageMarks {
   private final Disk disk;
   private final EngineListing listing;
 
-  /** The marks in the data directory {@code disk}. */
+  /** Creates an instance that manages the damage markers in the data directory on {@code disk}. */
   public DamageMarks(Disk disk) {
     this.disk = disk;
     this.listing = new EngineListing(disk);
   }
 
-  /** Marks the engine in use, durably. */
+  /** Durably marks the current engine as damaged. */
   public void mark(String cause) throws IOException {
     SmallFile.replace(
         disk, ofCurrent(), cause.substring(0, Math.min(cause.length(), CAUSE_LENGTH_MAX)) + "\n");
   }
 
-  /** Removes the mark of the engine in use, durably. Does nothing if there is no mark. */
+  /** Durably removes the current engine's damage marker, if there is one. */
   public void unmark() throws IOException {
     disk.remove(ofCurrent());
     listing.sync();
   }
 
-  /** The cause recorded in the damage mark of the engine in use; empty if there is no mark. */
+  /** Reads the cause from the current engine's damage marker. The result is empty if there is no
+   * marker. */
   public Optional<String> findCause() throws IOException {
     String path = ofCurrent();
     return disk.exists(path) ? Optional.of(SmallFile.read(disk, path).strip()) : Optional.empty();

@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class EngineDirectories implements EngineHome {
   private static final long NONE = 0;
 
-  /** Opens the engine in a directory that exists. */
+  /** Opens a storage engine in an existing directory. */
   @FunctionalInterface
   public interface Opener {
     /** Opens the engine in {@code directory}, a path on the disk. */
@@ -57,8 +57,8 @@ public final class EngineDirectories implements EngineHome {
   private final Opener opener;
   private final LongSupplier recorded;
 
-  // Passed between the snapshot lane and the apply lane together with the snapshot that is
-  // installed.
+  // The number of the current engine. Ownership of this field passes between the snapshot lane and
+  // the apply lane along with the snapshot that is being installed.
   private volatile long current;
   private volatile long next;
 
@@ -99,7 +99,9 @@ public final class EngineDirectories implements EngineHome {
       putInUse(complete);
     }
     boolean isInDoubt = listing.isInDoubt(current);
-    // A rebuild needs the cleanup below, because it receives a snapshot into the next engine.
+    // Skip the cleanup if CURRENT may name the wrong engine, unless that engine is marked as
+    // damaged. A rebuild needs the cleanup, because it receives a snapshot into the next engine's
+    // directory.
     if (isInDoubt && !isMarkedDamaged(current)) {
       return;
     }
@@ -230,9 +232,9 @@ public final class EngineDirectories implements EngineHome {
   }
 
   /**
-   * Whether the log has recorded the snapshot in a complete engine. A damaged marker gives false.
-   * If the log has recorded that snapshot, the engine in use ends before the log begins and is
-   * rebuilt.
+   * Whether the log records the installation of the snapshot that engine {@code number} holds.
+   * Returns false if the engine's completion marker is damaged. If the log does record the snapshot
+   * in that case, the current engine is too old for the log and will be rebuilt.
    */
   private boolean isRecorded(long number) throws IOException {
     try {

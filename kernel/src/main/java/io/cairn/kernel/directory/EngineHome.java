@@ -16,14 +16,14 @@ import java.util.Optional;
 @OnLane("snapshot")
 public interface EngineHome {
   /**
-   * Whether a next engine exists, either left over from an earlier transfer or in use by a running
-   * transfer.
+   * Whether an engine for an incoming snapshot exists. It may belong to a running transfer or be
+   * left over from an earlier one.
    */
   boolean hasNext();
 
   /**
-   * Opens the next engine. It is the engine that an earlier transfer left behind, or else an empty
-   * engine.
+   * Opens the engine that receives the next snapshot. An engine left over from an earlier transfer
+   * is reused; otherwise the engine is empty.
    */
   StorageEngine openNext();
 
@@ -35,7 +35,8 @@ public interface EngineHome {
 
   /**
    * Records durably that the next engine holds the complete snapshot up to the entry {@code
-   * appliedIndex}. Call it after a barrier. A restart then uses that engine if the log has recorded
+   * appliedIndex}. Call this method after the engine's durability barrier. A restart then uses that
+   * engine if the log has recorded
    * the same index.
    */
   void completeNext(long appliedIndex);
@@ -51,8 +52,8 @@ public interface EngineHome {
   Runnable switchToNext();
 
   /**
-   * Where the image of the key index is kept for the engine in use; always empty if the member
-   * keeps no image. This method does not block.
+   * Returns the location of the current engine's key index image. The result is always empty if the
+   * member keeps no image. This method does not block.
    */
   @OnLane("apply")
   default Optional<ImageLocation> imageLocation() {

@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the engines in {@code member}: their directories, their marker files, and CURRENT. */
+/** Manages the engine directories, their marker files and the file CURRENT in the {@code member}
+ * directory. */
 @ThreadSafe
 final class EngineListing {
   /** The suffix of the file that marks a received snapshot as complete. */
@@ -24,7 +25,7 @@ final class EngineListing {
   /** The suffix of the file that marks an engine as damaged. */
   static final String DAMAGED = ".damaged";
 
-  /** The suffix of the directory itself. */
+  /** The empty suffix, which selects the engine directory rather than a marker file. */
   static final String DIRECTORY = "";
 
   private static final String CURRENT = MemberDirectory.MEMBER + "/CURRENT";
@@ -88,7 +89,8 @@ final class EngineListing {
     return !numbers.isEmpty() && !numbers.contains(current);
   }
 
-  /** Reports damage if the engine in use {@linkplain #isInDoubt is in doubt}. */
+  /** Throws if CURRENT {@linkplain #isInDoubt names a missing engine} although another engine
+   * exists. */
   void requireCertain(long current) throws IOException {
     if (isInDoubt(current)) {
       throw new StorageException.Damaged(
@@ -101,7 +103,8 @@ final class EngineListing {
     }
   }
 
-  /** The numbers of the engines that have a name with this suffix, ascending. */
+  /** Returns, in ascending order, each number {@code n} for which {@code engine-<n><suffix>}
+   * exists. */
   List<Long> list(String suffix) throws IOException {
     List<Long> numbers = new ArrayList<>();
     for (String name : disk.list(MemberDirectory.MEMBER)) {
@@ -128,7 +131,7 @@ final class EngineListing {
     sync();
   }
 
-  /** Removes the engines that interrupted snapshot transfers have left. */
+  /** Removes the engines left behind by interrupted snapshot transfers. */
   void removeUnfinished(long current) throws IOException {
     if (isInDoubt(current)) {
       return;

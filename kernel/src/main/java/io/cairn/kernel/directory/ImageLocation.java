@@ -11,10 +11,10 @@ import io.cairn.spi.environment.Disk;
  * @param owner the member and its engine
  */
 public record ImageLocation(Disk disk, Owner owner) {
-  /** The image. */
+  /** The path of the image file. */
   public static final String PATH = MemberDirectory.MEMBER + "/INDEX";
 
-  /** The next image while it is being written. */
+  /** The temporary path to which a new image is written. */
   public static final String TEMPORARY = PATH + ".tmp";
 
   /**

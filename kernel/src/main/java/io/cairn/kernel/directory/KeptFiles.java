@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * The files that repairs have taken out of use, in {@code repairs/<number>}. They are kept for
+ * Manages the files that repairs have moved to {@code repairs/<number>}. They are kept for
  * diagnosis, and the member never reads them.
  */
 @ThreadSafe
@@ -45,13 +45,14 @@ final class KeptFiles {
     }
     move(path, directory(repair) + "/" + path);
     disk.syncDirectory(parent(path));
-    // The member is about to receive as much data as it has set aside.
+    // Free disk space, because the member is about to receive a replacement for the data that it
+    // has just moved.
     prune(directory(repair));
   }
 
   /**
-   * Removes the files of the oldest repairs while there are too many, or while the disk lacks the
-   * space for a copy of {@code replaced}.
+   * Removes retained files, starting with the oldest repair. Removal continues while too many
+   * repairs have files, or while the disk lacks space for a copy of {@code replaced}.
    */
   void prune(String replaced) throws IOException {
     List<Long> kept = list();
@@ -66,7 +67,7 @@ final class KeptFiles {
     }
   }
 
-  /** The numbers of the repairs that have files, ascending. */
+  /** Returns the sequence numbers of the repairs whose files are still kept, in ascending order. */
   List<Long> list() throws IOException {
     return disk.list(Repairs.DIRECTORY).stream()
         .filter(name -> name.matches("[0-9]{1,18}"))

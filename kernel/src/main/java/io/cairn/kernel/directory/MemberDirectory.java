@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * The directory {@code member} of a data directory.
+ * The {@code member} subdirectory of a data directory.
  *
  * <table>
  *   <caption>Its content</caption>
@@ -45,7 +45,8 @@ import java.util.zip.CRC32C;
  * written. <b>Threads.</b> One thread uses this class, at startup.
  */
 public final class MemberDirectory {
-  /** The subdirectory of the data directory. It exists once the member has been started. */
+  /** The name of the subdirectory that holds the member's files. The subdirectory exists once the
+   * member has been started. */
   public static final String MEMBER = "member";
 
   /** The directory of the consensus log. */
@@ -79,9 +80,9 @@ public final class MemberDirectory {
   private final String shownPath;
 
   /**
-   * The directory on {@code disk}.
+   * Creates an instance for the member directory on {@code disk}.
    *
-   * @param shownPath its path in messages
+   * @param shownPath the path to show in messages
    */
   public MemberDirectory(Disk disk, String shownPath) {
     this.disk = disk;
@@ -89,7 +90,7 @@ public final class MemberDirectory {
     this.shownPath = shownPath;
   }
 
-  /** The identity of the member; empty if the directory has not been created yet. */
+  /** Reads the member's identity. The result is empty if the directory has not been created yet. */
   public Optional<MemberIdentity> read() throws IOException {
     Optional<MemberIdentity> stored = readFormat();
     String exchanged =
@@ -97,7 +98,8 @@ public final class MemberDirectory {
     return stored.map(identity -> exchanged == null ? identity : identity.withBackend(exchanged));
   }
 
-  /** Like {@link #read}, but ignores {@code CURRENT}. The backend may therefore be outdated. */
+  /** Reads the member's identity from {@code FORMAT} only. Unlike {@link #read}, this method
+   * ignores {@code CURRENT}, so the backend name may be outdated. */
   public Optional<MemberIdentity> readFormat() throws IOException {
     if (!disk.exists(FORMAT)) {
       refuseForeignContent();
@@ -128,7 +130,7 @@ public final class MemberDirectory {
     return identity;
   }
 
-  /** Completes a restored directory, whose first engine and log are durable. */
+  /** Completes a restored directory. Its first engine and its log must already be durable. */
   void completeRestored(MemberIdentity identity) throws IOException {
     useFirstEngine();
     SmallFile.replace(disk, FORMAT, text(identity.withBoot(1)));
@@ -139,9 +141,9 @@ public final class MemberDirectory {
   }
 
   /**
-   * Records a start.
+   * Records that the member is starting by incrementing its boot counter.
    *
-   * @param backend the backend that this start uses
+   * @param backend the backend that the member is starting with
    * @throws IllegalStateException if another backend wrote the directory
    */
   public MemberIdentity boot(MemberIdentity identity, String backend) throws IOException {
@@ -287,8 +289,9 @@ public final class MemberDirectory {
   }
 
   private MemberIdentity parse(String text) {
-    // Another format may have another kind of checksum. But if the checksum matches with this
-    // release's version in the first line, then only that line is damaged.
+    // Check the version before the checksum, because another format version may use a different
+    // checksum. However, if substituting this release's version makes the checksum match, the
+    // version line is merely damaged.
     Matcher version = VERSION_LINE.matcher(text);
     if (version.lookingAt()
         && !version.group(1).equals(FORMAT_VERSION)

@@ -15,7 +15,7 @@ package io.cairn.kernel.directory;
  */
 public record MemberIdentity(
     String backend, long clusterId, long memberId, long incarnation, long boot) {
-  /** The identity at the next start. */
+  /** Returns this identity with the boot counter incremented. */
   public MemberIdentity nextBoot() {
     return withBoot(boot + 1);
   }

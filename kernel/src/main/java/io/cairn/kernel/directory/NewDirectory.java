@@ -24,14 +24,14 @@ public final class NewDirectory {
   private final MemberDirectory directory;
   private final EngineListing listing;
 
-  /** Creates {@code directory} on {@code disk}, which must be empty. */
+  /** Prepares to create {@code directory} on {@code disk}, which must be empty. */
   public NewDirectory(Disk disk, MemberDirectory directory) {
     this.disk = disk;
     this.directory = directory;
     this.listing = new EngineListing(disk);
   }
 
-  /** Starts, and returns the empty directory for the engine. */
+  /** Begins the restore, and returns the path of an empty directory for the engine. */
   public String begin() throws IOException {
     disk.createDirectories(MemberDirectory.MEMBER);
     disk.syncDirectory("");
@@ -40,7 +40,8 @@ public final class NewDirectory {
   }
 
   /**
-   * Completes the directory, so that the member can start. Engine and log must be closed and
+   * Completes the directory, so that the member can start. The engine and the log must be closed
+   * and
    * durable.
    */
   public void complete(MemberIdentity identity) throws IOException {

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param number the sequence number of the repair in this directory, starting at 1
  * @param begunMillis the wall clock time at which the repair began
- * @param cause what was found, as one short line of ASCII
+ * @param cause the problem that triggered the repair, as one short line of ASCII
  */
 public record Repair(long number, long begunMillis, Kind kind, State state, String cause) {
   private static final int CAUSE_LENGTH_MAX = 140;
@@ -20,10 +20,10 @@ public record Repair(long number, long begunMillis, Kind kind, State state, Stri
   public enum Kind {
     /** The storage engine is replaced. The member keeps its id, its vote and its log. */
     REBUILD,
-    /** The member returns under a new id, without its former data. */
+    /** The member rejoins the cluster under a new ID, without its former data. */
     REJOIN;
 
-    /** The name in files, logs and metrics. */
+    /** Returns the name used for this kind of repair in files, logs and metrics. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
@@ -35,16 +35,17 @@ public record Repair(long number, long begunMillis, Kind kind, State state, Stri
     BEGUN,
     /** The repair has succeeded: the member has its cluster's data again. */
     FINISHED,
-    /** The repair was given up, or another repair took its place. */
+    /** The repair was abandoned or was superseded by another repair. */
     ABANDONED;
 
-    /** The name in files and logs. */
+    /** Returns the name used for this state in files and logs. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /** Shortens the cause, which may quote damaged data. */
+  /** Truncates the cause and replaces its unprintable characters, because it may quote damaged
+   * data. */
   public Repair {
     cause =
         cause.substring(0, Math.min(cause.length(), CAUSE_LENGTH_MAX)).replaceAll("[^ -~]", "?");

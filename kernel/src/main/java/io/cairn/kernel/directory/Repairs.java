@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class Repairs implements MetricSource {
   /**
-   * The largest allowed value of the limit on repairs per hour. The history keeps that many lines.
+   * The maximum setting for the number of repairs per hour. The history file keeps this many lines.
    */
   public static final int LIMIT_MAX = 20;
 
@@ -65,7 +65,8 @@ public final class Repairs implements MetricSource {
   private @Nullable Consumer<Repair> listener;
 
   /**
-   * Creates the record of the data directory {@code disk}; call {@link #load} before using it.
+   * Creates the repair history for the data directory on {@code disk}. Call {@link #load} before
+   * using it.
    *
    * @param limit the maximum number of repairs within an hour; 0 for no limit
    */
@@ -149,7 +150,8 @@ public final class Repairs implements MetricSource {
     kept.keep(history.isEmpty() ? 0 : history.getLast().number(), path);
   }
 
-  /** Removes kept files, oldest first, until the disk has space for a copy of {@code path}. */
+  /** Removes the files kept from earlier repairs, oldest first, until the disk has space for a copy
+   * of {@code path}. */
   public synchronized void freeSpaceToReplace(String path) throws IOException {
     kept.prune(path);
   }
@@ -159,7 +161,7 @@ public final class Repairs implements MetricSource {
     end(Repair.State.FINISHED, "this member has repaired itself");
   }
 
-  /** Records that the pending repair is given up. Does nothing if none is pending. */
+  /** Records that the pending repair has been abandoned. Does nothing if none is pending. */
   public synchronized void abandon() throws IOException {
     end(Repair.State.ABANDONED, "this member has abandoned a repair");
   }
@@ -196,8 +198,8 @@ public final class Repairs implements MetricSource {
   }
 
   /**
-   * The repairs that began at most {@code millis} before or after now. A time after now is possible
-   * if the clock was set back.
+   * Returns the repairs that began within {@code millis} of the current time. A start time can be
+   * in the future if the clock was set back.
    */
   private Stream<Repair> within(long millis) {
     long now = time.wallMillis();

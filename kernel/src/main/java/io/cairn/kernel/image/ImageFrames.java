@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes or reads the frames that follow the header of an image file.
  *
- * <p>A frame has the length of its content (4 bytes), the CRC-32C of the content of all frames up
- * to this one (4 bytes), and the content. So a frame is verified before it is decoded, and the last
+ * <p>A frame consists of the content length (4 bytes), a cumulative CRC-32C (4 bytes), and the
+ * content. The checksum covers the content of this frame and all earlier frames. So a frame is
+ * verified before it is decoded, and the last
  * checksum identifies the whole sequence.
  */
 @OnLane("owner")
@@ -34,7 +35,7 @@ final class ImageFrames {
     this.file = file;
   }
 
-  /** The size of the file up to the end of the last frame that was written or read. */
+  /** Returns the file offset just after the last frame that was written or read. */
   long position() {
     return position;
   }

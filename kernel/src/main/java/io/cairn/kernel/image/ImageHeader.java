@@ -13,7 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The start of an image file. The leaves of the index follow the header, in frames ({@link
+ * The header of an image file. The leaves of the index follow the header, in frames ({@link
  * ImageFrames}).
  *
  * <p>Each leaf is a copy as of some revision from {@code from} to {@code to}. So the image has
@@ -39,7 +39,8 @@ record ImageHeader(
     int checksum) {
   static final int BYTES = 9 * Long.BYTES + 4 * Integer.BYTES;
 
-  /** The letters CAIRNIX and the version of the header and the frames. */
+  /** The magic number: the letters CAIRNIX, followed by the format version of the header and
+   * frames. */
   private static final long MAGIC = 0x434149524e495831L;
 
   /**
@@ -90,7 +91,8 @@ record ImageHeader(
   }
 
   /**
-   * A fingerprint of the last record of {@code revision}, including the record's value; 0 if there
+   * Computes a fingerprint of the last record in {@code revision}, including the record's value.
+   * Returns 0 if there
    * is no such record. The record survives every compaction up to that revision.
    */
   static int anchorOf(StorageView view, long revision) {

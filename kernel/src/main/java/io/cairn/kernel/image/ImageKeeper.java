@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class ImageKeeper {
   /**
-   * The scan cost per byte of the index. A short key takes 16 bytes in the index and half a
+   * The estimated cost, per byte of key index, of rebuilding the index at startup. A short key
+   * takes 16 bytes in the index and half a
    * microsecond to load.
    */
   private static final long COST_PER_INDEX_BYTE = 32;
@@ -65,7 +66,7 @@ public final class ImageKeeper {
 
   private static final long CHECK_NANOS = 2_000_000_000L;
 
-  /** The least pause between two images. */
+  /** The minimum pause between writing one image and the next. */
   private static final long PAUSE_NANOS_MIN = 10_000_000_000L;
 
   /**
@@ -76,7 +77,8 @@ public final class ImageKeeper {
 
   /**
    * The pause after an image, as a multiple of the time spent writing it. Images thus take at most
-   * 2 % of one thread. The limit by size is not enough, because long histories are slow to encode.
+   * 2 % of one thread. A pause based on the image's size alone is not enough, because long
+   * histories are slow to encode.
    */
   private static final int PAUSE_FACTOR = 49;
 
@@ -103,7 +105,8 @@ public final class ImageKeeper {
   private final EventLog log;
   private final Disk disk;
 
-  // Replaced by the apply lane when a snapshot is installed, and read by the lane of this class.
+  // The store whose index is saved, and the location of its image. The apply lane replaces this
+  // value when a snapshot is installed, and this class's lane reads it.
   private volatile Subject subject;
 
   // Guarded by this.
@@ -114,7 +117,7 @@ public final class ImageKeeper {
   private boolean isStopped;
 
   /**
-   * Prepares to keep the image of the published store.
+   * Creates a keeper that maintains the key index image for the published store.
    *
    * @param home the member's engines; it must have a location for images
    * @param loaded the image from which the index was loaded; null if there is none
@@ -212,7 +215,7 @@ public final class ImageKeeper {
                 >= Math.max(scaled(GROWTH_MIN_MIB), cost / GROWTH_DIVISOR));
   }
 
-  /** Whether compaction has nothing left to free, in the index and in the engine. */
+  /** Whether all compacted records have been freed from both the index and the engine. */
   private static boolean isFreed(State state) {
     try (StorageView view = state.store().tryView()) {
       return view != null && StoredNumbers.of(view).compacted() == state.compactRevision();
@@ -315,8 +318,8 @@ public final class ImageKeeper {
   }
 
   /**
-   * Runs {@code work}. A failure of the engine is reported by the components that depend on the
-   * engine.
+   * Runs {@code work}. If it fails, this method logs a warning and discards the unfinished image.
+   * Other components are responsible for reporting engine failures.
    */
   private void attempt(Work work) {
     try {

@@ -49,7 +49,8 @@ public final class ImageLoader {
 
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
 
-  /** An index that is published at the revision of the engine. The caller owns it. */
+  /** A key index that was loaded from an image and published at the engine's revision. The caller
+   * owns the index. */
   public static final class Loaded {
     private final KeyIndex index;
     private final ImageHeader header;
@@ -59,7 +60,7 @@ public final class ImageLoader {
       this.header = header;
     }
 
-    /** The index. */
+    /** Returns the loaded key index. */
     public KeyIndex index() {
       return index;
     }
@@ -102,7 +103,7 @@ public final class ImageLoader {
     }
   }
 
-  /** Removes the image, and logs a failure. */
+  /** Removes the image file. If the removal fails, the error is only logged. */
   static void remove(Disk disk, EventLog log) {
     try {
       disk.remove(ImageLocation.PATH);
@@ -141,8 +142,8 @@ public final class ImageLoader {
     StoredNumbers stored = StoredNumbers.of(view);
     require(
         stored.revision() >= header.to(), "the storage engine lacks the image's newest revisions");
-    // If the engine's compaction is behind the image's, the engine has records that the index does
-    // not list, and those records would never be freed.
+    // Reject an image that is compacted further than the engine. The engine would have records that
+    // are missing from the index, and those records would never be freed.
     require(
         stored.compacted() >= header.compacted(),
         "the image is compacted further than the storage engine");
@@ -161,7 +162,8 @@ public final class ImageLoader {
     if (stored.compacted() > header.compacted()) {
       IndexCompaction compaction = index.writer().compaction(stored.compacted());
       while (compaction.step(Integer.MAX_VALUE / 2, (_, _, _) -> {})) {
-        // The engine has deleted the dropped records already.
+        // Nothing more is needed, because the engine has already deleted the records that the index
+        // drops here.
       }
     }
     addNewerRecords(header, stored.revision());

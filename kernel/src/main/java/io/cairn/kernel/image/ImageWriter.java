@@ -66,8 +66,8 @@ final class ImageWriter {
   }
 
   /**
-   * Copies the next leaves from the newest state. The state is released before the leaves are
-   * written.
+   * Writes one frame with the next index leaves, which are copied from the newest published state.
+   * The state is released before the write.
    */
   Progress writeFrame() throws IOException {
     State state;
@@ -95,10 +95,10 @@ final class ImageWriter {
   }
 
   /**
-   * Writes the header, after the last frame.
+   * Writes the header. Call this method after the last frame has been written.
    *
-   * @return the header; null if a snapshot has replaced the store, or if the engine lacks a state
-   *     that was copied
+   * @return the header; null if a snapshot has replaced the store, or if the engine has not reached
+   * the newest revision in the image
    */
   @Nullable ImageHeader writeHeader() throws IOException {
     try (StorageView view = store.tryView()) {
