@@ -4,8 +4,7 @@
  *
  * <p>Every interface can be implemented from its documentation alone, with only the JDK. Start with
  * {@code io.cairn.spi.storage} to write a storage backend. Start with {@code io.cairn.spi.store} to
- * write
- * a transport or to embed a store.
+ * write a transport or to embed a store.
  */
 @org.jspecify.annotations.NullMarked
 module io.cairn.spi {

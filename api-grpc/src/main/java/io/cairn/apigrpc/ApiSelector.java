@@ -35,8 +35,10 @@ final class ApiSelector implements Endpoint.Server {
   private final Startup startup;
   private final CallEnvironment environment;
 
-  /** The gRPC side of the connection. It is created for the first gRPC request after the member has
-   * started. */
+  /**
+   * The gRPC side of the connection. It is created for the first gRPC request after the member has
+   * started.
+   */
   private @Nullable GrpcConnection grpc;
 
   ApiSelector(Channel channel, Apis apis, Startup startup, CallEnvironment environment) {

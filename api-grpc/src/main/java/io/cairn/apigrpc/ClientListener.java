@@ -28,8 +28,10 @@ import java.util.function.Function;
 final class ClientListener {
   static final int BACKLOG = 1024;
 
-  /** The heap memory of an idle plaintext connection, including its channel, its handlers and a
-   * full header table. */
+  /**
+   * The heap memory of an idle plaintext connection, including its channel, its handlers and a full
+   * header table.
+   */
   private static final int PLAIN_BYTES = 4 << 10;
 
   /** The heap memory of an idle connection that uses TLS. */
@@ -102,8 +104,10 @@ final class ClientListener {
         });
   }
 
-  /** Returns a handler that runs {@code action} when it is added to a pipeline, and then removes
-   * itself. */
+  /**
+   * Returns a handler that runs {@code action} when it is added to a pipeline, and then removes
+   * itself.
+   */
   static ChannelHandler once(Consumer<Channel> action) {
     return new ChannelInitializer<>() {
       @Override

@@ -62,7 +62,8 @@ final class EventLoops {
     return workers;
   }
 
-  /** Creates an unbound server socket for {@code address}. The socket type matches the event loops.
+  /**
+   * Creates an unbound server socket for {@code address}. The socket type matches the event loops.
    */
   ServerChannel newListener(ListenAddress address) {
     return address.socket().isPresent() ? UnixSocket.newListener() : listeners.get();

@@ -108,8 +108,7 @@ public final class GatewayServices {
 
   /**
    * Creates the {@code Caller} for a request that is not part of etcd's API. Such a request has no
-   * large response and
-   * cannot be cancelled.
+   * large response and cannot be cancelled.
    */
   public static Caller callerOf(Metadata headers, Attributes connection) {
     return RequestMetadata.caller(
@@ -193,7 +192,8 @@ public final class GatewayServices {
     return place == null ? null : new Place(place);
   }
 
-  /** How long a client may stall while sending a large body before it loses its memory reservation.
+  /**
+   * How long a client may stall while sending a large body before it loses its memory reservation.
    */
   public long stalledMillis() {
     return requests.stalledMillis();
@@ -217,8 +217,10 @@ public final class GatewayServices {
       return place.isTaken();
     }
 
-    /** Releases the memory, or cancels the reservation if it is still queued. Closing twice is
-     * harmless. */
+    /**
+     * Releases the memory, or cancels the reservation if it is still queued. Closing twice is
+     * harmless.
+     */
     @Override
     public void close() {
       place.giveBack();

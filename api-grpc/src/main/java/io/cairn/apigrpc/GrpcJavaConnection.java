@@ -185,8 +185,10 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
     return header == null ? 0 : header.length();
   }
 
-  /** Tracks the memory of one stream from the arrival of its headers until both sides have closed
-   * the stream. */
+  /**
+   * Tracks the memory of one stream from the arrival of its headers until both sides have closed
+   * the stream.
+   */
   private final class StreamState {
     private final Http2Stream stream;
     private final MemoryCharge charge = account.newCharge();

@@ -51,8 +51,10 @@ import org.jspecify.annotations.Nullable;
  * They run before grpc-java as a protocol negotiator, which is an internal interface of grpc-java.
  */
 final class GrpcJavaListener {
-  /** The additional heap memory that grpc-java and Netty's HTTP/2 codec use for each idle
-   * connection. */
+  /**
+   * The additional heap memory that grpc-java and Netty's HTTP/2 codec use for each idle
+   * connection.
+   */
   private static final int CONNECTION_BYTES = 8 << 10;
 
   private static final int HEADER_BYTES_MAX = 64 << 10;

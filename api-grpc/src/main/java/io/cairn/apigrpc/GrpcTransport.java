@@ -216,8 +216,10 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
         : engines;
   }
 
-  /** Returns a function that creates the handlers for each connection to an address that serves
-   * {@code apis}. */
+  /**
+   * Returns a function that creates the handlers for each connection to an address that serves
+   * {@code apis}.
+   */
   private static Function<Channel, List<ChannelHandler>> protocols(
       ApiSelector.Apis apis, Running started, TransportOptions options) {
     Function<Channel, List<ChannelHandler>> http2 =

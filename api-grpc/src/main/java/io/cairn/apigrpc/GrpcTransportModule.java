@@ -35,8 +35,10 @@ public interface GrpcTransportModule {
   @BindsOptionalOf
   GrpcSettings settings();
 
-  /** Declares an optional limit on client memory. Without this binding, the transport creates its
-   * own limit. */
+  /**
+   * Declares an optional limit on client memory. Without this binding, the transport creates its
+   * own limit.
+   */
   @BindsOptionalOf
   ClientMemory memory();
 

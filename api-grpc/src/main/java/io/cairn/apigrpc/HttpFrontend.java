@@ -37,8 +37,7 @@ public interface HttpFrontend {
   interface Requests {
     /**
      * Creates the handlers for a new HTTP/1.1 connection, in pipeline order. The first handler
-     * receives the
-     * bytes from the socket.
+     * receives the bytes from the socket.
      */
     List<ChannelHandler> http1(Channel connection);
 

@@ -121,8 +121,10 @@ public final class HttpApi implements HttpFrontend {
         });
   }
 
-  /** Returns the endpoints for health checks and metrics. These endpoints work even while the
-   * member is starting. */
+  /**
+   * Returns the endpoints for health checks and metrics. These endpoints work even while the member
+   * is starting.
+   */
   private HttpRouter.EndpointFinder monitoring(Startup startup) {
     HealthEndpoints health = new HealthEndpoints(startup, plugins, metrics.health(), log);
     return uri ->

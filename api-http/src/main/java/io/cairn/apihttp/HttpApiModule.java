@@ -26,8 +26,10 @@ public interface HttpApiModule {
   @Binds
   HttpFrontend bind(HttpApi api);
 
-  /** Declares optional settings, which a Dagger component may provide if it runs without a full
-   * server. */
+  /**
+   * Declares optional settings, which a Dagger component may provide if it runs without a full
+   * server.
+   */
   @BindsOptionalOf
   HttpSettings settings();
 }

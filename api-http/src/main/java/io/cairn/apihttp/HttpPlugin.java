@@ -25,7 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the JSON gateway, health checks, metrics and the console on the same addresses as gRPC.
+/**
+ * Serves the JSON gateway, health checks, metrics and the console on the same addresses as gRPC.
  */
 public final class HttpPlugin implements ExtensionPlugin {
   @Override

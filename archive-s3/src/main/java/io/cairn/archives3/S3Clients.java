@@ -106,8 +106,10 @@ final class S3Clients {
     return () -> read(file);
   }
 
-  /** Reads the access keys from the default profile in a credentials file. Error messages never
-   * include the file's content. */
+  /**
+   * Reads the access keys from the default profile in a credentials file. Error messages never
+   * include the file's content.
+   */
   private static AwsCredentials read(Path file) {
     String text;
     try {

@@ -25,8 +25,10 @@ final class TrustedCas {
 
   private TrustedCas() {}
 
-  /** Returns trust managers that trust only the certificates in a PEM file. Other content in the
-   * file is ignored. */
+  /**
+   * Returns trust managers that trust only the certificates in a PEM file. Other content in the
+   * file is ignored.
+   */
   static TrustManager[] read(Path file) {
     String option = "--" + S3ArchivePlugin.CA_FILE + " '" + file + "'";
     try (InputStream in = Files.newInputStream(file)) {

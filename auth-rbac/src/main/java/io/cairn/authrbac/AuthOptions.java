@@ -54,8 +54,10 @@ final class AuthOptions {
         Option.text("oidc-roles-prefix", "Prefix added to the name of each role."));
   }
 
-  /** Parses the options into {@link LoginOptions}, and reads the key files that the options refer
-   * to. */
+  /**
+   * Parses the options into {@link LoginOptions}, and reads the key files that the options refer
+   * to.
+   */
   LoginOptions resolve() {
     long cost = values.number("bcrypt-cost");
     boolean isPossible = cost >= LoginOptions.COST_MIN && cost <= LoginOptions.COST_MAX;

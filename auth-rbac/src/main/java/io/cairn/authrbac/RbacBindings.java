@@ -19,7 +19,8 @@ import jakarta.inject.Singleton;
 /** Wires access control for a component that provides {@link LoginOptions} and the environment. */
 @Module
 public interface RbacBindings {
-  /** Provides the access control. Users, roles and permissions may use up to a sixth of the heap.
+  /**
+   * Provides the access control. Users, roles and permissions may use up to a sixth of the heap.
    */
   @Provides
   @Singleton

@@ -20,8 +20,10 @@ import io.cairn.spi.tls.TlsProvider;
 import jakarta.inject.Singleton;
 import java.util.List;
 
-/** Provides etcd's users, roles and permissions. Users log in with a password, a client
- * certificate, or a token from an external issuer. */
+/**
+ * Provides etcd's users, roles and permissions. Users log in with a password, a client certificate,
+ * or a token from an external issuer.
+ */
 public final class RbacPlugin implements AccessPlugin {
   @Override
   public PluginDescriptor descriptor() {

@@ -38,8 +38,10 @@ final class LmdbCursor implements Cursor {
   private byte[] chunk = new byte[FIRST_CHUNK_BYTES];
   private int used;
 
-  /** Wraps an LMDB cursor. The new object takes ownership of that cursor and of one pin (counted
-   * reference) on the view. */
+  /**
+   * Wraps an LMDB cursor. The new object takes ownership of that cursor and of one pin (counted
+   * reference) on the view.
+   */
   LmdbCursor(
       LmdbView view,
       org.lmdbjava.Cursor<MemorySegment> cursor,

@@ -219,8 +219,10 @@ final class LmdbEnvironment implements AutoCloseable {
     }
   }
 
-  /** Returns the allocated and used sizes of the file. The pages that store the free list itself
-   * count as unused. */
+  /**
+   * Returns the allocated and used sizes of the file. The pages that store the free list itself
+   * count as unused.
+   */
   StorageSize size() {
     try (Txn<MemorySegment> txn = env.txnRead()) {
       Stat catalogue = env.stat();

@@ -20,8 +20,8 @@ import org.lmdbjava.TargetName;
  * Loads the native libraries of LMDB and of jffi, through which lmdbjava calls LMDB. Each library
  * is loaded from {@code java.library.path} if a file there has the same name as in the library's
  * jar. Otherwise the library is unpacked once into the member's native library directory. By
- * themselves,
- * lmdbjava and jffi would unpack the libraries into the temporary directory at every start.
+ * themselves, lmdbjava and jffi would unpack the libraries into the temporary directory at every
+ * start.
  */
 final class LmdbLibrary {
   private static final String PACKED = "org/lmdbjava/native/";
@@ -67,8 +67,10 @@ final class LmdbLibrary {
     }
   }
 
-  /** Passes the library paths through system properties, which lmdbjava and jffi read only once.
-   * Properties that the application has already set take precedence. */
+  /**
+   * Passes the library paths through system properties, which lmdbjava and jffi read only once.
+   * Properties that the application has already set take precedence.
+   */
   private static void initializeFrom(Path lmdb, Path jffi) {
     Properties system = System.getProperties();
     String lmdbPath = lmdb.toString();

@@ -15,9 +15,8 @@ import org.lmdbjava.BufferProxy;
  * Passes keys and values between lmdbjava and the backend as memory segments.
  *
  * <p>lmdbjava's built-in proxies either require JDK packages to be opened to them, or allocate
- * native
- * memory for every key and copy every value that a cursor passes. A segment that this proxy returns
- * points into LMDB's map, and is valid only while its transaction is open.
+ * native memory for every key and copy every value that a cursor passes. A segment that this proxy
+ * returns points into LMDB's map, and is valid only while its transaction is open.
  */
 final class SegmentProxy extends BufferProxy<MemorySegment> {
   static final SegmentProxy INSTANCE = new SegmentProxy();
@@ -48,8 +47,10 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
         one.get(ValueLayout.JAVA_BYTE, at), other.get(ValueLayout.JAVA_BYTE, at));
   }
 
-  /** Passes a key to LMDB. Values do not use this method, because they are copied directly into
-   * space that LMDB has reserved. */
+  /**
+   * Passes a key to LMDB. Values do not use this method, because they are copied directly into
+   * space that LMDB has reserved.
+   */
   @Override
   protected @Nullable Pointer in(MemorySegment key, Pointer struct) {
     InvariantViolation.check(
@@ -87,8 +88,10 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
     return segment.toArray(ValueLayout.JAVA_BYTE);
   }
 
-  /** Returns the unsigned comparator, because LMDB itself orders keys as unsigned bytes regardless
-   * of the database flags. */
+  /**
+   * Returns the unsigned comparator, because LMDB itself orders keys as unsigned bytes regardless
+   * of the database flags.
+   */
   @Override
   protected Comparator<MemorySegment> getSignedComparator() {
     return SegmentProxy::compare;

@@ -34,8 +34,10 @@ final class MemoryEngine implements StorageEngine {
    */
   private volatile Tree[] published;
 
-  /** The lifecycle state of the engine. Writers hold the monitor. Readers skip the monitor where a
-   * stale value is harmless. */
+  /**
+   * The lifecycle state of the engine. Writers hold the monitor. Readers skip the monitor where a
+   * stale value is harmless.
+   */
   private volatile Condition condition = Condition.OPEN;
 
   MemoryEngine(List<Table> tables) {

@@ -18,8 +18,10 @@ abstract sealed class Node {
    */
   static final int FANOUT = 64;
 
-  /** A token that identifies one edit of the tree. An edit may modify only the nodes that it
-   * created. */
+  /**
+   * A token that identifies one edit of the tree. An edit may modify only the nodes that it
+   * created.
+   */
   static final class Edit {}
 
   /** The edit that created the node. */
@@ -53,8 +55,10 @@ abstract sealed class Node {
     return lowerBound(0, key);
   }
 
-  /** Returns the first index at or after {@code from} whose key is not less than {@code key}, or
-   * {@code size} if there is none. */
+  /**
+   * Returns the first index at or after {@code from} whose key is not less than {@code key}, or
+   * {@code size} if there is none.
+   */
   final int lowerBound(int from, Bytes key) {
     int low = Math.min(from, size);
     int high = size;
@@ -88,8 +92,10 @@ abstract sealed class Node {
     size = left;
   }
 
-  /** Splits this node by moving the entries at and after {@code index} into a new node, which is
-   * returned. */
+  /**
+   * Splits this node by moving the entries at and after {@code index} into a new node, which is
+   * returned.
+   */
   final Node split(int index) {
     Node right = empty();
     System.arraycopy(keys, index, right.keys, 0, size - index);

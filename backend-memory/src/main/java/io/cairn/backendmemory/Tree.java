@@ -13,8 +13,10 @@ import org.jspecify.annotations.Nullable;
  */
 record Tree(Node root, long bytes) {
 
-  /** The memory overhead of one entry: two slice objects, two array headers, and the entry's share
-   * of its leaf. */
+  /**
+   * The memory overhead of one entry: two slice objects, two array headers, and the entry's share
+   * of its leaf.
+   */
   static final int ENTRY_OVERHEAD_BYTES = 96;
 
   static final Tree EMPTY = new Tree(new Node.Leaf(new Node.Edit()), 0);

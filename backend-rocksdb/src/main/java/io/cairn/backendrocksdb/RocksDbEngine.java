@@ -39,12 +39,16 @@ final class RocksDbEngine implements StorageEngine {
    */
   private static final byte[] ABOVE_ALL_KEYS = new byte[StorageOptions.KEY_BYTES_MAX + 1];
 
-  /** A write batch that has grown beyond this size is freed instead of being reused for the next
-   * commit. */
+  /**
+   * A write batch that has grown beyond this size is freed instead of being reused for the next
+   * commit.
+   */
   private static final long BATCH_KEPT_BYTES_MAX = 16 << 20;
 
-  /** The disk space that a manual RocksDB compaction must leave free for commits and the consensus
-   * log. */
+  /**
+   * The disk space that a manual RocksDB compaction must leave free for commits and the consensus
+   * log.
+   */
   private static final long MERGE_RESERVE_BYTES = 32 << 20;
 
   static {
@@ -280,8 +284,8 @@ final class RocksDbEngine implements StorageEngine {
 
   /**
    * Throws if a manual RocksDB compaction could fill the disk. A compaction writes new files before
-   * it removes the old
-   * ones. If the disk filled up, RocksDB would refuse every later commit, even one that fits.
+   * it removes the old ones. If the disk filled up, RocksDB would refuse every later commit, even
+   * one that fits.
    */
   static void requireRoom(long liveBytes, long usableBytes, Path directory) {
     long needed = liveBytes + liveBytes / 4 + MERGE_RESERVE_BYTES;
@@ -327,8 +331,10 @@ final class RocksDbEngine implements StorageEngine {
     lifecycle.unpin();
   }
 
-  /** Frees the native resources. This method runs once, after the engine and all its views have
-   * been closed. */
+  /**
+   * Frees the native resources. This method runs once, after the engine and all its views have been
+   * closed.
+   */
   private void free() {
     allFamilies.forEach(ColumnFamilyHandle::close);
     database.close();

@@ -30,8 +30,7 @@ final class RocksDbLookup {
 
   /**
    * The maximum number of iterator steps to take in search of a key. It is roughly the number of
-   * records in a block,
-   * and that many steps take as long as one seek.
+   * records in a block, and that many steps take as long as one seek.
    */
   private static final int STEPS_MAX = 24;
 
@@ -50,8 +49,10 @@ final class RocksDbLookup {
   private final ReadOptions reads;
   private final Slices slices = new Slices();
 
-  /** The key at the iterator's position. {@code currentKeyLength} is -1 once the iterator is past
-   * the last key. */
+  /**
+   * The key at the iterator's position. {@code currentKeyLength} is -1 once the iterator is past
+   * the last key.
+   */
   private final byte[] currentKey = new byte[256];
 
   private int currentKeyLength = -1;
@@ -128,8 +129,10 @@ final class RocksDbLookup {
     }
   }
 
-  /** Compares {@code key} with the iterator's current key. An exhausted iterator counts as greater
-   * than every key. */
+  /**
+   * Compares {@code key} with the iterator's current key. An exhausted iterator counts as greater
+   * than every key.
+   */
   private int compareWithCurrent(Bytes key) {
     if (currentKeyLength < 0) {
       return -1;

@@ -46,8 +46,10 @@ final class RocksDbSettings implements AutoCloseable {
    */
   private static final int BLOCK_BYTES = 8 << 10;
 
-  /** RocksDB syncs a file each time it has written this many bytes. Small increments ensure that a
-   * sync of the consensus log never waits long. */
+  /**
+   * RocksDB syncs a file each time it has written this many bytes. Small increments ensure that a
+   * sync of the consensus log never waits long.
+   */
   private static final long BYTES_PER_SYNC = 1 << 20;
 
   /**
@@ -56,8 +58,10 @@ final class RocksDbSettings implements AutoCloseable {
    */
   private static final long BACKGROUND_BYTES_PER_SECOND = 128 << 20;
 
-  /** The background write rate that applies while rate limiting is lifted. It is effectively
-   * unlimited. */
+  /**
+   * The background write rate that applies while rate limiting is lifted. It is effectively
+   * unlimited.
+   */
   private static final long UNLIMITED_BYTES_PER_SECOND = 16L << 30;
 
   private static final long REFILL_MICROS = 10_000;
@@ -103,17 +107,18 @@ final class RocksDbSettings implements AutoCloseable {
   final DBOptions database;
   final WriteOptions writes;
 
-  /** Write options that make a write fail with the status {@code Incomplete} instead of stalling
-   * for background work. */
+  /**
+   * Write options that make a write fail with the status {@code Incomplete} instead of stalling for
+   * background work.
+   */
   final WriteOptions writesWithoutStall;
 
   final FlushOptions flushes;
 
   /**
    * The options for {@link RocksDbEngine#reclaim}. Closing the engine cancels a running compaction
-   * through a
-   * flag in these options. The options must stay allocated until the engine is closed, because
-   * RocksDB reads the flag during the compaction, and the engine may be closed at any time.
+   * through a flag in these options. The options must stay allocated until the engine is closed,
+   * because RocksDB reads the flag during the compaction, and the engine may be closed at any time.
    */
   final CompactRangeOptions merges;
 
@@ -185,9 +190,8 @@ final class RocksDbSettings implements AutoCloseable {
 
   /**
    * Creates the column family options for a table. Level compaction is used whatever the table's
-   * key order. Files of ascending keys do
-   * not overlap, so they move from level to level without being rewritten. There are no Bloom
-   * filters, because the server does not look up missing keys.
+   * key order. Files of ascending keys do not overlap, so they move from level to level without
+   * being rewritten. There are no Bloom filters, because the server does not look up missing keys.
    */
   ColumnFamilyOptions columnFamily(Table table) {
     return own(byName())

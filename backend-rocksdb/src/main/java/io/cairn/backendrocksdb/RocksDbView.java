@@ -13,8 +13,10 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
-/** A view backed by a RocksDB snapshot. The files and buffers that the snapshot needs are retained
- * while it is open. */
+/**
+ * A view backed by a RocksDB snapshot. The files and buffers that the snapshot needs are retained
+ * while it is open.
+ */
 final class RocksDbView implements StorageView {
   private final RocksDbEngine engine;
   private final RocksDB database;

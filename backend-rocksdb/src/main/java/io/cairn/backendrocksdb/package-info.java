@@ -9,8 +9,8 @@
  * io.cairn.backendrocksdb.RocksDbSettings}.
  *
  * <p>The package does not interpret the stored data, and does not expose RocksDB types. Native
- * objects
- * are freed after their last use, not when they are closed: see {@link io.cairn.spi.storage.Pins}.
+ * objects are freed after their last use, not when they are closed: see {@link
+ * io.cairn.spi.storage.Pins}.
  *
  * <p>Start reading at {@link io.cairn.backendrocksdb.RocksDbEngine}.
  */

@@ -25,8 +25,10 @@ final class Checkpoints implements AutoCloseable {
   /** The length of the log at which the writer runs a checkpoint itself. */
   private static final long LOG_BYTES_MAX = 48 << 20;
 
-  /** How much the log must grow before the writer retries a checkpoint that was blocked by an open
-   * view. */
+  /**
+   * How much the log must grow before the writer retries a checkpoint that was blocked by an open
+   * view.
+   */
   private static final long BETWEEN_ATTEMPTS_BYTES = 16 << 20;
 
   /** How long the writer's checkpoint waits for open views to be closed. */
@@ -36,8 +38,10 @@ final class Checkpoints implements AutoCloseable {
   private final Path directory;
   private final Semaphore wanted = new Semaphore(0);
 
-  /** The lock that is held during a checkpoint. A thread that also needs the engine's write lock
-   * must take the write lock first. */
+  /**
+   * The lock that is held during a checkpoint. A thread that also needs the engine's write lock
+   * must take the write lock first.
+   */
   private final ReentrantLock running = new ReentrantLock();
 
   /**
@@ -46,8 +50,10 @@ final class Checkpoints implements AutoCloseable {
    */
   private long nextAttemptBytes = LOG_BYTES_MAX;
 
-  /** The failure that stopped the checkpoint thread. That thread sets this field once, and the
-   * writer rethrows the failure. */
+  /**
+   * The failure that stopped the checkpoint thread. That thread sets this field once, and the
+   * writer rethrows the failure.
+   */
   private volatile @Nullable StorageException failure;
 
   /** Set by close, read under {@link #running}. */
@@ -136,8 +142,10 @@ final class Checkpoints implements AutoCloseable {
     }
   }
 
-  /** Stops checkpointing, and waits for any running checkpoint to finish. Pages that have not been
-   * checkpointed stay in the log. */
+  /**
+   * Stops checkpointing, and waits for any running checkpoint to finish. Pages that have not been
+   * checkpointed stay in the log.
+   */
   @Override
   public void close() throws SQLException {
     closed = true;

@@ -27,16 +27,20 @@ final class Session implements AutoCloseable {
 
   private final Connection connection;
 
-  /** The idle statements for each SQL string. The map's own monitor guards it, and is never held
-   * during a call into SQLite. */
+  /**
+   * The idle statements for each SQL string. The map's own monitor guards it, and is never held
+   * during a call into SQLite.
+   */
   private final Map<String, Deque<PreparedStatement>> idle = new LinkedHashMap<>();
 
   Session(Connection connection) {
     this.connection = connection;
   }
 
-  /** Returns a prepared statement for {@code sql}. The caller must release it with {@link
-   * #giveBack}. */
+  /**
+   * Returns a prepared statement for {@code sql}. The caller must release it with {@link
+   * #giveBack}.
+   */
   PreparedStatement borrow(String sql) throws SQLException {
     synchronized (idle) {
       Deque<PreparedStatement> kept = idle.get(sql);

@@ -102,8 +102,10 @@ final class SqliteCursor implements Cursor {
     }
   }
 
-  /** Reads a BLOB column. The driver returns null for an empty value, so null is converted to an
-   * empty slice. */
+  /**
+   * Reads a BLOB column. The driver returns null for an empty value, so null is converted to an
+   * empty slice.
+   */
   static Bytes bytes(ResultSet row, int number) throws SQLException {
     byte[] array = row.getBytes(number);
     return array == null ? Bytes.EMPTY : Bytes.of(array);

@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A storage engine backed by one SQLite file. Each engine table is stored as one SQL table. */
 final class SqliteEngine implements StorageEngine {
-  /** The number of pages that {@link #reclaim} moves in one step. Commits are blocked during each
-   * step. */
+  /**
+   * The number of pages that {@link #reclaim} moves in one step. Commits are blocked during each
+   * step.
+   */
   private static final int PAGES_RECLAIMED_AT_ONCE = 64;
 
   private final SqliteFile file;
@@ -250,8 +252,10 @@ final class SqliteEngine implements StorageEngine {
     lifecycle.unpin();
   }
 
-  /** Releases the connections and the file. This method runs once, after the engine and all its
-   * views have been closed. */
+  /**
+   * Releases the connections and the file. This method runs once, after the engine and all its
+   * views have been closed.
+   */
   private void release() {
     try (file) {
       readers.close();

@@ -24,8 +24,10 @@ final class SqliteFile implements AutoCloseable {
   static final String DATA = "data.sqlite";
   static final int PAGE_BYTES = 8192;
 
-  /** The SQLite application ID, which is "Carn" in ASCII. Other tools can identify the file by this
-   * ID. */
+  /**
+   * The SQLite application ID, which is "Carn" in ASCII. Other tools can identify the file by this
+   * ID.
+   */
   private static final int APPLICATION_ID = 0x4361726e;
 
   private static final int BUSY_MILLIS = 5_000;

@@ -10,8 +10,10 @@ import io.cairn.spi.store.Bytes;
 import java.sql.SQLException;
 import java.util.List;
 
-/** A view backed by a read transaction. While the view is open, SQLite cannot reuse its write-ahead
- * log from the beginning. */
+/**
+ * A view backed by a read transaction. While the view is open, SQLite cannot reuse its write-ahead
+ * log from the beginning.
+ */
 final class SqliteView implements StorageView {
   private final SqliteEngine engine;
   private final Session session;

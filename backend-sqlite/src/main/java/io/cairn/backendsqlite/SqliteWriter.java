@@ -23,7 +23,8 @@ final class SqliteWriter {
   /** The allowed row counts for a statement, largest first. */
   private static final int[] ROWS = {32, 8, 1};
 
-  /** The maximum number of bytes in one multi-row statement. A longer value gets its own statement.
+  /**
+   * The maximum number of bytes in one multi-row statement. A longer value gets its own statement.
    */
   private static final int RUN_BYTES_MAX = 512 << 10;
 

@@ -11,8 +11,8 @@
  * <p>There is one connection for writing, one for checkpoints, and a pool for views. Each view is a
  * read transaction for as long as it is open.
  *
- * <p>The package does not interpret the stored data, and does not expose JDBC types. Start
- * reading at {@link io.cairn.backendsqlite.SqliteEngine}.
+ * <p>The package does not interpret the stored data, and does not expose JDBC types. Start reading
+ * at {@link io.cairn.backendsqlite.SqliteEngine}.
  */
 @NullMarked
 package io.cairn.backendsqlite;

@@ -9,16 +9,17 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * Collects benchmark samples for etcd and for each Cairn storage backend, grouped by report row.
- * Each round measures
- * every server once, back to back, so the samples of a round are comparable.
+ * Each round measures every server once, back to back, so the samples of a round are comparable.
  */
 final class BackendResults {
   private final String reference;
   private final String etcd;
   private final Map<Row, Map<String, List<Sample>>> rows = new LinkedHashMap<>();
 
-  /** Creates an empty result set. Each server is compared with the two servers named by {@code
-   * reference} and {@code etcd}. */
+  /**
+   * Creates an empty result set. Each server is compared with the two servers named by {@code
+   * reference} and {@code etcd}.
+   */
   BackendResults(String reference, String etcd) {
     this.reference = reference;
     this.etcd = etcd;
@@ -31,8 +32,10 @@ final class BackendResults {
         .add(sample);
   }
 
-  /** Formats the results as a Markdown table of medians. Ratios are computed within each round
-   * before their median is taken. */
+  /**
+   * Formats the results as a Markdown table of medians. Ratios are computed within each round
+   * before their median is taken.
+   */
   String markdown() {
     StringBuilder text = new StringBuilder();
     text.append(

@@ -24,8 +24,10 @@ final class DelayingRelay implements AutoCloseable {
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int CHUNKS_MAX = 256;
 
-  /** A chunk of data and the time at which to forward it. An empty chunk marks the end of the
-   * stream. */
+  /**
+   * A chunk of data and the time at which to forward it. An empty chunk marks the end of the
+   * stream.
+   */
   private record Chunk(ByteBuffer bytes, long dueNanos) {}
 
   private final ServerSocketChannel listener;

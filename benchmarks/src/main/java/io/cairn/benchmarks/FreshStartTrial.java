@@ -20,8 +20,7 @@ final class FreshStartTrial implements Trial {
 
   /**
    * The number of keys for the read benchmarks. It is small, because the keys are written before
-   * each
-   * measured start.
+   * each measured start.
    */
   private static final int GET_KEYS = 10_000;
 

@@ -10,8 +10,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** Measures the memory use, disk use, restart time and read performance of a server that holds many
- * keys. */
+/**
+ * Measures the memory use, disk use, restart time and read performance of a server that holds many
+ * keys.
+ */
 final class ManyKeysTrial implements Trial {
   private static final Set<Kind> KINDS =
       EnumSet.of(Kind.MEMORY, Kind.DISK, Kind.RESTART, Kind.COLD, Kind.PAGE);

@@ -128,8 +128,10 @@ final class MemberProcess {
     }
   }
 
-  /** Closes the member's network relay, if it has one. The member cannot be started again
-   * afterwards. */
+  /**
+   * Closes the member's network relay, if it has one. The member cannot be started again
+   * afterwards.
+   */
   void close() throws IOException {
     if (relay != null) {
       relay.close();

@@ -13,8 +13,7 @@ import java.util.regex.Pattern;
 
 /**
  * The PostgreSQL database used by a benchmarked server that runs with {@code --consensus postgres}.
- * Each server gets its own
- * schema. This class needs the programs {@code psql} and {@code pgbench}.
+ * Each server gets its own schema. This class needs the programs {@code psql} and {@code pgbench}.
  */
 record PostgresLog(String url) {
   private static final String URL_FLAG = "--postgres-url";
@@ -38,8 +37,10 @@ record PostgresLog(String url) {
     return new Contender(cairn.name(), cairn.program(), List.copyOf(arguments));
   }
 
-  /** Returns a server's schema name, which is derived from the name of the server's temporary
-   * directory. */
+  /**
+   * Returns a server's schema name, which is derived from the name of the server's temporary
+   * directory.
+   */
   static String schemaOf(Path directory) {
     return "comparison_" + String.valueOf(directory.getFileName()).replaceAll("\\D", "");
   }

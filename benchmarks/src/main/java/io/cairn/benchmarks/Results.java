@@ -35,8 +35,10 @@ final class Results {
       double cpuRatio,
       double generatorShareMax) {}
 
-  /** Records a sample for a row. The sample was measured on Cairn if {@code cairn} is true, and
-   * otherwise on etcd. */
+  /**
+   * Records a sample for a row. The sample was measured on Cairn if {@code cairn} is true, and
+   * otherwise on etcd.
+   */
   void add(boolean cairn, Row row, Sample sample) {
     Pair pair = pairs.computeIfAbsent(row, _ -> new Pair(new ArrayList<>(), new ArrayList<>()));
     (cairn ? pair.cairn() : pair.etcd()).add(sample);

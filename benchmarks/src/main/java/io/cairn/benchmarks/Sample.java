@@ -33,8 +33,10 @@ record Sample(double value, double p99Micros, double cpuMicros, double generator
     return new Sample(value, Double.NaN, Double.NaN, Double.NaN);
   }
 
-  /** Creates a sample with the given value. The latency and CPU figures are taken from {@code
-   * result}. */
+  /**
+   * Creates a sample with the given value. The latency and CPU figures are taken from {@code
+   * result}.
+   */
   static Sample of(double value, LoadResult result) {
     return new Sample(
         value, result.p99Micros(), result.serverCpuMicros(), result.generatorCpuShare());

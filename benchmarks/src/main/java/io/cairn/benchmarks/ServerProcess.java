@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A server being benchmarked, which is either a single member or a cluster. Its data directories
- * are deleted when it
- * is closed. Resource usage is summed over its members.
+ * are deleted when it is closed. Resource usage is summed over its members.
  */
 final class ServerProcess implements AutoCloseable {
   private static final long READY_NANOS_MAX = TimeUnit.SECONDS.toNanos(120);
@@ -179,8 +178,10 @@ final class ServerProcess implements AutoCloseable {
     return (System.nanoTime() - begun) / 1e9;
   }
 
-  /** Creates the user {@code root} and the load generator's user, both as administrators. Each
-   * password equals the user name. */
+  /**
+   * Creates the user {@code root} and the load generator's user, both as administrators. Each
+   * password equals the user name.
+   */
   void addUser() throws IOException {
     String name = Operation.USER;
     for (String each : List.of("root", name)) {
@@ -202,8 +203,10 @@ final class ServerProcess implements AutoCloseable {
     token = null;
   }
 
-  /** Logs in the given number of clients concurrently. The result includes the number of refused
-   * logins. */
+  /**
+   * Logs in the given number of clients concurrently. The result includes the number of refused
+   * logins.
+   */
   LoadResult logIn(int clients) throws IOException {
     Workload logins = Workload.of(Operation.LOGIN, clients, 1);
     try (LoadGenerator generator = generator(List.of(leader().endpoint()), logins, pids())) {

@@ -13,8 +13,7 @@ import java.util.function.BiConsumer;
 
 /**
  * Measures writes on a warmed-up server, then restarts the server and measures reads. etcd 3.4
- * reads more slowly after
- * a burst of writes, so the restart lets etcd read at its full speed.
+ * reads more slowly after a burst of writes, so the restart lets etcd read at its full speed.
  */
 final class ServingTrial implements Trial {
   private static final Set<Kind> WRITES =

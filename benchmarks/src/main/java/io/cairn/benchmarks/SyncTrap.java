@@ -94,8 +94,10 @@ final class SyncTrap implements AutoCloseable {
     }
   }
 
-  /** Waits until the filter blocks a sync call, and returns the call's ID. The result is empty if
-   * the wait times out or a signal interrupts it. */
+  /**
+   * Waits until the filter blocks a sync call, and returns the call's ID. The result is empty if
+   * the wait times out or a signal interrupts it.
+   */
   OptionalLong await(long timeoutNanos) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment descriptor = arena.allocateFrom(JAVA_INT, listener, POLLIN);
@@ -110,8 +112,10 @@ final class SyncTrap implements AutoCloseable {
     }
   }
 
-  /** Lets a blocked sync call proceed. This method does nothing if the process that made the call
-   * has been killed. */
+  /**
+   * Lets a blocked sync call proceed. This method does nothing if the process that made the call
+   * has been killed.
+   */
   void release(long id) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment response = arena.allocateFrom(JAVA_LONG, id, 0, FLAG_CONTINUE << Integer.SIZE);
@@ -125,8 +129,10 @@ final class SyncTrap implements AutoCloseable {
     var _ = call(calls.close(), listener, 0, 0);
   }
 
-  /** Encodes a {@code sock_filter} instruction. For a comparison, {@code skipped} is the number of
-   * instructions to skip if the result is true. */
+  /**
+   * Encodes a {@code sock_filter} instruction. For a comparison, {@code skipped} is the number of
+   * instructions to skip if the result is true.
+   */
   private static long instruction(int code, int skipped, int operand) {
     return code | (long) skipped << Short.SIZE | (long) operand << Integer.SIZE;
   }

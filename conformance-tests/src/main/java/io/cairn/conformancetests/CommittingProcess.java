@@ -37,9 +37,8 @@ final class CommittingProcess {
 
   /**
    * Runs the process. The arguments are the backend name, the data directory, the native library
-   * directory, the report file, the seed, the number of barriers before
-   * the process exits (or 0), and the backend's jars. The jars are omitted if the backend is on the
-   * class path.
+   * directory, the report file, the seed, the number of barriers before the process exits (or 0),
+   * and the backend's jars. The jars are omitted if the backend is on the class path.
    */
   public static void main(String[] arguments) throws IOException, CannotRunException {
     endWithParentProcess();

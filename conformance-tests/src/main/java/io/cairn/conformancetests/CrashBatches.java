@@ -66,7 +66,8 @@ final class CrashBatches {
     return batch;
   }
 
-  /** Whether this batch is large enough to fill an engine's buffer when the memory budget is small.
+  /**
+   * Whether this batch is large enough to fill an engine's buffer when the memory budget is small.
    */
   static boolean isLarge(long number) {
     return number % LARGE_EVERY == 0;

@@ -17,9 +17,9 @@ import java.util.concurrent.FutureTask;
 /**
  * Finds out whether {@code reclaim} blocks commits and reads for its whole duration (S10).
  *
- * <p>An engine may hold its commit lock for short steps, and a busy machine may stall any thread.
- * A reclaim therefore counts as blocking only if one operation waited for nearly its whole
- * duration. The probe runs several reclaims, and an engine fails only if most of them block.
+ * <p>An engine may hold its commit lock for short steps, and a busy machine may stall any thread. A
+ * reclaim therefore counts as blocking only if one operation waited for nearly its whole duration.
+ * The probe runs several reclaims, and an engine fails only if most of them block.
  */
 final class ReclaimProbe {
   private static final int ROUNDS_TO_DECIDE = 3;

@@ -16,14 +16,18 @@ import java.util.stream.Stream;
 public final class Seeds {
   private static final int DRAWN = Level.ofThisRun().pick(3, 20);
 
-  /** All seeds are derived from this number. The whole test run shares it, so that all tests see
-   * the same seeds. */
+  /**
+   * All seeds are derived from this number. The whole test run shares it, so that all tests see the
+   * same seeds.
+   */
   private static final long BASE = base();
 
   private Seeds() {}
 
-  /** Returns the seeds for this test run. Parameterized tests use this method as their {@code
-   * MethodSource}. */
+  /**
+   * Returns the seeds for this test run. Parameterized tests use this method as their {@code
+   * MethodSource}.
+   */
   public static Stream<Long> ofThisRun() {
     String replayed = System.getProperty("cairn.seed");
     if (replayed != null) {

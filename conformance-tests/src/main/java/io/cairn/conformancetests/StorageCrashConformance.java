@@ -23,8 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the storage rules that can be checked only with child processes. The tests kill most of
- * these processes. The rules apply to
- * backends with the capability {@code durable}.
+ * these processes. The rules apply to backends with the capability {@code durable}.
  *
  * <p>The child finds the backend by name through {@link java.util.ServiceLoader}, so the backend
  * must be registered as a service provider.

@@ -115,8 +115,10 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       this(scheduler, time, rng, log, probe, tracer, warnings, leaseTime, SpareMemory.NONE);
     }
 
-    /** Creates an environment that has no memory for the secondary cache and uses {@code time} as
-     * the lease clock. */
+    /**
+     * Creates an environment that has no memory for the secondary cache and uses {@code time} as
+     * the lease clock.
+     */
     public Environment(
         Scheduler scheduler,
         TimeSource time,
@@ -396,8 +398,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
 
   /**
    * Makes this member write an archive whenever it is the leader. Call this method at most once,
-   * before
-   * {@link #start}, and stop the archiver before {@link #stop}.
+   * before {@link #start}, and stop the archiver before {@link #stop}.
    */
   public Archiver archiveTo(ArchiveOptions options) {
     return new Archiver(
@@ -413,9 +414,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    *
    * @param whenFound runs at most once, on any thread, when the engine has to be rebuilt
    * @param whenDiverged runs on the background lane each time this member's data is found to differ
-   * from the majority's.
-   *     The action must record the finding durably, because the startup checks cannot detect a
-   * divergence
+   *     from the majority's. The action must record the finding durably, because the startup checks
+   *     cannot detect a divergence
    */
   public void enableRebuild(Runnable whenFound, Consumer<StorageException.Damaged> whenDiverged) {
     replica.whenDamaged.enableRebuild(

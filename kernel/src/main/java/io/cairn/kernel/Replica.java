@@ -222,7 +222,8 @@ final class Replica implements AutoCloseable {
     imageKeeper.ifPresent(ImageKeeper::stop);
   }
 
-  /** Releases all resources except the engine. Call this method if the kernel could not be created.
+  /**
+   * Releases all resources except the engine. Call this method if the kernel could not be created.
    */
   void discard() {
     cache.close();

@@ -43,8 +43,7 @@ final class Archiving {
 
   /**
    * Reads the encryption keys and creates the object store, if an archive is configured. The store
-   * is closed
-   * before the lanes stop, so that no lane keeps waiting for a call to the store.
+   * is closed before the lanes stop, so that no lane keeps waiting for a call to the store.
    */
   static Optional<Archiving> prepare(ServerConfig config, MemberParts parts, StartedParts started)
       throws IOException {

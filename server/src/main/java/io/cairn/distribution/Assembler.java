@@ -26,8 +26,7 @@ record Assembler(Function<Optional<Path>, Plugins> plugins, Main.Assembly assemb
   /**
    * Creates an assembler that accepts the options of the plugins on the class path. Use it when the
    * distribution's own Dagger component builds the server. Such a component's own plugins are known
-   * only after
-   * the options have been read.
+   * only after the options have been read.
    */
   static Assembler of(Main.Assembly assembly) {
     return new Assembler(

@@ -32,9 +32,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Implements {@code --auto-rejoin} in the server. If the member finds at startup that its log is
  * lost, startup is aborted, and the next {@link Server} of the process is told of the loss. That
- * server obtains a
- * new id from the cluster. Only then does it set the old files aside. The loss is not stored: a new
- * process detects the loss again, unless an operator has restored the files.
+ * server obtains a new id from the cluster. Only then does it set the old files aside. The loss is
+ * not stored: a new process detects the loss again, unless an operator has restored the files.
  */
 @Singleton
 final class AutoRejoin {
@@ -48,8 +47,10 @@ final class AutoRejoin {
   /** The lost-log error from this process's previous startup attempt; null if there was none. */
   private @Nullable StartException loss;
 
-  /** Whether this startup attempt has recorded the rejoin as a repair. Owned by the join lane while
-   * a join runs. */
+  /**
+   * Whether this startup attempt has recorded the rejoin as a repair. Owned by the join lane while
+   * a join runs.
+   */
   private boolean isRecorded;
 
   @Inject
@@ -97,8 +98,7 @@ final class AutoRejoin {
 
   /**
    * Obtains the cluster ID and member ID for a member that has no data directory. This blocks until
-   * the cluster admits the
-   * member, or all initial members confirm that the cluster is new.
+   * the cluster admits the member, or all initial members confirm that the cluster is new.
    */
   Bootstrap.Outcome join(Bootstrap bootstrap, MemberNetwork network, CompletableFuture<?> stop)
       throws StartException {
@@ -225,8 +225,10 @@ final class AutoRejoin {
                 .join());
   }
 
-  /** Marks a pending repair as finished or abandoned. Called when member {@code self} is about to
-   * serve. */
+  /**
+   * Marks a pending repair as finished or abandoned. Called when member {@code self} is about to
+   * serve.
+   */
   void started(long self) throws IOException {
     Optional<Repair> pending = findPending();
     if (pending.isPresent() && replaces(pending.get(), self)) {

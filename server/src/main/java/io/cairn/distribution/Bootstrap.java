@@ -32,8 +32,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Determines the cluster ID and member ID for a member that has no data directory yet. A founder of
- * a new cluster derives
- * its ids from the founders' addresses. A joining member asks the running cluster.
+ * a new cluster derives its ids from the founders' addresses. A joining member asks the running
+ * cluster.
  *
  * <p>Error messages use etcd's wording where etcd has an equivalent.
  */
@@ -114,8 +114,8 @@ final class Bootstrap {
 
   /**
    * Returns the join candidate that {@code --auto-rejoin} uses for a member without a data
-   * directory. The member may create a
-   * cluster only if it is configured as an initial member of a new cluster.
+   * directory. The member may create a cluster only if it is configured as an initial member of a
+   * new cluster.
    */
   Joiner.Candidate candidate() throws StartException {
     if (origin.joins() || !origin.initial().containsKey(name)) {

@@ -112,8 +112,7 @@ final class BoundParts {
 
   /**
    * Whether the Dagger component provides this transport directly, without a plugin. Such a
-   * transport chooses its own
-   * addresses.
+   * transport chooses its own addresses.
    */
   static boolean isBound(Plugin plugin) {
     return plugin instanceof BoundTransport;

@@ -50,8 +50,10 @@ final class DataDirectory implements AutoCloseable {
   private @Nullable DirectoryLock lock;
   private @Nullable MemberIdentity identity;
 
-  /** The stored identity of a new member whose first start has not been recorded yet; otherwise
-   * null. */
+  /**
+   * The stored identity of a new member whose first start has not been recorded yet; otherwise
+   * null.
+   */
   private @Nullable MemberIdentity unstarted;
 
   private @Nullable Bootstrap bootstrap;
@@ -191,8 +193,10 @@ final class DataDirectory implements AutoCloseable {
     firstEntries = used.firstEntries(identity());
   }
 
-  /** Returns the bootstrap settings of the member's cluster. The result is empty if the cluster
-   * uses a shared log. */
+  /**
+   * Returns the bootstrap settings of the member's cluster. The result is empty if the cluster uses
+   * a shared log.
+   */
   Optional<Bootstrap> findBootstrap() {
     return Optional.ofNullable(bootstrap);
   }
@@ -270,8 +274,8 @@ final class DataDirectory implements AutoCloseable {
 
   /**
    * Whether a member with a non-durable backend may delete its remaining files. Replaying the log
-   * would restore only a part of the state, or nothing after log compaction. A member with
-   * peers must still keep its log, because the log holds votes and acknowledged entries.
+   * would restore only a part of the state, or nothing after log compaction. A member with peers
+   * must still keep its log, because the log holds votes and acknowledged entries.
    */
   private boolean isForgotten(MemberIdentity found, String backend, StoppedMember stoppedMember)
       throws IOException {

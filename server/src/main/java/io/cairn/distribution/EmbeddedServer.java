@@ -32,8 +32,10 @@ import java.util.stream.Stream;
  * #close}.
  */
 public final class EmbeddedServer implements AutoCloseable {
-  /** Default options that select free local ports. Callers can override them, because the last
-   * occurrence of an option wins. */
+  /**
+   * Default options that select free local ports. Callers can override them, because the last
+   * occurrence of an option wins.
+   */
   private static final List<String> FREE_LOCAL_PORTS =
       List.of(
           "--listen-client-urls=http://127.0.0.1:0",
@@ -64,8 +66,10 @@ public final class EmbeddedServer implements AutoCloseable {
     return start(Distribution.installed(), options);
   }
 
-  /** Starts a server from a custom distribution, such as {@code
-   * Distribution.installed().with(plugin)}. */
+  /**
+   * Starts a server from a custom distribution, such as {@code
+   * Distribution.installed().with(plugin)}.
+   */
   public static EmbeddedServer start(Distribution distribution, String... options)
       throws StartException {
     return start(Assembler.of(distribution), options);
@@ -108,8 +112,10 @@ public final class EmbeddedServer implements AutoCloseable {
     return new EmbeddedServer(server, clientUrl(config.listen().clientAddresses(), bound));
   }
 
-  /** Returns the URL of the first TCP address. If there is no TCP address, returns the URL of a
-   * Unix socket. */
+  /**
+   * Returns the URL of the first TCP address. If there is no TCP address, returns the URL of a Unix
+   * socket.
+   */
   private static URI clientUrl(List<ListenAddress> wanted, List<InetSocketAddress> bound) {
     for (int i = 0; i < bound.size(); i++) {
       InetSocketAddress address = bound.get(i);
@@ -136,8 +142,10 @@ public final class EmbeddedServer implements AutoCloseable {
     return client;
   }
 
-  /** Returns the low-level store interface that transports use. It must not be used after {@link
-   * #close}. */
+  /**
+   * Returns the low-level store interface that transports use. It must not be used after {@link
+   * #close}.
+   */
   public StoreService store() {
     return server.store();
   }

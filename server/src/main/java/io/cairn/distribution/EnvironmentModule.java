@@ -92,8 +92,10 @@ public interface EnvironmentModule {
   @BindsOptionalOf
   Authenticator authenticator();
 
-  /** An optional binding that inspects a stopped member's files. Without this binding, the server
-   * assumes that every stopped member has peers that rely on it. */
+  /**
+   * An optional binding that inspects a stopped member's files. Without this binding, the server
+   * assumes that every stopped member has peers that rely on it.
+   */
   @BindsOptionalOf
   StoppedMember stoppedMember();
 
@@ -153,8 +155,10 @@ public interface EnvironmentModule {
     return config.syncs() ? new FileDisk(config.dataDir()) : FileDisk.withoutSync(config.dataDir());
   }
 
-  /** Provides the history of automatic repairs. The history is loaded once the data directory is
-   * locked. */
+  /**
+   * Provides the history of automatic repairs. The history is loaded once the data directory is
+   * locked.
+   */
   @Provides
   @Singleton
   static Repairs repairs(

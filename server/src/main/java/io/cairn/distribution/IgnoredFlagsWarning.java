@@ -19,8 +19,10 @@ import java.util.TreeSet;
  * --initial-advertise-peer-urls} apply only to the first start of a member.
  */
 final class IgnoredFlagsWarning {
-  /** The default peer URL. It never causes a warning, because operators may omit the options that
-   * set peer URLs. */
+  /**
+   * The default peer URL. It never causes a warning, because operators may omit the options that
+   * set peer URLs.
+   */
   private static final String DEFAULT_URL = "http://localhost:2380";
 
   private IgnoredFlagsWarning() {}
@@ -31,7 +33,7 @@ final class IgnoredFlagsWarning {
    * @param self this member's id
    * @param members the members of its cluster; none at the first start
    * @param match compares addresses, since a member may advertise a different host name for the
-   * same address
+   *     same address
    */
   static void warn(
       String name,

@@ -47,8 +47,10 @@ public final class KeyWatch implements AutoCloseable {
   // watch thread.
   private volatile boolean closed;
 
-  /** Creates the watch and blocks until it is established, so that the listener sees all later
-   * changes. */
+  /**
+   * Creates the watch and blocks until it is established, so that the listener sees all later
+   * changes.
+   */
   KeyWatch(WatchService watches, KeyRange keys, Consumer<Change> listener) {
     this.listener = listener;
     stream = watches.open(Caller.LOCAL, wakes::release);

@@ -96,8 +96,10 @@ final class LogDirectory {
     return Files.isSymbolicLink(link);
   }
 
-  /** Fails if the log directory chosen for a new member already contains a log. {@link #prepare}
-   * makes the same check. */
+  /**
+   * Fails if the log directory chosen for a new member already contains a log. {@link #prepare}
+   * makes the same check.
+   */
   void requireUnused(Optional<Path> wanted) throws IOException, StartException {
     if (wanted.isPresent() && Files.isDirectory(wanted.get()) && !Files.isDirectory(link)) {
       requireUnused(wanted.get().toAbsolutePath().normalize());
@@ -128,8 +130,10 @@ final class LogDirectory {
     }
   }
 
-  /** Fails if the directory contains another member's log segments. Other entries, such as {@code
-   * lost+found}, are allowed. */
+  /**
+   * Fails if the directory contains another member's log segments. Other entries, such as {@code
+   * lost+found}, are allowed.
+   */
   private static void requireUnused(Path target) throws IOException, StartException {
     try (Stream<Path> files = Files.list(target)) {
       if (files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"))) {

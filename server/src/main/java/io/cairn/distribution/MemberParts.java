@@ -77,8 +77,10 @@ final class MemberParts implements PluginContext {
   private final MetricRegistry metrics;
   private final List<Object> services;
 
-  /** Maps each plugin kind to the objects that its plugins have created. The value is null while
-   * creation is in progress. */
+  /**
+   * Maps each plugin kind to the objects that its plugins have created. The value is null while
+   * creation is in progress.
+   */
   private final Map<Kind, @Nullable List<?>> created = new EnumMap<>(Kind.class);
 
   private @Nullable Configuration settings;
@@ -121,7 +123,8 @@ final class MemberParts implements PluginContext {
     return settings().plugins();
   }
 
-  /** Returns the plugin that the configuration selects for {@code choice}, or the default plugin.
+  /**
+   * Returns the plugin that the configuration selects for {@code choice}, or the default plugin.
    */
   Installed chosen(Choice choice) {
     return plugins()
@@ -164,8 +167,10 @@ final class MemberParts implements PluginContext {
     return find(TlsProvider.class).orElse(TlsProvider.NONE);
   }
 
-  /** Returns the access control components. Without an access plugin, every caller has all
-   * permissions. */
+  /**
+   * Returns the access control components. Without an access plugin, every caller has all
+   * permissions.
+   */
   AccessPlugin.Parts access() {
     return parts(Kind.AUTH, AccessPlugin.class, access -> Optional.of(access.create(this))).stream()
         .findFirst()

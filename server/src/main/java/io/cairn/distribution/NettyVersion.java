@@ -25,8 +25,10 @@ final class NettyVersion {
             .toList());
   }
 
-  /** Checks a list of Netty artifacts. Each element is a name and a version, such as {@code
-   * netty-common 4.2.15.Final}. */
+  /**
+   * Checks a list of Netty artifacts. Each element is a name and a version, such as {@code
+   * netty-common 4.2.15.Final}.
+   */
   static void check(Collection<String> parts) throws StartException {
     TreeSet<String> old = new TreeSet<>(parts);
     old.removeIf(part -> !part.matches("\\S+ 4\\.[01]\\..*"));

@@ -47,10 +47,9 @@ import org.jspecify.annotations.Nullable;
  * Manages the life cycle of one member.
  *
  * <p>At startup, the server first binds all addresses, so that probes and metrics respond. It then
- * starts the
- * parts in this order: directory, engine, recovery, consensus, other members, clients. The started
- * parts are stopped in reverse order, both at shutdown and when a later step of the start fails. A
- * leader transfers leadership before it disconnects its clients.
+ * starts the parts in this order: directory, engine, recovery, consensus, other members, clients.
+ * The started parts are stopped in reverse order, both at shutdown and when a later step of the
+ * start fails. A leader transfers leadership before it disconnects its clients.
  */
 public final class Server {
   /**
@@ -74,8 +73,10 @@ public final class Server {
   private final AutoRejoin rejoin;
   private final CompletableFuture<Void> departed = new CompletableFuture<>();
 
-  /** Completes if peers prove during startup that this member has lost its log. The future is
-   * cancelled after startup. */
+  /**
+   * Completes if peers prove during startup that this member has lost its log. The future is
+   * cancelled after startup.
+   */
   private final CompletableFuture<ConsensusException> loss = new CompletableFuture<>();
 
   private @Nullable Kernel opened;
@@ -167,8 +168,10 @@ public final class Server {
     throw failure;
   }
 
-  /** Whether a new {@code Server} instance can repair the problem that kept this server from
-   * starting. */
+  /**
+   * Whether a new {@code Server} instance can repair the problem that kept this server from
+   * starting.
+   */
   boolean startsAgainAfter(StartException failure) {
     return repair.isFetched()
         || repair.repairsAtNextStart(failure)
@@ -328,8 +331,7 @@ public final class Server {
 
   /**
    * Replaces the engine with a fetched snapshot, and then throws so that the member restarts.
-   * Returns normally if a stop is
-   * requested first, or if an operator has removed the member.
+   * Returns normally if a stop is requested first, or if an operator has removed the member.
    */
   private void fetchEngine(
       EngineDirectories engines, MemberNetwork network, CompletableFuture<?> stopRequested)

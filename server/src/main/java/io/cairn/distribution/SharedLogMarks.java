@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /**
  * The marker files in the data directory of a member that uses a shared log. {@code
- * member/SHARED_LOG}
- * names the consensus engine, and {@code member/REMOVED} says that the member has left its cluster.
+ * member/SHARED_LOG} names the consensus engine, and {@code member/REMOVED} says that the member
+ * has left its cluster.
  *
  * @param shownPath the data directory, for messages
  */
@@ -20,8 +20,7 @@ record SharedLogMarks(Disk disk, String shownPath) {
 
   /**
    * Refuses a directory that another consensus engine has used. A forced start may switch the
-   * directory to a
-   * shared log.
+   * directory to a shared log.
    *
    * @param shared the name of the chosen engine, if its log is shared
    */

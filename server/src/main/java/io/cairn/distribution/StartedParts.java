@@ -15,8 +15,10 @@ import java.util.List;
 final class StartedParts {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /** An action that stops one component. If the action fails, the other components are still
-   * stopped. */
+  /**
+   * An action that stops one component. If the action fails, the other components are still
+   * stopped.
+   */
   interface Stop {
     void run() throws Exception;
   }

@@ -48,8 +48,7 @@ final class StorageFailureExit implements ProcessExit {
 
   /**
    * Registers the action that transfers leadership. The action must return once another member is
-   * the leader, or
-   * after a timeout.
+   * the leader, or after a timeout.
    */
   void handOverWith(Runnable bounded) {
     handOver = bounded;

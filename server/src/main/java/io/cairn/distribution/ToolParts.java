@@ -46,8 +46,8 @@ final class ToolParts implements BackendSource {
 
   /**
    * Reads the server's flags, and the environment variables for archive and plugin options. Other
-   * variables are
-   * ignored, because a tool often runs in the environment of a server with other settings.
+   * variables are ignored, because a tool often runs in the environment of a server with other
+   * settings.
    */
   Configuration configure(List<String> flags, Optional<Path> pluginsDir) throws ToolException {
     try {

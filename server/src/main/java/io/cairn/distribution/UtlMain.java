@@ -14,8 +14,10 @@ import java.util.Map;
 public final class UtlMain {
   private UtlMain() {}
 
-  /** Runs {@code cairnutl} with the {@linkplain Distribution#installed installed} distribution's
-   * plugins, and exits. */
+  /**
+   * Runs {@code cairnutl} with the {@linkplain Distribution#installed installed} distribution's
+   * plugins, and exits.
+   */
   public static void main(String[] arguments) {
     run(List.of(arguments), Distribution.installed());
   }

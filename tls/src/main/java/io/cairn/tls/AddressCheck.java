@@ -41,7 +41,8 @@ final class AddressCheck {
     /** Resolves a host name. Returns an empty list if the host is unknown. */
     List<InetAddress> addressesOf(String host);
 
-    /** Returns the host name from a reverse look-up, or the address as a string if it has no name.
+    /**
+     * Returns the host name from a reverse look-up, or the address as a string if it has no name.
      */
     String nameOf(InetAddress address);
   }
@@ -88,9 +89,11 @@ final class AddressCheck {
         .anyMatch(host -> resolver.addressesOf(host).contains(address));
   }
 
-  /** Returns whether the reverse DNS name of {@code address} matches one of {@code hosts}. A
+  /**
+   * Returns whether the reverse DNS name of {@code address} matches one of {@code hosts}. A
    * wildcard matches any number of labels here, whereas in a server certificate it matches only
-   * one. */
+   * one.
+   */
   private boolean isNameOf(List<String> hosts, InetAddress address) {
     String found = resolver.nameOf(address).toLowerCase(Locale.ROOT);
     String name = found.endsWith(".") ? found.substring(0, found.length() - 1) : found;

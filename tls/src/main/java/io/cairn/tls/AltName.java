@@ -37,7 +37,8 @@ record AltName(Kind kind, String value) {
     }
   }
 
-  /** Decodes a {@code GeneralName}. Returns null for an unsupported kind, such as a directory name.
+  /**
+   * Decodes a {@code GeneralName}. Returns null for an unsupported kind, such as a directory name.
    */
   static @Nullable AltName parse(ASN1Encodable generalName) throws IOException {
     Kind kind =

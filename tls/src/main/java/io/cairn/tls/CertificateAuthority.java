@@ -105,9 +105,8 @@ public final class CertificateAuthority {
 
   /**
    * Returns whether a certificate is due for renewal. A certificate is due if it is missing,
-   * damaged, issued by
-   * another CA or invalid for any of the {@code hosts}. It is also due if less than a third of its
-   * lifetime is left.
+   * damaged, issued by another CA or invalid for any of the {@code hosts}. It is also due if less
+   * than a third of its lifetime is left.
    */
   public boolean isDue(Path certificate, Path key, List<String> hosts) {
     try {

@@ -34,8 +34,10 @@ import org.jspecify.annotations.Nullable;
  * @param altNames the subject alternative names
  */
 record CertificateNames(String commonName, List<AltName> altNames) {
-  /** Matches one label of a host name. Underscores are allowed, because container names may contain
-   * them. */
+  /**
+   * Matches one label of a host name. Underscores are allowed, because container names may contain
+   * them.
+   */
   private static final Pattern LABEL = Pattern.compile("[a-z0-9_][a-z0-9_-]*+");
 
   /** A strict IPv4 literal. The JDK would also accept shorter forms, such as {@code 127.1}. */
@@ -78,8 +80,7 @@ record CertificateNames(String commonName, List<AltName> altNames) {
 
   /**
    * Returns the last common name (CN) in the subject. The name is returned unescaped, because it
-   * may be used as a user
-   * name.
+   * may be used as a user name.
    */
   private static String commonNameOf(X509Certificate certificate) throws IOException {
     String name = "";
@@ -157,8 +158,10 @@ record CertificateNames(String commonName, List<AltName> altNames) {
         "x509: certificate %s; reissue it with %s as a subject alternative name", found, host);
   }
 
-  /** Parses {@code host} as an IP literal, with or without brackets. Returns null if it is not an
-   * IP literal. */
+  /**
+   * Parses {@code host} as an IP literal, with or without brackets. Returns null if it is not an IP
+   * literal.
+   */
   static @Nullable InetAddress parseAddress(String host) {
     String bare =
         host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;

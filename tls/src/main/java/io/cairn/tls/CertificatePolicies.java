@@ -133,8 +133,10 @@ record CertificatePolicies(
     return mappings.stream().anyMatch(each -> each.from().equals(ANY) || each.to().equals(ANY));
   }
 
-  /** Applies this CA's policy mappings, and returns the policies that the next certificate in the
-   * chain may assert. */
+  /**
+   * Applies this CA's policy mappings, and returns the policies that the next certificate in the
+   * chain may assert.
+   */
   private Set<String> mapped(Set<String> valid, boolean honorsMappings) {
     Set<String> next = new LinkedHashSet<>(valid);
     mappings.forEach(each -> next.remove(each.from()));

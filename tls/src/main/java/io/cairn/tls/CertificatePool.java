@@ -13,13 +13,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable set of certificates, indexed by subject. It holds either trusted CAs or the
- * intermediates from a handshake. */
+/**
+ * An immutable set of certificates, indexed by subject. It holds either trusted CAs or the
+ * intermediates from a handshake.
+ */
 final class CertificatePool {
   private final Map<String, List<ParsedCertificate>> bySubject = new LinkedHashMap<>();
 
-  /** Maps the subject of each malformed certificate to its parse error. These certificates are left
-   * out of the pool. */
+  /**
+   * Maps the subject of each malformed certificate to its parse error. These certificates are left
+   * out of the pool.
+   */
   private final Map<String, String> malformed = new LinkedHashMap<>();
 
   private CertificatePool() {}
@@ -30,7 +34,8 @@ final class CertificatePool {
     return pool;
   }
 
-  /** Creates a pool of trusted CAs. A malformed CA certificate fails only the chains that need it.
+  /**
+   * Creates a pool of trusted CAs. A malformed CA certificate fails only the chains that need it.
    */
   static CertificatePool ofTrusted(Collection<X509Certificate> certificates) {
     CertificatePool pool = new CertificatePool();
@@ -57,8 +62,10 @@ final class CertificatePool {
         .anyMatch(each -> each.x509().equals(certificate.x509()));
   }
 
-  /** Returns the candidate issuers of {@code child}, most likely first. A candidate's subject
-   * equals the child's issuer name. */
+  /**
+   * Returns the candidate issuers of {@code child}, most likely first. A candidate's subject equals
+   * the child's issuer name.
+   */
   List<ParsedCertificate> listIssuers(ParsedCertificate child) {
     return bySubject.getOrDefault(child.issuer(), List.of()).stream()
         .sorted(Comparator.comparing(each -> !each.isLikelyIssuerOf(child)))

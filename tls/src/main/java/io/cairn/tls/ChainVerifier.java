@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The JDK's PKIX validator is more lenient in some checks and stricter in others. It uses only
  * the name and key of a trusted CA, whereas Go also checks the CA's dates and constraints. Only the
- * JDK
- * enforces the key usage of the leaf. Only Go enforces the extended key usage of CAs.
+ * JDK enforces the key usage of the leaf. Only Go enforces the extended key usage of CAs.
  *
  * <p>The search is depth-first and tries trusted CAs before intermediates. The order of the
  * intermediates does not matter, and unneeded ones are ignored. An instance serves one search.
@@ -65,8 +64,10 @@ final class ChainVerifier {
   private final Usage usage;
   private final Instant now;
 
-  /** The chain built so far, starting at the leaf. The search is looking for the issuer of the last
-   * certificate. */
+  /**
+   * The chain built so far, starting at the leaf. The search is looking for the issuer of the last
+   * certificate.
+   */
   private final List<ParsedCertificate> chain = new ArrayList<>();
 
   private int candidates;
@@ -111,8 +112,10 @@ final class ChainVerifier {
     throw failure == null ? unknownIssuer(leaf) : failure;
   }
 
-  /** Tries to extend {@link #chain} to a trusted CA. On failure, this leaves the chain unchanged
-   * and returns false. */
+  /**
+   * Tries to extend {@link #chain} to a trusted CA. On failure, this leaves the chain unchanged and
+   * returns false.
+   */
   private boolean extend() throws CertificateException {
     ParsedCertificate child = chain.getLast();
     for (ParsedCertificate root : trusted.pool().listIssuers(child)) {

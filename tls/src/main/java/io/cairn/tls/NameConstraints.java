@@ -104,8 +104,10 @@ record NameConstraints(List<AltName> permitted, List<AltName> excluded, boolean 
     }
   }
 
-  /** Describes how {@code name} violates the constraints. Returns an empty string if the name is
-   * allowed. */
+  /**
+   * Describes how {@code name} violates the constraints. Returns an empty string if the name is
+   * allowed.
+   */
   private String violation(AltName name) {
     String domain = domainOf(name);
     boolean isComparable =
@@ -164,8 +166,10 @@ record NameConstraints(List<AltName> permitted, List<AltName> excluded, boolean 
         || domain.endsWith(parent.startsWith(".") ? parent : "." + parent);
   }
 
-  /** Returns whether {@code domain} is a wildcard that matches the excluded host {@code base}. Such
-   * a wildcard is excluded too. */
+  /**
+   * Returns whether {@code domain} is a wildcard that matches the excluded host {@code base}. Such
+   * a wildcard is excluded too.
+   */
   private static boolean wildcardMatches(String domain, AltName base) {
     int dot = domain.indexOf('.');
     int baseDot = base.value().indexOf('.');
@@ -175,8 +179,10 @@ record NameConstraints(List<AltName> permitted, List<AltName> excluded, boolean 
         && domain.substring(dot).equalsIgnoreCase(base.value().substring(baseDot));
   }
 
-  /** Returns whether {@code network} contains {@code address}. The network is encoded as an address
-   * followed by a mask. */
+  /**
+   * Returns whether {@code network} contains {@code address}. The network is encoded as an address
+   * followed by a mask.
+   */
   private static boolean networkContains(String network, String address) {
     int length = address.length();
     if (network.length() != 2 * length) {

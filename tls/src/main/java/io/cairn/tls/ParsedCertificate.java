@@ -30,8 +30,10 @@ import org.jspecify.annotations.Nullable;
  * JDK alone would reject a malformed extension only if it is critical. Immutable.
  */
 final class ParsedCertificate {
-  /** The extensions that may be marked critical without failing verification, regardless of their
-   * content. */
+  /**
+   * The extensions that may be marked critical without failing verification, regardless of their
+   * content.
+   */
   private static final List<ASN1ObjectIdentifier> UNDERSTOOD =
       List.of(
           Extension.basicConstraints,
@@ -115,8 +117,10 @@ final class ParsedCertificate {
     return ASN1Primitive.fromByteArray(value);
   }
 
-  /** Returns the elements of a sequence-valued extension, or an empty list if the extension is
-   * absent. */
+  /**
+   * Returns the elements of a sequence-valued extension, or an empty list if the extension is
+   * absent.
+   */
   static List<ASN1Encodable> elements(X509Certificate x509, ASN1ObjectIdentifier id)
       throws IOException {
     ASN1Primitive value = extension(x509, id);

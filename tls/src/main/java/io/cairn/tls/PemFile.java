@@ -179,8 +179,10 @@ record PemFile(Path path, String content) {
         : content;
   }
 
-  /** A PEM parser that skips the Diffie-Hellman parameters that other servers keep in their
-   * certificate file. */
+  /**
+   * A PEM parser that skips the Diffie-Hellman parameters that other servers keep in their
+   * certificate file.
+   */
   private static final class Parser extends PEMParser {
     Parser(String content) {
       super(new StringReader(content));

@@ -125,8 +125,7 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
 
   /**
    * Returns whether an earlier start has left an intact certificate and key. The certificate is
-   * reused until
-   * it expires, because clients may have copied it.
+   * reused until it expires, because clients may have copied it.
    */
   private static boolean isUsable(Credentials.Generated wanted) {
     try {

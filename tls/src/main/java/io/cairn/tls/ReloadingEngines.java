@@ -85,8 +85,10 @@ final class ReloadingEngines implements TlsEngines {
     scheduleCheck();
   }
 
-  /** Reloads the files if they have changed. Either all changes take effect or none do. This method
-   * runs on the lane. */
+  /**
+   * Reloads the files if they have changed. Either all changes take effect or none do. This method
+   * runs on the lane.
+   */
   void refresh() {
     try {
       Map<Path, PemFile> files = factory.read();

@@ -42,8 +42,10 @@ final class SessionScope {
     this.current = create(own, rules);
   }
 
-  /** Returns the expiry time of the local certificate. The result is empty if there is no such
-   * certificate. */
+  /**
+   * Returns the expiry time of the local certificate. The result is empty if there is no such
+   * certificate.
+   */
   Optional<Instant> validUntil() {
     return Optional.ofNullable(own).map(each -> each.certificate().getNotAfter().toInstant());
   }

@@ -168,8 +168,10 @@ final class Signatures {
     return SubjectPublicKeyInfo.getInstance(key.getEncoded());
   }
 
-  /** Verifies signatures on the curve P-224, which the JDK does not implement. This class is loaded
-   * only if a CA uses that curve. */
+  /**
+   * Verifies signatures on the curve P-224, which the JDK does not implement. This class is loaded
+   * only if a CA uses that curve.
+   */
   private static final class P224Signature {
     static boolean isValid(X509Certificate child, SubjectPublicKeyInfo key)
         throws GeneralSecurityException {

@@ -72,8 +72,7 @@ final class TlsResolver {
 
   /**
    * Resolves the TLS settings for the peer port. A member with a certificate may need TLS to reach
-   * its peers, even if
-   * its own URLs do not use TLS.
+   * its peers, even if its own URLs do not use TLS.
    */
   private Port peers() {
     return hasTls(List.of("listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster"))
@@ -83,8 +82,10 @@ final class TlsResolver {
         : orIgnored("no peer URL uses TLS", this::peerPort);
   }
 
-  /** Resolves the TLS settings for a port that does not use them. As in etcd, invalid options do
-   * not prevent startup; they only cause a warning. */
+  /**
+   * Resolves the TLS settings for a port that does not use them. As in etcd, invalid options do not
+   * prevent startup; they only cause a warning.
+   */
   private Port orIgnored(String why, Supplier<Port> port) {
     try {
       return port.get();

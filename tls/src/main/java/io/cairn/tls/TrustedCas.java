@@ -12,8 +12,10 @@ interface TrustedCas {
   /** The CAs that a listener names when it requests a client certificate. */
   List<X509Certificate> advertised();
 
-  /** Describes where the trusted CAs come from, so that error messages can tell the operator where
-   * to add one. */
+  /**
+   * Describes where the trusted CAs come from, so that error messages can tell the operator where
+   * to add one.
+   */
   String source();
 
   /** Returns an instance that trusts only the given CAs, which come from {@code source}. */

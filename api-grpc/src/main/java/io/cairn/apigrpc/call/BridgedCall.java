@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the call")
 public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlines.Timed {
-  /** When this many bytes are unsent, the stream stops sending responses and stops reading
-   * requests. */
+  /**
+   * When this many bytes are unsent, the stream stops sending responses and stops reading requests.
+   */
   private static final int UNSENT_BYTES_MAX = 32 << 10;
 
   /** The memory overhead of one buffered message. */
@@ -82,7 +83,8 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
     service.onCancel();
   }
 
-  /** Returns the service's handler for this call, or null if the call was refused when it started.
+  /**
+   * Returns the service's handler for this call, or null if the call was refused when it started.
    */
   public final @Nullable EventLoopCall service() {
     return service instanceof EventLoopCall running ? running : null;

@@ -31,8 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Everything happens on the event loop of the connection. When another thread has a result, that
  * thread stores it in a field of the call and adds the call to the {@link LoopQueue}. The call then
- * continues in {@link
- * #takeDelivery}.
+ * continues in {@link #takeDelivery}.
  *
  * <p>Any exception or error thrown here ends only this call, with a status and a stack trace in the
  * log. The loop and its other calls continue.
@@ -60,8 +59,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
 
   /**
    * The actions to run when the call ends, newest first; {@link #ENDED} once the call has ended.
-   * Any thread may register an
-   * action, and the loop writes {@link #ENDED} once. Compare-and-set orders these writes.
+   * Any thread may register an action, and the loop writes {@link #ENDED} once. Compare-and-set
+   * orders these writes.
    */
   private final AtomicReference<@Nullable EndAction> endActions = new AtomicReference<>();
 
@@ -69,8 +68,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    * The memory reservation of the response; null until a thread opens it. Written under the call's
    * lock by any thread. The loop that ends the call first sets {@link #ENDED} and then reads this
    * field. The thread that opens the reservation checks for {@link #ENDED} afterwards. So one of
-   * the
-   * two threads closes the reservation.
+   * the two threads closes the reservation.
    */
   private volatile ResponseMemoryLimiter.@Nullable Account account;
 
@@ -109,8 +107,9 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
             : null;
   }
 
-  /** Receives the next request message. This method is called only while {@link #isClosed} is
-   * false. */
+  /**
+   * Receives the next request message. This method is called only while {@link #isClosed} is false.
+   */
   public abstract void receive(Bytes message);
 
   /**
@@ -133,8 +132,10 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    */
   public abstract void takeDelivery();
 
-  /** Advances the call as far as possible without waiting. This method is called only while {@link
-   * #isClosed} is false. */
+  /**
+   * Advances the call as far as possible without waiting. This method is called only while {@link
+   * #isClosed} is false.
+   */
   public abstract void proceed();
 
   /**
@@ -287,7 +288,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
     }
   }
 
-  /** Continues the call on the event loop after the call has been taken from the {@link LoopQueue}.
+  /**
+   * Continues the call on the event loop after the call has been taken from the {@link LoopQueue}.
    */
   final void runOnLoop() {
     try {

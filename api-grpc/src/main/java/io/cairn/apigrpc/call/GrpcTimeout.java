@@ -10,8 +10,10 @@ public final class GrpcTimeout {
 
   private static final int DIGITS_MAX = 8;
 
-  /** The maximum timeout, about 73 years. The limit ensures that subtracting two deadlines cannot
-   * overflow. */
+  /**
+   * The maximum timeout, about 73 years. The limit ensures that subtracting two deadlines cannot
+   * overflow.
+   */
   private static final long NANOS_MAX = Long.MAX_VALUE / 4;
 
   private GrpcTimeout() {}

@@ -14,13 +14,12 @@ import org.jspecify.annotations.Nullable;
  * results.
  *
  * <p>A thread that finds the queue empty wakes the loop; other threads only add their calls. So a
- * batch of
- * results from the store needs one wake-up per loop, not one per result, and the store's thread
- * does not write responses. (With 64 requests in flight over 8 connections and one completing
- * thread, this took 15 to 20 microseconds of CPU per put on two busy cores. Writing from the
- * completing thread took 38 microseconds. With 256 in flight there was no difference.) The queue is
- * a list that is linked through the calls themselves, so adding allocates nothing. Each call is
- * queued at most once, so the number of open calls bounds the queue's length.
+ * batch of results from the store needs one wake-up per loop, not one per result, and the store's
+ * thread does not write responses. (With 64 requests in flight over 8 connections and one
+ * completing thread, this took 15 to 20 microseconds of CPU per put on two busy cores. Writing from
+ * the completing thread took 38 microseconds. With 256 in flight there was no difference.) The
+ * queue is a list that is linked through the calls themselves, so adding allocates nothing. Each
+ * call is queued at most once, so the number of open calls bounds the queue's length.
  *
  * <p><b>Threads.</b> {@link #add} may be called by any thread; calls run only on the loop, in the
  * order in which they were added.

@@ -20,8 +20,10 @@ public final class MethodTable {
   private final Map<String, ServerMethodDefinition<Bytes, Reply>> methods = new HashMap<>();
   private final Set<String> services = new HashSet<>();
 
-  /** Creates a table of the methods in {@code served}. If two methods have the same name, the later
-   * one wins. */
+  /**
+   * Creates a table of the methods in {@code served}. If two methods have the same name, the later
+   * one wins.
+   */
   public MethodTable(List<ServerServiceDefinition> served) {
     for (ServerServiceDefinition service : served) {
       services.add(service.getServiceDescriptor().getName());
@@ -33,7 +35,8 @@ public final class MethodTable {
     }
   }
 
-  /** Returns the method for a path such as {@code /etcdserverpb.KV/Put}, or null if there is none.
+  /**
+   * Returns the method for a path such as {@code /etcdserverpb.KV/Put}, or null if there is none.
    */
   public @Nullable ServerMethodDefinition<Bytes, Reply> find(String path) {
     return methods.get(path);

@@ -38,8 +38,10 @@ public final class RequestHeaders implements RequestMetadata.Headers {
 
   private RequestHeaders() {}
 
-  /** Parses the request headers. Returns null if {@code fields} do not form a valid HTTP/2 request
-   * (RFC 9113, 8.3). */
+  /**
+   * Parses the request headers. Returns null if {@code fields} do not form a valid HTTP/2 request
+   * (RFC 9113, 8.3).
+   */
   public static @Nullable RequestHeaders parse(List<HeaderField> fields) {
     RequestHeaders headers = new RequestHeaders();
     for (int i = 0; i < fields.size(); i++) {

@@ -51,8 +51,10 @@ public final class RequestMetadata {
     return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
   }
 
-  /** Returns the headers of {@code call}. For a {@link GrpcStream} they come from the stream
-   * itself, which leaves {@code metadata} empty. */
+  /**
+   * Returns the headers of {@code call}. For a {@link GrpcStream} they come from the stream itself,
+   * which leaves {@code metadata} empty.
+   */
   public static Headers of(ServerCall<?, ?> call, Metadata metadata) {
     return call instanceof GrpcStream stream ? stream.headers() : of(metadata);
   }
@@ -100,8 +102,10 @@ public final class RequestMetadata {
     return headers.first(CLIENT_API_VERSION);
   }
 
-  /** Whether {@code version} is null or valid UTF-8. The version becomes a metric label, and labels
-   * must be valid UTF-8. */
+  /**
+   * Whether {@code version} is null or valid UTF-8. The version becomes a metric label, and labels
+   * must be valid UTF-8.
+   */
   public static boolean isValidApiVersion(@Nullable String version) {
     return version == null || version.indexOf('\ufffd') < 0;
   }

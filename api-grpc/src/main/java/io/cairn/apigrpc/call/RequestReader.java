@@ -57,7 +57,8 @@ public final class RequestReader {
   private boolean isDelivering;
   private Login login = Login.UNCHECKED;
 
-  /** The memory reservation for the first buffered message. Only a large message has a reservation.
+  /**
+   * The memory reservation for the first buffered message. Only a large message has a reservation.
    */
   private RequestMemoryLimiter.@Nullable Place place;
 

@@ -281,8 +281,10 @@ public final class StatusMapping {
         "cairn: the events were compacted while they were being sent");
   }
 
-  /** Returns the error message for {@code reason} without the status code. {@code
-   * StatusResponse.errors} uses this form. */
+  /**
+   * Returns the error message for {@code reason} without the status code. {@code
+   * StatusResponse.errors} uses this form.
+   */
   public static String textOf(Reason reason) {
     return text(of(reason));
   }

@@ -26,8 +26,10 @@ public final class RequestMemoryLimiter {
   /** The size up to which requests need no reservation. */
   public static final int SMALL_BYTES = 64 * 1024;
 
-  /** The maximum number of queued requests. Each queued request holds one flow-control window of
-   * data off-heap. */
+  /**
+   * The maximum number of queued requests. Each queued request holds one flow-control window of
+   * data off-heap.
+   */
   static final int WAITING_MAX = 1024;
 
   private final long capacity;
@@ -74,8 +76,10 @@ public final class RequestMemoryLimiter {
       }
     }
 
-    /** Releases the memory, or cancels the reservation if it is still queued. Any thread may call
-     * this method, any number of times. */
+    /**
+     * Releases the memory, or cancels the reservation if it is still queued. Any thread may call
+     * this method, any number of times.
+     */
     public void giveBack() {
       List<Place> next;
       synchronized (RequestMemoryLimiter.this) {

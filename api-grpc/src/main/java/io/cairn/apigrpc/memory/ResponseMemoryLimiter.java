@@ -25,15 +25,15 @@ import org.jspecify.annotations.Nullable;
  * not read would otherwise fill the memory of the process. So each call has a reservation, called
  * an {@link Account}. The store reserves memory while it collects a result. Memory for any other
  * large response is reserved before the response is encoded. Everything is released when the stream
- * has ended. Bytes are counted once, although for a
- * moment they are both on the heap and in buffers. Small responses are not counted, because they
- * would be queued after the large ones for no benefit.
+ * has ended. Bytes are counted once, although for a moment they are both on the heap and in
+ * buffers. Small responses are not counted, because they would be queued after the large ones for
+ * no benefit.
  *
  * <p>If there is not enough memory, there are three cases:
  *
  * <ul>
  *   <li>A range in key order is sent in parts and needs no reservation. {@link StreamingSlots}
- * decides when sending starts.
+ *       decides when sending starts.
  *   <li>Any other read is aborted, releases its memory, and waits in the queue. The read then
  *       restarts with twice as much memory as it last needed. A read may use twice the budget if no
  *       other read is in flight; a larger read is always refused. A queued read waits as long as
@@ -201,8 +201,9 @@ public final class ResponseMemoryLimiter {
       return mine.await();
     }
 
-    /** Returns the streaming slot that this call has requested, or null if it has not requested
-     * one. */
+    /**
+     * Returns the streaming slot that this call has requested, or null if it has not requested one.
+     */
     public StreamingSlots.@Nullable Slot slot() {
       synchronized (ResponseMemoryLimiter.this) {
         return slot;

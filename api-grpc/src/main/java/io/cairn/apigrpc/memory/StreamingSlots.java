@@ -58,8 +58,10 @@ public final class StreamingSlots {
       this.loop = loop;
     }
 
-    /** Requests a slot. The returned future completes when the slot is granted. It fails if the
-     * queue is full or the call ends first. */
+    /**
+     * Requests a slot. The returned future completes when the slot is granted. It fails if the
+     * queue is full or the call ends first.
+     */
     CompletableFuture<Void> await() {
       synchronized (StreamingSlots.this) {
         if (ended) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li><b>Pieces</b> in the network's buffers. The size of a piece is a share of the free budget,
  *       so that stalled streams always leave memory for the others. {@link #PIECE_BYTES_MIN} bytes
- * are always allowed, because the stream's fixed overhead is larger than that anyway.
+ *       are always allowed, because the stream's fixed overhead is larger than that anyway.
  *   <li><b>Events</b> of messages that are partly sent. They are slices of the store's memory,
  *       which watchers of the same keys share; a shared array is counted once. When the budget is
  *       exhausted, the streams that have held their events the longest drop those events. These
@@ -130,8 +130,10 @@ public final class WatchMemoryLimiter {
       }
     }
 
-    /** Waits until memory is available, and then starts rereading the events from the store on the
-     * event loop. */
+    /**
+     * Waits until memory is available, and then starts rereading the events from the store on the
+     * event loop.
+     */
     public void await() {
       List<Events> granted;
       synchronized (WatchMemoryLimiter.this) {
@@ -222,8 +224,10 @@ public final class WatchMemoryLimiter {
     return events;
   }
 
-  /** Tries to free enough memory for the events in {@code runs} plus {@code more} bytes, by
-   * dropping older events. Returns false if that is not possible yet. */
+  /**
+   * Tries to free enough memory for the events in {@code runs} plus {@code more} bytes, by dropping
+   * older events. Returns false if that is not possible yet.
+   */
   private boolean makeRoom(List<Bytes> runs, long more) {
     while (eventBytes > 0 && eventBytes + more + missing(runs) > eventBytesMax) {
       if (held.isEmpty()

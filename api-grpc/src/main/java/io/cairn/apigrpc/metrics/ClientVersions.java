@@ -34,8 +34,10 @@ public final class ClientVersions {
   // The array is replaced under the lock and never modified, so calls read it without the lock.
   private volatile Version[] versions = {new Version(UNKNOWN)};
 
-  /** Counts a call under the client's API version. {@code version} is null if the client did not
-   * send one. */
+  /**
+   * Counts a call under the client's API version. {@code version} is null if the client did not
+   * send one.
+   */
   public void count(@Nullable String version, boolean isUnary) {
     Version known = find(version == null ? UNKNOWN : version);
     (isUnary ? known.unary : known.streams).increment();

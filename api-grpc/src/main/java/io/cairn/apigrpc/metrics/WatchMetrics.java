@@ -51,8 +51,10 @@ public final class WatchMetrics {
       }
     }
 
-    /** Finishes the timing that {@link #begin} started. Called when the messages have been handed
-     * to the network. */
+    /**
+     * Finishes the timing that {@link #begin} started. Called when the messages have been handed to
+     * the network.
+     */
     public void end() {
       int messages = responseCount + controlCount + progressCount;
       if (messages == 0) {
@@ -77,8 +79,10 @@ public final class WatchMetrics {
     }
   }
 
-  /** Counts the events in {@code runs}. Each run is a slice of consecutive encoded events (rule V4
-   * in {@code EventFormat}). */
+  /**
+   * Counts the events in {@code runs}. Each run is a slice of consecutive encoded events (rule V4
+   * in {@code EventFormat}).
+   */
   private static int count(List<Bytes> runs) {
     int count = 0;
     for (Bytes run : runs) {

@@ -186,8 +186,10 @@ public final class EtcdServices {
         .build();
   }
 
-  /** A helper that registers the methods of the Auth service. These methods differ only in how
-   * their requests are decoded. */
+  /**
+   * A helper that registers the methods of the Auth service. These methods differ only in how their
+   * requests are decoded.
+   */
   private record AuthTable(ServiceBuilder service, AuthService auth) {
     AuthTable add(String name, UnaryMethod.Decoder<AuthRequest> decoder) {
       var _ = service.unary(name, decoder, auth::execute, AuthMessages::result);

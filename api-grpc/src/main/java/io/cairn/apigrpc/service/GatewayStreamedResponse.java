@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends a range response to a gateway client in parts, because the response does not fit into
- * memory. Unlike {@link
- * StreamedResponse}, this class does not announce a length. It reads a part only after the previous
- * part has been written.
+ * memory. Unlike {@link StreamedResponse}, this class does not announce a length. It reads a part
+ * only after the previous part has been written.
  */
 @OnLane("event loop of the connection")
 final class GatewayStreamedResponse {

@@ -49,8 +49,10 @@ final class HealthCalls {
     };
   }
 
-  /** Returns {@code SERVING}. The result fails instead if this member would refuse every call from
-   * {@code caller}. */
+  /**
+   * Returns {@code SERVING}. The result fails instead if this member would refuse every call from
+   * {@code caller}.
+   */
   private static CompletionStage<ServingStatus> statusOfServer(
       ClusterService cluster, Caller caller) {
     // Health checks ignore credentials, even invalid credentials.

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  * A stream of lease renewals: one response per request, in order.
  *
  * <p>The next request is read only after the client has accepted the previous response, so no queue
- * is needed. The stream ends when the client half-closes it, or when a request is
- * refused.
+ * is needed. The stream ends when the client half-closes it, or when a request is refused.
  */
 final class KeepAliveCall extends EventLoopCall
     implements BiConsumer<LeaseService.@Nullable KeptAlive, @Nullable Throwable>,
@@ -27,8 +26,10 @@ final class KeepAliveCall extends EventLoopCall
 
   private final LeaseService.@Nullable Renewals renewals;
 
-  /** The thread that completes the renewal writes the result here before it queues the call on the
-   * event loop. */
+  /**
+   * The thread that completes the renewal writes the result here before it queues the call on the
+   * event loop.
+   */
   private LeaseService.@Nullable KeptAlive deliveredResponse;
 
   private @Nullable Throwable deliveredRefusal;

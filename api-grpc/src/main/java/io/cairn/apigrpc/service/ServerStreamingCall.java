@@ -60,8 +60,10 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
 
   private @Nullable P part;
 
-  /** The thread that completes the request writes the result here before it queues the call on the
-   * event loop. */
+  /**
+   * The thread that completes the request writes the result here before it queues the call on the
+   * event loop.
+   */
   private @Nullable Source<P> deliveredSource;
 
   private @Nullable P deliveredPart;

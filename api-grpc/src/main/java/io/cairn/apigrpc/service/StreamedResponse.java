@@ -25,9 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Reading a part may fail after the message has begun, because the revision has been compacted
  * or the engine is damaged. If the trailers came in the middle of a message, clients would only
- * report a
- * broken stream. So the rest of the announced length is padded with a filler field, whose number no
- * version of the message uses. Clients then get the status with the reason.
+ * report a broken stream. So the rest of the announced length is padded with a filler field, whose
+ * number no version of the message uses. Clients then get the status with the reason.
  */
 @OnLane("event loop of the connection")
 final class StreamedResponse {
@@ -41,8 +40,7 @@ final class StreamedResponse {
 
   /**
    * The protobuf tag of the filler field that pads an interrupted response. The filler is a bytes
-   * field with number 15. The field's length is always
-   * encoded in {@link #FILLER_HEAD} - 1 bytes.
+   * field with number 15. The field's length is always encoded in {@link #FILLER_HEAD} - 1 bytes.
    */
   private static final int FILLER_TAG = 15 << 3 | 2;
 
@@ -150,8 +148,10 @@ final class StreamedResponse {
         .write(ZEROS.slice(0, bytes), isTaken -> call.run(() -> written(isTaken, fill == 0)));
   }
 
-  /** Writes the response part that has arrived from the store, unless the previous part is still
-   * being written. */
+  /**
+   * Writes the response part that has arrived from the store, unless the previous part is still
+   * being written.
+   */
   private void writeNext() {
     if (writing || call.isClosed()) {
       return;

@@ -39,8 +39,10 @@ import org.jspecify.annotations.Nullable;
 final class UnaryCall<Q, R> extends EventLoopCall
     implements BiConsumer<@Nullable R, @Nullable Throwable> {
 
-  /** The memory overhead of a request that is pending in the store, including its futures and queue
-   * entries. */
+  /**
+   * The memory overhead of a request that is pending in the store, including its futures and queue
+   * entries.
+   */
   private static final int PENDING_BYTES = 512;
 
   /**
@@ -60,8 +62,10 @@ final class UnaryCall<Q, R> extends EventLoopCall
   /** Whether the call may wait indefinitely for its response, as a lock request does. */
   private final boolean isWaiting;
 
-  /** The memory charge for the request; null as long as the stream's own charge is large enough to
-   * cover the request. */
+  /**
+   * The memory charge for the request; null as long as the stream's own charge is large enough to
+   * cover the request.
+   */
   private @Nullable MemoryCharge charge;
 
   private long requestBytes;

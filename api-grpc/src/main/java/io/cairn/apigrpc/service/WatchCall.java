@@ -28,8 +28,10 @@ final class WatchCall extends WatchStreamCall implements WatchOutput.Source {
   private final WatchOutput output;
   private final WatchMetrics.StreamTimes times;
 
-  /** The number of handled requests. Each handled request allows one more request to be read from
-   * the client. */
+  /**
+   * The number of handled requests. Each handled request allows one more request to be read from
+   * the client.
+   */
   private int requestsTaken;
 
   WatchCall(

@@ -32,8 +32,10 @@ final class WatchOutput {
     /** Continues writing when the stream accepts more output. */
     void resume();
 
-    /** Records a message of {@code bytes} bytes in the metrics. Called when the message starts to
-     * be sent. */
+    /**
+     * Records a message of {@code bytes} bytes in the metrics. Called when the message starts to be
+     * sent.
+     */
     void countSent(long bytes);
   }
 
@@ -76,11 +78,10 @@ final class WatchOutput {
 
   /**
    * Starts a new output buffer, and continues any partly written message in it. The caller must
-   * send the buffer with
-   * {@link #flush}.
+   * send the buffer with {@link #flush}.
    *
    * @return false if nothing can be written now; {@link Source#resume} is called once writing is
-   * possible again
+   *     possible again
    */
   boolean begin() {
     if (writing || reading) {

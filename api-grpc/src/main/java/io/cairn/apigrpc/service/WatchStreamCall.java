@@ -26,8 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.EndlessCall {
 
-  /** The store's watch stream. It is null if the store refused to open the stream, in which case
-   * the call has ended. */
+  /**
+   * The store's watch stream. It is null if the store refused to open the stream, in which case the
+   * call has ended.
+   */
   private @Nullable WatchStream stream;
 
   /**
@@ -61,8 +63,10 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
   /** Called after each request that has been passed to the store. */
   abstract void requestTaken();
 
-  /** Whether a message has been only partly written to the client. The call must not end in that
-   * state. */
+  /**
+   * Whether a message has been only partly written to the client. The call must not end in that
+   * state.
+   */
   boolean isWithinMessage() {
     return false;
   }

@@ -28,8 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class CoordinationMessages {
   private CoordinationMessages() {}
 
-  /** A request to acquire a lock or to campaign in an election. For an election, {@code value} is
-   * the leader's initial value. */
+  /**
+   * A request to acquire a lock or to campaign in an election. For an election, {@code value} is
+   * the leader's initial value.
+   */
   public record Contention(Bytes name, long lease, Bytes value) {}
 
   /** A proclaim or resign request from the leader of an election. */

@@ -86,7 +86,8 @@ public final class MaintenanceMessages {
     return GeneratedMessages.parse(SnapshotRequest.parser(), message);
   }
 
-  /** Reads a {@code MoveLeaderRequest} and returns the ID of the member that should become leader.
+  /**
+   * Reads a {@code MoveLeaderRequest} and returns the ID of the member that should become leader.
    */
   public static Long moveLeader(Bytes message) {
     return GeneratedMessages.parse(MoveLeaderRequest.parser(), message).getTargetID();

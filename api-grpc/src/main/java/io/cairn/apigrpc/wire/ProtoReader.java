@@ -21,8 +21,8 @@ public final class ProtoReader {
 
   /**
    * The maximum nesting depth of messages. The default value of {@code --max-txn-ops} lets
-   * transactions nest 128 deep. Each transaction adds two
-   * levels of nested messages, and the operations of the innermost transaction add two more.
+   * transactions nest 128 deep. Each transaction adds two levels of nested messages, and the
+   * operations of the innermost transaction add two more.
    */
   static final int DEPTH_MAX = 2 * 128 + 2;
 
@@ -56,8 +56,10 @@ public final class ProtoReader {
     this.depth = depth;
   }
 
-  /** Reads the next field's tag, which is the field number times eight plus the wire type. Returns
-   * 0 at the end of the message. */
+  /**
+   * Reads the next field's tag, which is the field number times eight plus the wire type. Returns 0
+   * at the end of the message.
+   */
   public int tag() {
     if (at == limit) {
       return 0;

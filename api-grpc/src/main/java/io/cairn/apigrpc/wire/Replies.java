@@ -56,7 +56,8 @@ public final class Replies {
     return out;
   }
 
-  /** Writes a batch of key-value pairs for a {@code RangeResponse}, each with its tag and length.
+  /**
+   * Writes a batch of key-value pairs for a {@code RangeResponse}, each with its tag and length.
    */
   public static Reply rangeFields(List<Bytes> kvs) {
     Reply out = new Reply(PER_SLICE * kvs.size());
@@ -114,8 +115,7 @@ public final class Replies {
 
   /**
    * Writes the {@code WatchResponse} fields that precede the events. The events are already
-   * encoded,
-   * and are sent unchanged.
+   * encoded, and are sent unchanged.
    *
    * @param reasons returns the message that explains why a watcher could not be created, or has
    *     ended
@@ -126,8 +126,10 @@ public final class Replies {
     return out;
   }
 
-  /** Writes a complete {@code WatchResponse}. See {@link #watchHead} for the meaning of {@code
-   * reasons}. */
+  /**
+   * Writes a complete {@code WatchResponse}. See {@link #watchHead} for the meaning of {@code
+   * reasons}.
+   */
   public static Reply watch(WatchMessage message, Function<Reason, String> reasons) {
     Reply out = new Reply(SMALL);
     if (message instanceof WatchMessage.Events events) {

@@ -87,8 +87,10 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
     opened.served.begin();
   }
 
-  /** Converts HTTP/2 header fields to a request. Returns null if the request is malformed (RFC
-   * 9113, 8.1.1). */
+  /**
+   * Converts HTTP/2 header fields to a request. Returns null if the request is malformed (RFC 9113,
+   * 8.1.1).
+   */
   private static @Nullable HttpRequest requestOf(List<HeaderField> fields) {
     String method = HeaderField.find(fields, ":method");
     String path = HeaderField.find(fields, ":path");

@@ -84,8 +84,10 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
   private final MemoryCharge pipelinedCharge;
   private State state = State.IDLE;
 
-  /** The request that is being served; null unless the state is {@code RECEIVING} or {@code
-   * RESPONDING}. */
+  /**
+   * The request that is being served; null unless the state is {@code RECEIVING} or {@code
+   * RESPONDING}.
+   */
   private @Nullable InFlight inFlight;
 
   /** Whether the client has closed its sending side, which it may do in any state. */
@@ -111,8 +113,10 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     allowHalfClosure(context, true);
   }
 
-  /** Enables or disables half-close support. If it is disabled, the connection closes as soon as
-   * the client closes its sending side. */
+  /**
+   * Enables or disables half-close support. If it is disabled, the connection closes as soon as the
+   * client closes its sending side.
+   */
   private static void allowHalfClosure(ChannelHandlerContext context, boolean allowed) {
     var _ = context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, allowed);
   }
@@ -230,8 +234,10 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     }
   }
 
-  /** Rejects a request and closes the connection, because the server cannot tell where the next
-   * request would start. */
+  /**
+   * Rejects a request and closes the connection, because the server cannot tell where the next
+   * request would start.
+   */
   private void refuse(ChannelHandlerContext context, HttpResponseStatus status) {
     FullHttpResponse response =
         new DefaultFullHttpResponse(
@@ -374,8 +380,10 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
       this.context = context;
     }
 
-    /** Continues in a separate task, because the endpoint's code may still be running further up
-     * the call stack. */
+    /**
+     * Continues in a separate task, because the endpoint's code may still be running further up the
+     * call stack.
+     */
     @Override
     public void written() {
       context

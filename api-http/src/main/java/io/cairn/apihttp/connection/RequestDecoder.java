@@ -20,16 +20,21 @@ import java.util.List;
  */
 @OnLane("event loop of the connection")
 final class RequestDecoder extends HttpRequestDecoder {
-  /** The maximum total size of a request's headers, which is the same as for gRPC. The limit is
-   * high because authentication tokens can be long. */
+  /**
+   * The maximum total size of a request's headers, which is the same as for gRPC. The limit is high
+   * because authentication tokens can be long.
+   */
   private static final int HEADER_BYTES_MAX = 64 * 1024;
 
-  /** The maximum length of the request line. The limit is high because the URL may contain a key.
+  /**
+   * The maximum length of the request line. The limit is high because the URL may contain a key.
    */
   private static final int LINE_BYTES_MAX = 64 * 1024;
 
-  /** The maximum number of headers in a request. The number is limited because a short header uses
-   * forty times its length in memory. */
+  /**
+   * The maximum number of headers in a request. The number is limited because a short header uses
+   * forty times its length in memory.
+   */
   static final int FIELDS_MAX = 1000;
 
   private final MemoryCharge charge;

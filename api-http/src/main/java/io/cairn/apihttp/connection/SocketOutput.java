@@ -41,7 +41,8 @@ final class SocketOutput implements ResponseClient {
     read(channel, on);
   }
 
-  /** Writes {@code message} without flushing. {@code bytes} is the size of the message's content.
+  /**
+   * Writes {@code message} without flushing. {@code bytes} is the size of the message's content.
    */
   ChannelFuture write(ChannelOutboundInvoker target, Object message, int bytes) {
     unsent.add(bytes);

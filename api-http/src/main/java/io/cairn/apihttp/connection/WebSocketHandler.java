@@ -52,8 +52,10 @@ final class WebSocketHandler extends SimpleChannelInboundHandler<Object> impleme
   private final EventLog log;
   private final SocketOutput output;
 
-  /** The pong that replies to the latest ping. It is held back while the client is not reading (RFC
-   * 6455, 5.5.3). */
+  /**
+   * The pong that replies to the latest ping. It is held back while the client is not reading (RFC
+   * 6455, 5.5.3).
+   */
   private byte @Nullable [] pendingPong;
 
   private boolean isPinged;

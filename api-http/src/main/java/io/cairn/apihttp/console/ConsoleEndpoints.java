@@ -7,8 +7,10 @@ import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.StoreService;
 import org.jspecify.annotations.Nullable;
 
-/** Routes the console's requests, both for static files and for data that etcd's API does not
- * provide. */
+/**
+ * Routes the console's requests, both for static files and for data that etcd's API does not
+ * provide.
+ */
 public record ConsoleEndpoints(StoreService store, PluginRegistry plugins) {
   public @Nullable Endpoint endpoint(String path) {
     return switch (path) {

@@ -25,8 +25,7 @@ import java.util.function.LongUnaryOperator;
 /**
  * Tells the console how many keys and bytes each key range contains. The store checks that the
  * caller may read each range. A range is written as its start key and its end key, each in Base64,
- * separated
- * by a comma.
+ * separated by a comma.
  */
 final class UsageEndpoints {
   private static final int RANGES_MAX = 32;
@@ -37,8 +36,7 @@ final class UsageEndpoints {
 
   /**
    * The maximum length of a key or folder name in the usage ranking. Longer names are omitted to
-   * bound the size of the
-   * response.
+   * bound the size of the response.
    */
   private static final int NAME_BYTES_MAX = 1024;
 

@@ -107,8 +107,10 @@ public record ApiError(Status.Code code, String message) {
         EmptyHttpHeaders.INSTANCE);
   }
 
-  /** Formats the error as a JSON object. If {@code isStreamed} is true, HTML characters are escaped
-   * as in streaming responses. */
+  /**
+   * Formats the error as a JSON object. If {@code isStreamed} is true, HTML characters are escaped
+   * as in streaming responses.
+   */
   public String json(boolean isStreamed) {
     return "{\"code\":"
         + code.value()

@@ -42,8 +42,10 @@ public final class BodyMemory {
   private @Nullable Future<?> nextCheck;
   private int size;
 
-  /** The body size at the last progress check; -1 if the body was still waiting for admission at
-   * that time. */
+  /**
+   * The body size at the last progress check; -1 if the body was still waiting for admission at
+   * that time.
+   */
   private int sizeSeen;
 
   /**
@@ -114,8 +116,10 @@ public final class BodyMemory {
     checkLater();
   }
 
-  /** Whether the body is still waiting for the login check or for memory. Reading must stay paused
-   * during that wait. */
+  /**
+   * Whether the body is still waiting for the login check or for memory. Reading must stay paused
+   * during that wait.
+   */
   public boolean isAwaited() {
     return login != null || (place != null && !place.isTaken());
   }

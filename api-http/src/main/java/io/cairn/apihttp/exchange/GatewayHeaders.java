@@ -59,8 +59,10 @@ public final class GatewayHeaders {
     return metadata;
   }
 
-  /** Extracts the bearer token from the WebSocket subprotocol list, or returns null. Browsers send
-   * the token there because they cannot set headers for a WebSocket. */
+  /**
+   * Extracts the bearer token from the WebSocket subprotocol list, or returns null. Browsers send
+   * the token there because they cannot set headers for a WebSocket.
+   */
   private static @Nullable String tokenOf(HttpHeaders headers) {
     String protocols = headers.get(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, "");
     return protocols.startsWith(BEARER + ",")

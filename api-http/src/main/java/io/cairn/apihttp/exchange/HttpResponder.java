@@ -192,8 +192,10 @@ public final class HttpResponder implements ResponseClient {
     }
   }
 
-  /** Whether the client can accept more output. Output that is written while this is false
-   * accumulates in memory. */
+  /**
+   * Whether the client can accept more output. Output that is written while this is false
+   * accumulates in memory.
+   */
   public boolean isWritable() {
     return state != State.COMPLETE && sink.isWritable();
   }
@@ -247,8 +249,10 @@ public final class HttpResponder implements ResponseClient {
         status, headers, request.method().equals(HttpMethod.HEAD) ? Unpooled.EMPTY_BUFFER : body);
   }
 
-  /** Sends an error as one line of plain text, as etcd does. A header forbids browsers to guess
-   * another content type. */
+  /**
+   * Sends an error as one line of plain text, as etcd does. A header forbids browsers to guess
+   * another content type.
+   */
   public void sendError(HttpResponseStatus status, String text, HttpHeaders more) {
     send(status, TEXT, text + "\n", more.copy().set("X-Content-Type-Options", "nosniff"));
   }

@@ -26,8 +26,10 @@ public final class HttpRouter {
 
   private static final Pattern SLASHES = Pattern.compile("//+");
 
-  /** The maximum length of a redirect location. The length is limited because the headers of an
-   * HTTP/2 response must fit into one frame. */
+  /**
+   * The maximum length of a redirect location. The length is limited because the headers of an
+   * HTTP/2 response must fit into one frame.
+   */
   private static final int LOCATION_CHARS_MAX = 8000;
 
   /** Finds the endpoints for a set of paths. */

@@ -29,8 +29,10 @@ public interface ResponseSink extends ResponseClient {
   /** Ends a response that was started with {@link #begin}. */
   void end();
 
-  /** Whether the client can accept more output. Output that is written while this is false
-   * accumulates in memory. */
+  /**
+   * Whether the client can accept more output. Output that is written while this is false
+   * accumulates in memory.
+   */
   boolean isWritable();
 
   /**

@@ -60,11 +60,14 @@ final class GatewayResponse {
   /** Whether {@link #write} is running, or has scheduled itself to continue on the event loop. */
   private boolean isWriting;
 
-  /** The action that ends the response once the queued output has been written; null while the call
-   * is still running. */
+  /**
+   * The action that ends the response once the queued output has been written; null while the call
+   * is still running.
+   */
   private @Nullable Runnable ending;
 
-  /** A unit of queued output: either one message of a stream, or some fields of a unary response.
+  /**
+   * A unit of queued output: either one message of a stream, or some fields of a unary response.
    */
   private record Part(ByteBuf encoded, MessageText text, boolean endsMessage, Runnable written) {}
 

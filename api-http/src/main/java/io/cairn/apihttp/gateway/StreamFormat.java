@@ -21,7 +21,9 @@ public interface StreamFormat {
   /** The JSON body of a response that fails before its first message. */
   String refusal(ApiError error);
 
-  /** Whether the HTTP response must end after {@code message}, even though the gRPC call is still
-   * open. */
+  /**
+   * Whether the HTTP response must end after {@code message}, even though the gRPC call is still
+   * open.
+   */
   boolean isLast(ByteBuffer message) throws IOException;
 }

@@ -52,8 +52,10 @@ public final class RequestJson {
   /** The number of decimal digits in the largest 64-bit integer. */
   private static final int DIGITS_MAX = 20;
 
-  /** The maximum length of a JSON number. Values that are quoted in error messages are also
-   * truncated to this length. */
+  /**
+   * The maximum length of a JSON number. Values that are quoted in error messages are also
+   * truncated to this length.
+   */
   private static final int NUMBER_CHARS_MAX = 64;
 
   /** The nesting limit. Each of up to 128 nested transactions takes two objects and an array. */

@@ -28,8 +28,10 @@ public final class ResponseJson {
   /** The text is produced in pieces of about this size. */
   private static final int PIECE_BYTES = 64 * 1024;
 
-  /** The number of bytes to encode as Base64 at a time. It is a multiple of three, so that no
-   * padding is needed. */
+  /**
+   * The number of bytes to encode as Base64 at a time. It is a multiple of three, so that no
+   * padding is needed.
+   */
   private static final int BASE64_BYTES = 3 * 4096;
 
   private final boolean isStreamed;

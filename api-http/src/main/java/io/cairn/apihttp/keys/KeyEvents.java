@@ -125,8 +125,10 @@ final class KeyEvents implements StreamFormat {
     return "id: " + revision + "\n";
   }
 
-  /** Formats a server-sent event. The data needs no escaping, because neither the JSON nor the
-   * store's error messages contain line breaks. */
+  /**
+   * Formats a server-sent event. The data needs no escaping, because neither the JSON nor the
+   * store's error messages contain line breaks.
+   */
   private static String event(String name, String data) {
     return "event: " + name + "\ndata: " + data + "\n\n";
   }

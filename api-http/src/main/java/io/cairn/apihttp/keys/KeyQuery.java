@@ -76,8 +76,10 @@ record KeyQuery(
     return page.build();
   }
 
-  /** Returns the TTL in seconds from the request's {@code ttl} parameter, or 0 if the parameter is
-   * absent. */
+  /**
+   * Returns the TTL in seconds from the request's {@code ttl} parameter, or 0 if the parameter is
+   * absent.
+   */
   static long ttlSeconds(HttpRequest request) {
     List<String> ttl = parameters(request).get("ttl");
     if (ttl == null) {
@@ -116,8 +118,10 @@ record KeyQuery(
     return given == null ? absent : number(name, given.getFirst());
   }
 
-  /** Parses {@code text} as a number. {@code name} is the parameter or header that the text came
-   * from. */
+  /**
+   * Parses {@code text} as a number. {@code name} is the parameter or header that the text came
+   * from.
+   */
   static long number(String name, String text) {
     try {
       return Long.parseLong(text);

@@ -88,8 +88,10 @@ public final class HealthEndpoints {
         : probe("/livez", path, live, excluded, verbose);
   }
 
-  /** Returns the readiness checks: first the store's, then the plugins'. A plugin's warning does
-   * not count as a failure. */
+  /**
+   * Returns the readiness checks: first the store's, then the plugins'. A plugin's warning does not
+   * count as a failure.
+   */
   private Map<String, Check> readiness() {
     Map<String, Check> checks = new LinkedHashMap<>(ready);
     plugins

@@ -14,8 +14,10 @@ final class HealthMetrics implements MetricSource {
   private final LongAdder healthy = new LongAdder();
   private final LongAdder unhealthy = new LongAdder();
 
-  /** The counters of each check, keyed by probe and check name, such as {@code
-   * readyz/linearizable_read}. */
+  /**
+   * The counters of each check, keyed by probe and check name, such as {@code
+   * readyz/linearizable_read}.
+   */
   private final Map<String, Check> checks = new ConcurrentSkipListMap<>();
 
   private static final class Check {

@@ -39,8 +39,7 @@ public final class MetricsEndpoint implements MetricSource {
 
   /**
    * The maximum number of concurrent scrapes. Each scrape holds its response in memory, even after
-   * its client has
-   * disconnected.
+   * its client has disconnected.
    */
   static final int SCRAPES_MAX = 64;
 

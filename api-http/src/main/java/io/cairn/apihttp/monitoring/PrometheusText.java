@@ -116,7 +116,8 @@ final class PrometheusText implements MetricSink {
     return text.replace("\\", "\\\\").replace("\n", "\\n");
   }
 
-  /** Formats {@code value} as the shortest decimal that represents it, like Go's {@code %g} format.
+  /**
+   * Formats {@code value} as the shortest decimal that represents it, like Go's {@code %g} format.
    */
   static String number(double value) {
     if (value == 0) {

@@ -7,9 +7,8 @@ import io.cairn.spi.store.Caller;
  * Counts the queued and recently failed login attempts for each host, connection and user name.
  *
  * <p>The counters are in a fixed-size hash table that does not store keys, so made-up user names
- * use no extra memory. A
- * collision only changes the order in which two attempts are served. The owner provides the
- * locking.
+ * use no extra memory. A collision only changes the order in which two attempts are served. The
+ * owner provides the locking.
  */
 final class ClientLoad {
   private static final int HOSTS = 256;

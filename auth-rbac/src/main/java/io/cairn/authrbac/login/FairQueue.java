@@ -26,8 +26,10 @@ import java.util.function.Supplier;
  */
 @ThreadSafe
 final class FairQueue<V> {
-  /** The memory overhead of one waiting client, including its future and the stages that depend on
-   * that future. */
+  /**
+   * The memory overhead of one waiting client, including its future and the stages that depend on
+   * that future.
+   */
   private static final int WAITER_BYTES = 160;
 
   /**

@@ -35,8 +35,7 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
   /**
    * Checks the audience and the period of validity. The {@code azp} claim is not accepted in place
    * of the audience. That claim only names the client that obtained the token, and the client may
-   * have
-   * sent the token to any service.
+   * have sent the token to any service.
    *
    * @return the token's expiry time
    */
@@ -61,8 +60,10 @@ record IssuerClaims(JwtClaims claims, IssuerOptions options) {
     return until.getValueInMillis() + SKEW_MILLIS;
   }
 
-  /** Returns the user and roles that the token names. Roles that do not exist in {@code users} are
-   * omitted. */
+  /**
+   * Returns the user and roles that the token names. Roles that do not exist in {@code users} are
+   * omitted.
+   */
   Identity identity(AccessDirectory users) {
     Map<String, Object> all = claims.getClaimsMap();
     IssuerOptions.Claim user = options.user();

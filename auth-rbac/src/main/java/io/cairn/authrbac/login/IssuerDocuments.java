@@ -15,8 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 
-/** Fetches documents from an OpenID Connect issuer, with limits on the document size and the total
- * time. */
+/**
+ * Fetches documents from an OpenID Connect issuer, with limits on the document size and the total
+ * time.
+ */
 final class IssuerDocuments {
   static final int BYTES_MAX = 1 << 20;
 

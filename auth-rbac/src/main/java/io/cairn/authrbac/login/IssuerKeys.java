@@ -45,8 +45,10 @@ import org.jspecify.annotations.Nullable;
 final class IssuerKeys {
   private static final long SECOND = 1_000_000_000L;
 
-  /** The minimum time between attempts to fetch the issuer's keys. It prevents tokens with made-up
-   * keys from causing a flood of requests to the issuer. */
+  /**
+   * The minimum time between attempts to fetch the issuer's keys. It prevents tokens with made-up
+   * keys from causing a flood of requests to the issuer.
+   */
   private static final long PAUSE_NANOS = 10 * SECOND;
 
   private static final long REFRESH_NANOS = 60 * SECOND;
@@ -99,7 +101,8 @@ final class IssuerKeys {
     this.latest = new KeySet(List.of(), 0, longAgo, longAgo);
   }
 
-  /** Returns the cached keys, or null if they are stale and the caller must {@link #refresh} them.
+  /**
+   * Returns the cached keys, or null if they are stale and the caller must {@link #refresh} them.
    */
   @Nullable KeySet findFresh() {
     KeySet set = latest;
@@ -180,8 +183,10 @@ final class IssuerKeys {
     return IssuerOptions.isUrl(place) ? fetch(place) : Files.readString(Path.of(place));
   }
 
-  /** Looks up the URL of the key set in the issuer's discovery document (OpenID Connect Discovery
-   * 1.0, section 4). */
+  /**
+   * Looks up the URL of the key set in the issuer's discovery document (OpenID Connect Discovery
+   * 1.0, section 4).
+   */
   private String discovered() throws IOException, GeneralSecurityException, JoseException {
     String issuer = options.issuer();
     String base = issuer.endsWith("/") ? issuer.substring(0, issuer.length() - 1) : issuer;
@@ -199,8 +204,10 @@ final class IssuerKeys {
     return IssuerDocuments.fetch(url, tls.clientContext(trustedCas()), TIMEOUT);
   }
 
-  /** Reads the CA certificates from the configured file. Returns an empty list if no file is
-   * configured, in which case the system's CAs are trusted. */
+  /**
+   * Reads the CA certificates from the configured file. Returns an empty list if no file is
+   * configured, in which case the system's CAs are trusted.
+   */
   private List<X509Certificate> trustedCas() throws IOException, GeneralSecurityException {
     if (options.authorities().isEmpty()) {
       return List.of();

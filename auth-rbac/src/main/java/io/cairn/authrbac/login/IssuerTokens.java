@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies tokens from an OpenID Connect issuer. Signature, audience and validity are checked on a
- * lane,
- * once for each token and set of keys.
+ * lane, once for each token and set of keys.
  *
  * <p>The cache holds only the roles that exist, because a token may name hundreds of groups. After
  * a change of users or roles, the role names are read again from the token that the client sends.

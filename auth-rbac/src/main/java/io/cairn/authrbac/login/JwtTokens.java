@@ -29,23 +29,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Issues and verifies signed tokens that have etcd's claims: {@code username}, {@code revision}
- * (the auth revision), and
- * {@code exp}.
+ * (the auth revision), and {@code exp}.
  *
  * <p>Signatures are verified on a lane, once for each token. Expiry uses the wall clock, because a
  * token is valid on every member.
  *
  * <p>Any change of users or roles invalidates a token for requests that access keys. For other
- * requests the
- * token stays valid until {@link AccessDirectory#credentialsSince} exceeds the token's revision. An
- * administrator can therefore make several changes with one token.
+ * requests the token stays valid until {@link AccessDirectory#credentialsSince} exceeds the token's
+ * revision. An administrator can therefore make several changes with one token.
  */
 final class JwtTokens implements Tokens {
   private static final String USER = "username";
   private static final String REVISION = "revision";
 
-  /** The claim that lists the roles of an account authenticated by a login plugin. etcd's tokens
-   * have no such claim. */
+  /**
+   * The claim that lists the roles of an account authenticated by a login plugin. etcd's tokens
+   * have no such claim.
+   */
   private static final String ROLES = "cairn-roles";
 
   private static final int IDENTITY_BYTES = 72;

@@ -5,8 +5,7 @@ package io.cairn.authrbac.login;
  * Divides 1/64 of the heap among the caches and queues of logins and tokens.
  *
  * <p>That memory is divided into 32 shares. This class assigns 27 shares. Another four belong to
- * the
- * kernel's queue of logins, and one is left for the fixed tables of the queues.
+ * the kernel's queue of logins, and one is left for the fixed tables of the queues.
  *
  * @param passwordCache recently verified passwords
  * @param passwordQueue passwords that wait to be checked or hashed

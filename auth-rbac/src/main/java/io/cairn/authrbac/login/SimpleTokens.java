@@ -49,8 +49,10 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private static final int LETTERS = 16;
   private static final int FINGERPRINT_BYTES = 16;
 
-  /** The memory used per token, including the token object, its random letters, and its map key and
-   * node. */
+  /**
+   * The memory used per token, including the token object, its random letters, and its map key and
+   * node.
+   */
   private static final int TOKEN_BYTES = 136;
 
   private static final int ROLE_BYTES = 48;
@@ -105,7 +107,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private final long ttlNanos;
   private final long bytesMax;
 
-  /** Maps the index of each issuing log entry to its token. Writers hold the lock; readers do not.
+  /**
+   * Maps the index of each issuing log entry to its token. Writers hold the lock; readers do not.
    */
   private final Map<Long, Token> issued = new ConcurrentHashMap<>();
 
@@ -229,8 +232,10 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     return CompletableFuture.completedFuture(new Identity(token.user, users.revision()));
   }
 
-  /** Checks the token's random letters against {@code text}. The comparison takes constant time, so
-   * timing does not reveal how many letters match. */
+  /**
+   * Checks the token's random letters against {@code text}. The comparison takes constant time, so
+   * timing does not reveal how many letters match.
+   */
   private static boolean hasLetters(Token token, String text) {
     byte[] letters = token.letters;
     if (letters != null) {

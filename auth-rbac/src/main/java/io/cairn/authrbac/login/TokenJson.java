@@ -6,8 +6,8 @@ import java.util.Base64;
 
 /**
  * Decodes the JSON of a signed token and checks its nesting depth before jose4j reads it. The
- * library prints unexpected values
- * recursively in its error messages, so deeply nested JSON would overflow the stack.
+ * library prints unexpected values recursively in its error messages, so deeply nested JSON would
+ * overflow the stack.
  */
 final class TokenJson {
   private static final int DEPTH_MAX = 64;

@@ -53,8 +53,10 @@ final class TokenRefusal extends RuntimeException {
     this(why, "");
   }
 
-  /** Creates a refusal. {@code detail} is the value of one claim or header, and must never be the
-   * token or its signature. */
+  /**
+   * Creates a refusal. {@code detail} is the value of one claim or header, and must never be the
+   * token or its signature.
+   */
   TokenRefusal(Why why, String detail) {
     super(why.text, null, false, false);
     this.why = why;

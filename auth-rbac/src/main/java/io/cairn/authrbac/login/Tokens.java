@@ -14,8 +14,7 @@ import java.util.concurrent.CompletableFuture;
 interface Tokens {
   /**
    * Verifies {@code token} and returns its identity. The result fails with a {@link TokenRefusal}
-   * if the token is
-   * invalid.
+   * if the token is invalid.
    */
   CompletableFuture<Identity> identify(Caller caller, String token, AccessDirectory users);
 

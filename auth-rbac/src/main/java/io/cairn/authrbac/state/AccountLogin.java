@@ -27,8 +27,10 @@ public record AccountLogin(String fingerprint, Account account) {
     return new AuthRequest.Authenticate("", String.join(SEPARATOR, parts));
   }
 
-  /** Decodes a plugin login from the fields of an authenticate command. Returns null if the command
-   * logs in a stored user. */
+  /**
+   * Decodes a plugin login from the fields of an authenticate command. Returns null if the command
+   * logs in a stored user.
+   */
   static @Nullable AccountLogin of(String name, String field) {
     List<String> parts = List.of(field.split(SEPARATOR, -1));
     return !name.isEmpty() || parts.size() < 2

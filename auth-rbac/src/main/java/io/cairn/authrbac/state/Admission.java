@@ -62,8 +62,7 @@ final class Admission {
 
   /**
    * Estimates the additional memory that applying {@code command} would use. The root user and the
-   * root role are not counted, so that
-   * authentication can always be enabled.
+   * root role are not counted, so that authentication can always be enabled.
    */
   private static long growth(RbacState state, AuthRequest command) {
     return switch (command) {

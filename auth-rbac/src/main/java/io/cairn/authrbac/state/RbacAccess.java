@@ -24,8 +24,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Implements etcd's role-based access control, in which users have roles and roles have
- * permissions. */
+/**
+ * Implements etcd's role-based access control, in which users have roles and roles have
+ * permissions.
+ */
 @ThreadSafe
 public final class RbacAccess implements AccessControl {
   private static final ResponseHeader NO_HEADER = ResponseHeader.ofRevision(0);

@@ -199,8 +199,10 @@ record RbacState(
     return names.stream().sorted(RbacState::compareInUtf8).toList();
   }
 
-  /** Compares strings in UTF-8 byte order, which is code point order. {@link String#compareTo}
-   * orders surrogate pairs differently. */
+  /**
+   * Compares strings in UTF-8 byte order, which is code point order. {@link String#compareTo}
+   * orders surrogate pairs differently.
+   */
   private static int compareInUtf8(String one, String other) {
     int common = Math.min(one.length(), other.length());
     for (int i = 0; i < common; i++) {

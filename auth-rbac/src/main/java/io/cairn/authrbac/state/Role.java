@@ -25,8 +25,10 @@ final class Role {
   /** The fixed memory overhead of a role, including its map node. */
   private static final int ROLE_BYTES = 208;
 
-  /** The memory overhead of one permission, which consists of its entry in {@link #offsets} and its
-   * interval in {@link KeyRanges}. */
+  /**
+   * The memory overhead of one permission, which consists of its entry in {@link #offsets} and its
+   * interval in {@link KeyRanges}.
+   */
   private static final int PERMISSION_BYTES = 112;
 
   private record Ranges(KeyRanges readable, KeyRanges writable) {}

@@ -31,8 +31,7 @@ record User(UserRecord stored, long passwordSince) {
 
   /**
    * Estimates the memory used by a user. Names of users and roles are counted twice, because rows
-   * and responses
-   * hold a copy.
+   * and responses hold a copy.
    */
   static long bytesOfUser(String name) {
     return USER_BYTES + 2L * Bytes.utf8(name).length();

@@ -6,8 +6,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection that carries the load generator's requests. Only one thread may use it. */
 interface Connection extends AutoCloseable {
-  /** Encodes the headers for a call to {@code path}. The headers include {@code token} if it is not
-   * null. */
+  /**
+   * Encodes the headers for a call to {@code path}. The headers include {@code token} if it is not
+   * null.
+   */
   byte[] headers(String path, @Nullable String token);
 
   /** Starts a call, which is sent with the next flush. Returns its stream ID: 1, 3, 5 and so on. */

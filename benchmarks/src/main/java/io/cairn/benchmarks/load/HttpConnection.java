@@ -106,8 +106,9 @@ final class HttpConnection implements Connection {
     out.putInt(WINDOW);
   }
 
-  /** Encodes the headers for a call to the method at {@code path}. Pass the result to {@link
-   * #call}. */
+  /**
+   * Encodes the headers for a call to the method at {@code path}. Pass the result to {@link #call}.
+   */
   byte[] headers(String path) {
     return headers(path, null);
   }

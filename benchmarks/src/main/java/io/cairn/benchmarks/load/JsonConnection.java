@@ -114,8 +114,10 @@ final class JsonConnection implements Connection {
     receiver.ended(nextStream - 2, succeeded);
   }
 
-  /** Returns the buffer offset at which the response ends, or {@code INCOMPLETE} if more data is
-   * needed. */
+  /**
+   * Returns the buffer offset at which the response ends, or {@code INCOMPLETE} if more data is
+   * needed.
+   */
   private int endOfResponse() throws IOException {
     int body = indexOf(END_OF_HEAD, 0);
     if (body == INCOMPLETE) {

@@ -30,8 +30,10 @@ final class Latencies {
     return nanosMax / 1_000.0;
   }
 
-  /** Returns the latency at the quantile {@code share}, in microseconds, or 0 if no latency was
-   * recorded. */
+  /**
+   * Returns the latency at the quantile {@code share}, in microseconds, or 0 if no latency was
+   * recorded.
+   */
   double micros(double share) {
     long wanted = (long) Math.ceil(total * share);
     long passed = 0;

@@ -36,7 +36,8 @@ public final class LoadGenerator implements AutoCloseable {
   private final @Nullable Compactor compactor;
   private final Latencies latencies = new Latencies();
 
-  /** The latencies recorded since the last progress line. A progress line is printed every second.
+  /**
+   * The latencies recorded since the last progress line. A progress line is printed every second.
    */
   private Latencies lately = new Latencies();
 

@@ -27,8 +27,10 @@ public final class UnaryCall {
     return ask(server, path, null, message, secondsMax);
   }
 
-  /** Calls the method at {@code path} and waits for its response. The call carries {@code token} if
-   * it is not null. */
+  /**
+   * Calls the method at {@code path} and waits for its response. The call carries {@code token} if
+   * it is not null.
+   */
   public static byte[] ask(
       InetSocketAddress server,
       String path,

@@ -107,8 +107,10 @@ public record Workload(
         "the number of watch connections must be between 1 and the number of watchers");
   }
 
-  /** Creates a workload that runs {@code operation}. The settings that are not given have their
-   * default values. */
+  /**
+   * Creates a workload that runs {@code operation}. The settings that are not given have their
+   * default values.
+   */
   public static Workload of(Operation operation, int inFlight, int keys) {
     return new Workload(
         operation,
@@ -188,8 +190,10 @@ public record Workload(
         compacting);
   }
 
-  /** Returns a copy of this workload that has {@code count} watchers and sends its requests on one
-   * connection. */
+  /**
+   * Returns a copy of this workload that has {@code count} watchers and sends its requests on one
+   * connection.
+   */
   public Workload watchedBy(int count, int onConnections) {
     return new Workload(
         operation,

@@ -11,7 +11,8 @@ import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 
-/** Helper methods that run this module's programs, validate their options and write their results.
+/**
+ * Helper methods that run this module's programs, validate their options and write their results.
  */
 public final class Program {
   /** The separator in options that take a list. */

@@ -39,7 +39,8 @@ public abstract class ArchiveConformance {
 
   private static final Bytes CONTENT = Bytes.utf8("content");
 
-  /** An object count that exceeds one page of a listing. S3 returns at most 1000 names per request.
+  /**
+   * An object count that exceeds one page of a listing. S3 returns at most 1000 names per request.
    */
   private static final int MORE_THAN_A_PAGE = 1010;
 
@@ -79,8 +80,10 @@ public abstract class ArchiveConformance {
     return bytes;
   }
 
-  /** Asserts that an object has the given content. The failure message omits the content, which may
-   * be megabytes long. */
+  /**
+   * Asserts that an object has the given content. The failure message omits the content, which may
+   * be megabytes long.
+   */
   private static void assertHolds(ObjectStore store, String name, Bytes content)
       throws IOException {
     assertThat(store.get(name).map(content::equals))

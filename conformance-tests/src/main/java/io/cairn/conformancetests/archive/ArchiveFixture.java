@@ -9,8 +9,7 @@ import java.io.IOException;
 public interface ArchiveFixture {
   /**
    * Opens a store whose URL ends with {@code location}, which consists of letters, digits and
-   * hyphens. The
-   * store is empty when a location is used for the first time.
+   * hyphens. The store is empty when a location is used for the first time.
    */
   ObjectStore open(String location) throws IOException;
 }

@@ -30,8 +30,10 @@ public interface AccessFixture {
     }
   }
 
-  /** Creates an access control instance and its authenticator. They share no state with those that
-   * other calls return. */
+  /**
+   * Creates an access control instance and its authenticator. They share no state with those that
+   * other calls return.
+   */
   Pair open();
 
   /**

@@ -24,8 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Drives an access control implementation as a member does: applies commands in order, and stores
- * the resulting rows. */
+/**
+ * Drives an access control implementation as a member does: applies commands in order, and stores
+ * the resulting rows.
+ */
 final class ExaminedAccess {
   private static final long SECONDS_MAX = 60;
   private static final String STORED_PASSWORD = "the stored password";

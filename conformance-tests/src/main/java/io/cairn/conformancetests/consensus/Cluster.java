@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A simulated cluster whose members have the IDs 1 to n. Each cluster has its own virtual clock,
- * disks and network. */
+/**
+ * A simulated cluster whose members have the IDs 1 to n. Each cluster has its own virtual clock,
+ * disks and network.
+ */
 final class Cluster {
   static final int HEARTBEAT_MILLIS = 100;
   static final int ELECTION_MILLIS = 1_000;

@@ -34,8 +34,7 @@ public interface ConsensusFixture {
 
   /**
    * Returns the fixture that creates the members of one new cluster. An engine with a {@link
-   * #SHARED_LOG} creates
-   * that log here.
+   * #SHARED_LOG} creates that log here.
    */
   default ConsensusFixture forCluster(SharedSurroundings surroundings) {
     return this;

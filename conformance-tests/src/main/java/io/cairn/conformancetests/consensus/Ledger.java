@@ -94,8 +94,10 @@ final class Ledger {
         .forEach(unanswerable::add);
   }
 
-  /** Returns all applied payloads in log order. The empty entry at the start of each term is
-   * omitted. */
+  /**
+   * Returns all applied payloads in log order. The empty entry at the start of each term is
+   * omitted.
+   */
   List<String> texts() {
     return history.values().stream().map(Entry::text).filter(text -> !text.isEmpty()).toList();
   }
@@ -114,8 +116,10 @@ final class Ledger {
     return texts().stream().filter(text -> !seen.add(text)).toList();
   }
 
-  /** Returns the commands that did not get exactly one outcome. A command is exempt if its proposer
-   * exited while the command was pending. */
+  /**
+   * Returns the commands that did not get exactly one outcome. A command is exempt if its proposer
+   * exited while the command was pending.
+   */
   List<Command> notAnsweredOnce() {
     return commands.stream()
         .filter(command -> command.answers() != 1)

@@ -67,8 +67,10 @@ abstract class ProposalRules {
     return commands;
   }
 
-  /** Proposes enough data to fill several log files, because an engine may compact its log only in
-   * whole files. */
+  /**
+   * Proposes enough data to fill several log files, because an engine may compact its log only in
+   * whole files.
+   */
   static void proposeMuch(Member member, int count) {
     for (int i = 0; i < count; i++) {
       member.propose(MANY_CHARACTERS);

@@ -26,8 +26,10 @@ final class RandomFaults {
     this.world = cluster.world();
   }
 
-  /** Injects the given number of random events, repairs all faults, and returns the rule violations
-   * found. */
+  /**
+   * Injects the given number of random events, repairs all faults, and returns the rule violations
+   * found.
+   */
   List<String> run(int events) {
     for (int i = 0; i < events; i++) {
       happen();

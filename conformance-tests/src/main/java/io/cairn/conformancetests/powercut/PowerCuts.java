@@ -125,8 +125,7 @@ public final class PowerCuts {
 
   /**
    * Creates a power cut simulation for a backend that is loaded from {@code jars} instead of the
-   * class path.
-   * The backend unpacks its native libraries into {@code natives}.
+   * class path. The backend unpacks its native libraries into {@code natives}.
    */
   public PowerCuts(
       StorageBackend backend, List<Path> jars, Path natives, Path scratch, long seed, int commits) {
@@ -202,8 +201,10 @@ public final class PowerCuts {
         List.copyOf(refusedZeros));
   }
 
-  /** Opens a crash image, checks its content, and checks that the engine can still write to it. The
-   * image is then deleted. */
+  /**
+   * Opens a crash image, checks its content, and checks that the engine can still write to it. The
+   * image is then deleted.
+   */
   private Finding examine(Path image, List<Workload.Content> expected, int covered, int begun)
       throws IOException {
     long last = -1;

@@ -18,8 +18,7 @@ import java.util.SplittableRandom;
 
 /**
  * The child process whose system calls are recorded. It writes the number of each commit and
- * barrier to a file, so that commits
- * and barriers appear in the recording.
+ * barrier to a file, so that commits and barriers appear in the recording.
  */
 final class RecordedProcess {
   /**

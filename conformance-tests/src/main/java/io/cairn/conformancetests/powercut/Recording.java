@@ -147,7 +147,8 @@ final class Recording {
     return firstChange;
   }
 
-  /** The moment at which the recording ends, which is one past the last line of the strace output.
+  /**
+   * The moment at which the recording ends, which is one past the last line of the strace output.
    */
   long lastMoment() {
     return lines + 1;
@@ -349,8 +350,10 @@ final class Recording {
     marks.put(call.begun(), Math.max(lastBefore(marks, NEVER), Integer.parseInt(words[1])));
   }
 
-  /** Returns a file's name within the recorded directory, or null if the file is outside that
-   * directory. */
+  /**
+   * Returns a file's name within the recorded directory, or null if the file is outside that
+   * directory.
+   */
   private @Nullable String nameOf(Path path) {
     if (path.startsWith(directory) && path.getNameCount() > directory.getNameCount() + 1) {
       throw new PowerCuts.UnsupportedAccess("the backend uses subdirectories");

@@ -105,7 +105,8 @@ record SystemCall(
         ended);
   }
 
-  /** Decodes a string in the strace output, where every byte is a hex escape such as {@code \x41}.
+  /**
+   * Decodes a string in the strace output, where every byte is a hex escape such as {@code \x41}.
    */
   private static byte[] bytes(String text, int from, int to) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream((to - from) / 4);

@@ -17,8 +17,10 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/** Generates each batch from only a seed and the batch number, and computes the content that the
- * batches should produce. */
+/**
+ * Generates each batch from only a seed and the batch number, and computes the content that the
+ * batches should produce.
+ */
 final class Workload {
   /** The content found in an engine: the number of the last batch, and a hash of all rows. */
   record Content(long last, int hash) {}

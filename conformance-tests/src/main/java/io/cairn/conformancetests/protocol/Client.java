@@ -72,8 +72,10 @@ public final class Client implements AutoCloseable {
     return endpoints.get(turn % endpoints.size());
   }
 
-  /** Returns a client with the same key prefix. If several endpoints are being tested, that client
-   * talks to a different member. */
+  /**
+   * Returns a client with the same key prefix. If several endpoints are being tested, that client
+   * talks to a different member.
+   */
   public Client elsewhere() {
     return new Client(endpoints, authenticates, turn + 1, prefix, patience, toClose);
   }
@@ -88,8 +90,10 @@ public final class Client implements AutoCloseable {
     return endpoints.size();
   }
 
-  /** Prepends this test's prefix to {@code name}, which gives a key that no other test or client
-   * uses. */
+  /**
+   * Prepends this test's prefix to {@code name}, which gives a key that no other test or client
+   * uses.
+   */
   public ByteString key(String name) {
     return prefix.concat(Requests.bytes(name));
   }
@@ -203,8 +207,9 @@ public final class Client implements AutoCloseable {
     return renewals;
   }
 
-  /** Registers {@code cleanup} to run after the test. Cleanups run in reverse order of
-   * registration. */
+  /**
+   * Registers {@code cleanup} to run after the test. Cleanups run in reverse order of registration.
+   */
   void afterwards(Runnable cleanup) {
     toClose.push(cleanup);
   }
@@ -245,8 +250,8 @@ public final class Client implements AutoCloseable {
 
   /**
    * Waits until every member has applied the writes of this test. A watcher created by the next
-   * test starts
-   * at its member's current revision, and could otherwise receive the events of these writes.
+   * test starts at its member's current revision, and could otherwise receive the events of these
+   * writes.
    */
   private void awaitOtherMembers() {
     Client member = this;

@@ -14,8 +14,10 @@ import io.grpc.Status.Code;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules for DeleteRange: which keys it deletes, what it returns, and how it changes the
- * revision. */
+/**
+ * The rules for DeleteRange: which keys it deletes, what it returns, and how it changes the
+ * revision.
+ */
 @ProtocolRules
 final class DeleteRules {
   @Test

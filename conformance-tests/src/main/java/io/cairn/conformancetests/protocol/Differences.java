@@ -34,8 +34,10 @@ final class Differences {
   private static final Pattern DIGITS = Pattern.compile("[0-9]+");
   private static final String NO_RANGE_STREAM = "RangeStream was added in 3.7";
 
-  /** These differences were tested against etcd 3.4. The differences for 3.5 and 3.6 come from
-   * etcd's documentation. */
+  /**
+   * These differences were tested against etcd 3.4. The differences for 3.5 and 3.6 come from
+   * etcd's documentation.
+   */
   private static final List<Row> ROWS =
       List.of(
           differs("RANGE-8", "3.7", "keys_only keeps the lease"),
@@ -88,8 +90,10 @@ final class Differences {
     return explained;
   }
 
-  /** If the rule's test would crash a server of this version, returns an explanation. Such a test
-   * must be skipped. */
+  /**
+   * If the rule's test would crash a server of this version, returns an explanation. Such a test
+   * must be skipped.
+   */
   static Optional<String> whatEndsTheServer(String rule, String version) {
     return ROWS.stream()
         .filter(row ->

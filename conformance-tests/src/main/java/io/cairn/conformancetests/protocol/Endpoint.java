@@ -96,8 +96,10 @@ final class Endpoint implements AutoCloseable {
         connector, connector.get().flowControlWindow(WINDOW_BYTES_MIN).build(), token);
   }
 
-  /** Returns an endpoint that shares this connection but gets its token from {@code other}. No
-   * token is sent if {@code other} returns null. */
+  /**
+   * Returns an endpoint that shares this connection but gets its token from {@code other}. No token
+   * is sent if {@code other} returns null.
+   */
   Endpoint withToken(Supplier<@Nullable String> other) {
     return new Endpoint(connector, connection, other);
   }

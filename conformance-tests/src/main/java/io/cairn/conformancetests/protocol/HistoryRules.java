@@ -26,14 +26,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Sends random sequences of requests, and compares each response with the result from {@link
- * NaiveStore}. */
+/**
+ * Sends random sequences of requests, and compares each response with the result from {@link
+ * NaiveStore}.
+ */
 @ProtocolRules
 @ExclusiveStore
 final class HistoryRules {
   private static final int KEYS = 12;
 
-  /** Generates random requests. They use only a few keys, so that the requests affect each other.
+  /**
+   * Generates random requests. They use only a few keys, so that the requests affect each other.
    */
   private record Draw(SplittableRandom random, Client client) {
     boolean chance(int percent) {
@@ -95,8 +98,10 @@ final class HistoryRules {
       return range;
     }
 
-    /** Generates a random transaction. Each branch may contain either puts or deletes, with equal
-     * probability, so that no key is written twice. */
+    /**
+     * Generates a random transaction. Each branch may contain either puts or deletes, with equal
+     * probability, so that no key is written twice.
+     */
     private TxnRequest.Builder txn(int depth, NaiveStore store) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
       for (int i = random.nextInt(3); i > 0; i--) {
@@ -180,8 +185,10 @@ final class HistoryRules {
     assertThat(received).isEqualTo(model.events());
   }
 
-  /** Sends a request, checks the response's revision against the model, and returns the rest of the
-   * response. */
+  /**
+   * Sends a request, checks the response's revision against the model, and returns the rest of the
+   * response.
+   */
   private static List<NaiveStore.Answer> send(Client client, RequestOp request, NaiveStore model) {
     List<NaiveStore.Answer> answers = new ArrayList<>();
     switch (request.getRequestCase()) {

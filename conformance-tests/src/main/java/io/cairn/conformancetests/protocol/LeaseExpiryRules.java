@@ -13,8 +13,10 @@ import io.cairn.conformancetests.report.TestsRule;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The rules for the expiry of leases that are not renewed. These tests take several seconds of
- * real time. */
+/**
+ * The rules for the expiry of leases that are not renewed. These tests take several seconds of real
+ * time.
+ */
 @ProtocolRules
 final class LeaseExpiryRules {
   private static LeaseKeepAliveRequest renewal(long id) {

@@ -17,8 +17,10 @@ import io.grpc.stub.MetadataUtils;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The rules for requests of unusual size or form. The tests assume that the server has the default
- * size limits. */
+/**
+ * The rules for requests of unusual size or form. The tests assume that the server has the default
+ * size limits.
+ */
 @ProtocolRules
 final class LimitRules {
   /** The size of the largest request that is accepted into the log, including its envelope. */
@@ -30,12 +32,16 @@ final class LimitRules {
   /** The bytes that the log's envelope adds to a large put request, not counting the request ID. */
   private static final int ENVELOPE_BYTES = 8;
 
-  /** The maximum encoded size of a request ID. On most members, the ID is a varint of nine or ten
-   * bytes. */
+  /**
+   * The maximum encoded size of a request ID. On most members, the ID is a varint of nine or ten
+   * bytes.
+   */
   private static final int ID_BYTES_MAX = 10;
 
-  /** The allowance for the user name and revision that a request's envelope holds when
-   * authentication is enabled. */
+  /**
+   * The allowance for the user name and revision that a request's envelope holds when
+   * authentication is enabled.
+   */
   private static final int IDENTITY_BYTES_MAX = 256;
 
   /**

@@ -19,8 +19,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A minimal model of a store, which keeps a sorted map of one test's keys for each revision.
- * The model is slow, but easy to verify.
+ * A minimal model of a store, which keeps a sorted map of one test's keys for each revision. The
+ * model is slow, but easy to verify.
  */
 final class NaiveStore {
   /** One response, without its header. */

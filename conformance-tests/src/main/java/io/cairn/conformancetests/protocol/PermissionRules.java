@@ -19,8 +19,7 @@ import org.junit.jupiter.api.TestReporter;
 
 /**
  * The rules for logins and permissions while authentication is enabled. The client of each test has
- * the role
- * root.
+ * the role root.
  */
 @ProtocolRules
 @ExclusiveStore

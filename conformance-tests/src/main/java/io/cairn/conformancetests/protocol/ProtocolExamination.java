@@ -94,8 +94,10 @@ public final class ProtocolExamination {
     return this;
   }
 
-  /** Sets the credentials to use if authentication is enabled. The user must have the role {@code
-   * root}. */
+  /**
+   * Sets the credentials to use if authentication is enabled. The user must have the role {@code
+   * root}.
+   */
   public ProtocolExamination login(String user, String password) {
     login = new Login(user, password);
     return this;

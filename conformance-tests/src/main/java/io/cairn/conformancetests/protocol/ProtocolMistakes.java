@@ -79,8 +79,10 @@ final class ProtocolMistakes {
 
   private ProtocolMistakes() {}
 
-  /** Returns the likely cause of violating a rule such as {@code PUT-3}, or an empty string if no
-   * cause is known. */
+  /**
+   * Returns the likely cause of violating a rule such as {@code PUT-3}, or an empty string if no
+   * cause is known.
+   */
   static String of(String rule) {
     return BY_SUBJECT.getOrDefault(rule.replaceAll("-\\d+$", ""), "");
   }

@@ -28,8 +28,10 @@ final class RangeOrderRules {
 
   private static final String INVALID_SORT = "etcdserver: invalid sort option";
 
-  /** The comparator for each sort target. Each one sorts the keys that {@link #scatter} writes into
-   * a different order, without ties. */
+  /**
+   * The comparator for each sort target. Each one sorts the keys that {@link #scatter} writes into
+   * a different order, without ties.
+   */
   private static final Map<SortTarget, Comparator<KeyValue>> ORDERS =
       Map.of(
           SortTarget.KEY, Comparator.comparing(KeyValue::getKey, UNSIGNED),

@@ -29,8 +29,10 @@ public final class RawMessages {
 
   private RawMessages() {}
 
-  /** Returns a descriptor for the unary gRPC method at {@code path}, such as {@code
-   * etcdserverpb.KV/Put}. */
+  /**
+   * Returns a descriptor for the unary gRPC method at {@code path}, such as {@code
+   * etcdserverpb.KV/Put}.
+   */
   public static MethodDescriptor<byte[], byte[]> unary(String path) {
     return method(path, MethodDescriptor.MethodType.UNARY);
   }

@@ -8,8 +8,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** States the rule that the annotated test checks. This annotation is for rules that have only one
- * test. */
+/**
+ * States the rule that the annotated test checks. This annotation is for rules that have only one
+ * test.
+ */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)

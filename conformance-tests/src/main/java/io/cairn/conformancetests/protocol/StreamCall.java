@@ -92,8 +92,10 @@ public final class StreamCall<Q, R> implements AutoCloseable {
     };
   }
 
-  /** Waits for the stream to end, and returns its status. The test fails on a timeout, or if a
-   * message arrives instead. */
+  /**
+   * Waits for the stream to end, and returns its status. The test fails on a timeout, or if a
+   * message arrives instead.
+   */
   public Status end() {
     Step<R> step = step(patience);
     return switch (step) {

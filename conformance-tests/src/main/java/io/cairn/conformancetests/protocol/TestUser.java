@@ -16,8 +16,10 @@ import io.grpc.StatusRuntimeException;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** A temporary user who has a single role, which is named after the user. The user and the role are
- * removed after the test. */
+/**
+ * A temporary user who has a single role, which is named after the user. The user and the role are
+ * removed after the test.
+ */
 final class TestUser {
   private final Client root;
   private final String name = "cairn-conformance-" + UUID.randomUUID();
@@ -52,8 +54,10 @@ final class TestUser {
     return name;
   }
 
-  /** Grants this user a permission on the range from {@code from} up to {@code to}, within the
-   * test's key prefix. */
+  /**
+   * Grants this user a permission on the range from {@code from} up to {@code to}, within the
+   * test's key prefix.
+   */
   TestUser grant(Permission.Type type, String from, String to) {
     Permission.Builder permission =
         Permission.newBuilder().setPermType(type).setKey(root.key(from)).setRangeEnd(root.key(to));
@@ -94,8 +98,10 @@ final class TestUser {
         || "etcdserver: revision of auth store is old".equals(status.getDescription());
   }
 
-  /** Makes a change as the administrator. If an earlier change has invalidated the token, this
-   * method logs in again, as etcd's clients do. */
+  /**
+   * Makes a change as the administrator. If an earlier change has invalidated the token, this
+   * method logs in again, as etcd's clients do.
+   */
   private void administer(Consumer<AuthGrpc.AuthBlockingStub> change) {
     try {
       change.accept(root.endpoint().auth());

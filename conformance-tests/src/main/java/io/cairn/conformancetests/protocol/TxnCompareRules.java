@@ -26,8 +26,10 @@ final class TxnCompareRules {
       List.of(
           CompareResult.EQUAL, CompareResult.GREATER, CompareResult.LESS, CompareResult.NOT_EQUAL);
 
-  /** Whether the operator {@code result} is true for two values whose comparison returned {@code
-   * sign}. */
+  /**
+   * Whether the operator {@code result} is true for two values whose comparison returned {@code
+   * sign}.
+   */
   private static boolean holds(int sign, CompareResult result) {
     return switch (result) {
       case EQUAL -> sign == 0;

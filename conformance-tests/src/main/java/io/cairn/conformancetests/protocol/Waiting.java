@@ -30,8 +30,10 @@ final class Waiting {
     return name.concat(Requests.bytes("/" + Long.toHexString(lease)));
   }
 
-  /** Starts a lock or election call. Returns after checking that the call's key is in the queue and
-   * that the call is blocked. */
+  /**
+   * Starts a lock or election call. Returns after checking that the call's key is in the queue and
+   * that the call is blocked.
+   */
   static <R> Future<R> enqueue(Client client, ByteString key, Supplier<Future<R>> call) {
     Watchers watchers = client.watchers();
     var _ = watchers.begin(Requests.watch(key));

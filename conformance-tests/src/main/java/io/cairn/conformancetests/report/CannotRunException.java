@@ -15,8 +15,10 @@ public final class CannotRunException extends Exception {
     this(message, null);
   }
 
-  /** Creates the exception with its underlying cause. The message should say what is wrong and what
-   * to do. */
+  /**
+   * Creates the exception with its underlying cause. The message should say what is wrong and what
+   * to do.
+   */
   public CannotRunException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }

@@ -12,8 +12,10 @@ import java.util.ServiceLoader;
 public final class ChildJvm {
   private ChildJvm() {}
 
-  /** Builds the command line that runs {@code main} with the same class path and native access
-   * setting as this JVM. */
+  /**
+   * Builds the command line that runs {@code main} with the same class path and native access
+   * setting as this JVM.
+   */
   public static List<String> command(Class<?> main) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

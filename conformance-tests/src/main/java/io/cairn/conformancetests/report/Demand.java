@@ -7,8 +7,7 @@ public enum Demand {
   MUST,
   /**
    * An implementation may break the rule only for a good reason. The report names the broken rule,
-   * but the
-   * verdict does not depend on it.
+   * but the verdict does not depend on it.
    */
   SHOULD,
   /** The feature is optional; if it is offered, the rule applies. */

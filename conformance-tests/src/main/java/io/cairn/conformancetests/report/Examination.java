@@ -35,8 +35,7 @@ public final class Examination {
 
   /**
    * Creates an examination. {@code subject} describes the tested implementation in the report, for
-   * example {@code
-   * backend 'toy' in toy.jar}.
+   * example {@code backend 'toy' in toy.jar}.
    */
   public Examination(Catalogue catalogue, String subject) {
     this.catalogue = catalogue;
@@ -74,8 +73,7 @@ public final class Examination {
 
   /**
    * Declares that the tested implementation is known to deviate from a rule. A failure of that rule
-   * then does not
-   * affect the verdict.
+   * then does not affect the verdict.
    *
    * @throws IllegalArgumentException if the catalogue does not have the rule
    */

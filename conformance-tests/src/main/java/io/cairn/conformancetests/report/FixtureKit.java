@@ -7,8 +7,7 @@ import java.util.function.Consumer;
 
 /**
  * A kit that uses a fixture to create the implementation under test. The options {@code --jar} and
- * {@code --fixture}
- * specify the fixture.
+ * {@code --fixture} specify the fixture.
  *
  * @param <T> the interface of the fixture
  */

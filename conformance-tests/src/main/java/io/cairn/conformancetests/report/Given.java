@@ -34,8 +34,10 @@ public final class Given implements ParameterResolver {
     return value(parameter, context);
   }
 
-  /** Returns the value of this type that was passed to {@link Examination#given}. Other JUnit
-   * extensions call this method. */
+  /**
+   * Returns the value of this type that was passed to {@link Examination#given}. Other JUnit
+   * extensions call this method.
+   */
   public static <T> Optional<T> find(ExtensionContext context, Class<T> type) {
     return Optional.ofNullable(
         context

@@ -7,8 +7,7 @@ import java.util.Optional;
 
 /**
  * How thoroughly a kit tests an implementation. The level changes only sizes and numbers of
- * repetitions: every
- * test runs at every level.
+ * repetitions: every test runs at every level.
  */
 public enum Level {
   /** A quick run for every build, which takes at most half a minute. */

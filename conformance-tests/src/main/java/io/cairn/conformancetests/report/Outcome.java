@@ -7,12 +7,13 @@ public enum Outcome {
   PASSED("passed"),
   /**
    * The implementation declares that it lacks the capability, and it behaves as the contract
-   * requires in
-   * that case.
+   * requires in that case.
    */
   DECLINED("refused by declaration"),
-  /** Tests of the rule failed, but {@link Examination#explain} had declared this as a known
-   * deviation. */
+  /**
+   * Tests of the rule failed, but {@link Examination#explain} had declared this as a known
+   * deviation.
+   */
   EXPLAINED("differs as explained"),
   /** A test of the rule failed. */
   FAILED("failed"),

@@ -8,14 +8,13 @@ import org.junit.jupiter.api.TestReporter;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A remark that a test attaches to its result. The report shows the remark as a note on the
- * test's rules.
+ * A remark that a test attaches to its result. The report shows the remark as a note on the test's
+ * rules.
  */
 public enum Remark {
   /**
    * The implementation lacks a capability, so the test checked the behavior that the contract
-   * requires in
-   * that case.
+   * requires in that case.
    */
   DECLINED("declined"),
   /**
@@ -25,8 +24,7 @@ public enum Remark {
   NOT_APPLICABLE("not applicable"),
   /**
    * The test could not examine the implementation. The test does not count as passed, and the
-   * verdict
-   * mentions this remark.
+   * verdict mentions this remark.
    */
   NOT_TRIED("not tried"),
   /**

@@ -46,8 +46,7 @@ public record Report(
 
   /**
    * Whether the implementation meets the contract as far as it was tested: at least one rule was
-   * tested,
-   * no MUST rule failed, and no other failure occurred.
+   * tested, no MUST rule failed, and no other failure occurred.
    */
   public boolean conformant() {
     boolean tested = results.stream().anyMatch(result -> result.tests() > 0);
@@ -157,8 +156,10 @@ public record Report(
     return ReportPage.of(this);
   }
 
-  /** Formats the report for a terminal. Each rule has one line, followed by its failures. The
-   * verdict comes last. */
+  /**
+   * Formats the report for a terminal. Each rule has one line, followed by its failures. The
+   * verdict comes last.
+   */
   public String toText() {
     return ReportText.of(this);
   }

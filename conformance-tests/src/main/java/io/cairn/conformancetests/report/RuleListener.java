@@ -160,8 +160,10 @@ final class RuleListener implements TestExecutionListener {
     tallies(test).forEach(tally -> tally.notes.add(note));
   }
 
-  /** Returns the tally for each rule that the test covers. Rules that are not in the catalogue are
-   * omitted. */
+  /**
+   * Returns the tally for each rule that the test covers. Rules that are not in the catalogue are
+   * omitted.
+   */
   private List<Tally> tallies(TestIdentifier test) {
     List<Tally> found = new ArrayList<>();
     for (String id : rules(test)) {

@@ -78,8 +78,7 @@ public record SubjectJars(List<Path> paths) {
 
   /**
    * Computes the SHA-256 checksum of each path, for inclusion in a report. The checksum of a
-   * directory
-   * covers the relative names and the contents of its files.
+   * directory covers the relative names and the contents of its files.
    */
   public Map<String, String> checksums() throws CannotRunException {
     Map<String, String> checksums = new LinkedHashMap<>();
@@ -147,7 +146,8 @@ public record SubjectJars(List<Path> paths) {
     }
   }
 
-  /** Loads SPI classes from the kit's class loader, and all other classes from the jars or the JDK.
+  /**
+   * Loads SPI classes from the kit's class loader, and all other classes from the jars or the JDK.
    */
   private static final class PluginClasses extends URLClassLoader {
     PluginClasses(URL[] jars) {

@@ -28,8 +28,10 @@ public final class Main {
 
   private Main() {}
 
-  /** Runs a kit. The exit code is 0 if the implementation conforms, 1 if it does not, and 2 if the
-   * tests could not be run. */
+  /**
+   * Runs a kit. The exit code is 0 if the implementation conforms, 1 if it does not, and 2 if the
+   * tests could not be run.
+   */
   public static void main(String[] arguments) {
     System.exit(new Runner(COMMANDS, System.out, System.err).run(List.of(arguments)));
   }

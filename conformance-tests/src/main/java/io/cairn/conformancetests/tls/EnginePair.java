@@ -11,8 +11,9 @@ import javax.net.ssl.SSLException;
 
 /** A client and a server {@link SSLEngine} that communicate in memory. Not thread-safe. */
 public final class EnginePair {
-  /** The iteration limit that ends a stuck handshake. It is higher than any working handshake
-   * needs. */
+  /**
+   * The iteration limit that ends a stuck handshake. It is higher than any working handshake needs.
+   */
   private static final int ROUNDS_MAX = 1000;
 
   private final Side client;

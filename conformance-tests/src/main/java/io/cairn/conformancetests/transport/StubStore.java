@@ -40,8 +40,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A stub store that records the requests it receives and returns scripted responses. Any thread
- * may use it. */
+/**
+ * A stub store that records the requests it receives and returns scripted responses. Any thread may
+ * use it.
+ */
 final class StubStore implements StoreService {
   static final ResponseHeader HEADER = new ResponseHeader(7, 8, 9, 2);
 

@@ -81,8 +81,10 @@ public abstract class TransportConformance extends TransportSuite {
     return client;
   }
 
-  /** Starts a transport that serves the stub store on one port, and returns a client connected to
-   * that port. */
+  /**
+   * Starts a transport that serves the stub store on one port, and returns a client connected to
+   * that port.
+   */
   private StoreClient served() throws IOException {
     return clientOf(start(transport(), TransportOptions.DEFAULT));
   }

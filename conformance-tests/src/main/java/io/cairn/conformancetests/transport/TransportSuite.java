@@ -23,8 +23,10 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The base class for the transport suites. It contains their helper methods and the tests that
- * need no client. */
+/**
+ * The base class for the transport suites. It contains their helper methods and the tests that need
+ * no client.
+ */
 abstract class TransportSuite {
   @RegisterExtension
   static final RuleExplainer EXPLAINER = new RuleExplainer(TransportRules.CATALOGUE);

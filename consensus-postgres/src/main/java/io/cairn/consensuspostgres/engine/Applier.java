@@ -43,8 +43,7 @@ final class Applier {
 
   /**
    * Creates the applier. It calls {@code wake} when the queue can accept entries again, or when the
-   * term or the membership
-   * has changed.
+   * term or the membership has changed.
    */
   Applier(StateMachine machine, Lane lane, Runnable wake) {
     this.machine = machine;
@@ -61,8 +60,10 @@ final class Applier {
     return queuedBytes.get() < queuedBytesMax;
   }
 
-  /** Queues entries to be applied. For entries that change the membership, {@code changes} maps the
-   * log index to the change. */
+  /**
+   * Queues entries to be applied. For entries that change the membership, {@code changes} maps the
+   * log index to the change.
+   */
   void submit(List<CommittedEntry> entries, Map<Long, ConfigurationChange> changes) {
     long sum = 0;
     for (CommittedEntry entry : entries) {

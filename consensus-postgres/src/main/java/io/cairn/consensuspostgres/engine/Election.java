@@ -69,8 +69,10 @@ final class Election {
     return new Leadership(head.term(), leads ? self : 0, leads);
   }
 
-  /** Gives up leadership after this member has lost contact with the journal. Returns a status with
-   * no known leader. */
+  /**
+   * Gives up leadership after this member has lost contact with the journal. Returns a status with
+   * no known leader.
+   */
   Leadership resign(long term) {
     spentTerm = spentTerm < 0 ? spentTerm : term;
     return new Leadership(term, 0, false);

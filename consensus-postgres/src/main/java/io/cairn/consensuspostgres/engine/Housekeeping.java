@@ -18,8 +18,7 @@ import java.util.function.Consumer;
  *
  * <p>The leader repeats three steps. It closes the current segment when the segment is large
  * enough, stores a snapshot that covers the segment, and drops the segment. The journal's head
- * shows which
- * step is next, so a new leader can continue the sequence.
+ * shows which step is next, so a new leader can continue the sequence.
  */
 @OnLane("journal")
 final class Housekeeping {
@@ -33,8 +32,10 @@ final class Housekeeping {
   private final Lane lane;
   private final long segmentBytesMin;
 
-  /** The pause between housekeeping steps. The pause also gives the state machine time to flush the
-   * entries from the closed segment. */
+  /**
+   * The pause between housekeeping steps. The pause also gives the state machine time to flush the
+   * entries from the closed segment.
+   */
   private final long pauseNanos;
 
   private boolean busy;

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class Inbox {
-  /** A fraction 1/RESERVE of each limit is reserved for clients that have few proposals in flight.
+  /**
+   * A fraction 1/RESERVE of each limit is reserved for clients that have few proposals in flight.
    */
   private static final int RESERVE = 8;
 
@@ -34,8 +35,10 @@ final class Inbox {
   private long bytes;
   private boolean closed;
 
-  /** Creates the inbox. Whenever it becomes non-empty, it calls {@code wake} without holding its
-   * lock. */
+  /**
+   * Creates the inbox. Whenever it becomes non-empty, it calls {@code wake} without holding its
+   * lock.
+   */
   Inbox(ConsensusOptions options, Runnable wake) {
     this.countMax = options.waitingProposalsMax();
     this.bytesMax = options.waitingBytesMax();

@@ -34,7 +34,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A consensus engine whose log is a journal that all members share. It implements rules C1 to C16.
+/**
+ * A consensus engine whose log is a journal that all members share. It implements rules C1 to C16.
  */
 @ThreadSafe
 public final class JournalConsensus implements Consensus, MetricSource, HealthCheck {

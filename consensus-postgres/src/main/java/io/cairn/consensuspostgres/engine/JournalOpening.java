@@ -27,8 +27,10 @@ public final class JournalOpening {
   private final long epochIfNew;
   private final CompletableFuture<Long> cluster = new CompletableFuture<>();
 
-  /** Prepares to open the journal. Generates a random cluster ID and epoch, which are used if the
-   * journal does not exist yet. */
+  /**
+   * Prepares to open the journal. Generates a random cluster ID and epoch, which are used if the
+   * journal does not exist yet.
+   */
   public JournalOpening(Journal journal, Scheduler scheduler, EventLog log, Rng rng) {
     this.journal = journal;
     this.scheduler = scheduler;

@@ -54,8 +54,10 @@ final class Lineage {
     return seen;
   }
 
-  /** Records the journal's head from an accepted response. Call this method before using anything
-   * else in that response. */
+  /**
+   * Records the journal's head from an accepted response. Call this method before using anything
+   * else in that response.
+   */
   void follow(Head head) {
     if (head.epoch() != epoch) {
       record(new EpochFile(head.epoch(), 0));

@@ -13,8 +13,10 @@ import java.util.Set;
 final class Outage {
   private static final int PAUSE_TICKS_MAX = 5;
 
-  /** The maximum number of distinct causes to log. One outage can have several causes, because each
-   * database host may fail with a different message. */
+  /**
+   * The maximum number of distinct causes to log. One outage can have several causes, because each
+   * database host may fail with a different message.
+   */
   private static final int CAUSES_MAX = 16;
 
   private final EventLog log;

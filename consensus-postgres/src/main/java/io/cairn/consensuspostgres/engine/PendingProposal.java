@@ -5,7 +5,8 @@ import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.environment.OnLane;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks a local proposal from its admission until it is passed to the state machine or dropped.
+/**
+ * Tracks a local proposal from its admission until it is passed to the state machine or dropped.
  */
 @OnLane("journal")
 final class PendingProposal {

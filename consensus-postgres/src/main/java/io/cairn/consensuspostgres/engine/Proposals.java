@@ -62,8 +62,10 @@ final class Proposals {
     return !inDoubt.isEmpty();
   }
 
-  /** Builds the next batch from the waiting proposals. {@code sequence} identifies the exchange
-   * that will carry the batch. */
+  /**
+   * Builds the next batch from the waiting proposals. {@code sequence} identifies the exchange that
+   * will carry the batch.
+   */
   Request.Append send(long sequence) {
     InvariantViolation.check(!isInDoubt(), "at most one batch has an unknown outcome");
     inDoubt = new ArrayList<>();
@@ -78,8 +80,10 @@ final class Proposals {
     return new Request.Append(entries.size(), BatchFormat.encode(entries), false, 0, 0);
   }
 
-  /** Determines whether the last batch sent was appended, using the receipt from an accepted
-   * response. */
+  /**
+   * Determines whether the last batch sent was appended, using the receipt from an accepted
+   * response.
+   */
   void settle(Response.Receipt receipt) {
     if (isInDoubt() && receipt.sequence() == doubtfulSequence) {
       appended.add(new Appended(receipt.first(), receipt.term(), inDoubt));
@@ -103,8 +107,7 @@ final class Proposals {
 
   /**
    * Marks the proposals in a batch as resolved, and returns their {@code Proposal} objects. The
-   * list has null for
-   * each proposal that timed out.
+   * list has null for each proposal that timed out.
    */
   List<@Nullable Proposal> resolve(Appended batch) {
     List<@Nullable Proposal> objects = new ArrayList<>(batch.proposals().size());
@@ -143,7 +146,8 @@ final class Proposals {
     }
   }
 
-  /** Drops the expired proposals in a batch, and returns whether all of its proposals have expired.
+  /**
+   * Drops the expired proposals in a batch, and returns whether all of its proposals have expired.
    */
   private boolean expire(List<PendingProposal> batch, long nowNanos) {
     for (PendingProposal pending : batch) {

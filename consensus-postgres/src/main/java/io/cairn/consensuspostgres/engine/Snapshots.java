@@ -58,8 +58,10 @@ final class Snapshots {
     this.bytesPerSecondMax = bytesPerSecondMax;
   }
 
-  /** Uploads a snapshot of the member's state to the journal. {@code epoch} is the journal epoch on
-   * which that state is based. */
+  /**
+   * Uploads a snapshot of the member's state to the journal. {@code epoch} is the journal epoch on
+   * which that state is based.
+   */
   @OnLane("any")
   CompletionStage<StoredSnapshot> store(long id, long epoch) {
     Upload upload = new Upload(id, epoch);
@@ -67,8 +69,10 @@ final class Snapshots {
     return upload.done;
   }
 
-  /** Replaces the member's state with a snapshot from the journal. The returned stage completes on
-   * the apply lane. */
+  /**
+   * Replaces the member's state with a snapshot from the journal. The returned stage completes on
+   * the apply lane.
+   */
   @OnLane("any")
   CompletionStage<AppliedPoint> load(StoredSnapshot snapshot) {
     CompletableFuture<AppliedPoint> done = new CompletableFuture<>();

@@ -18,8 +18,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 @ThreadSafe
 final class ServerCheck {
-  /** The query identifies standbys by name, because an unprivileged role can see the names of
-   * replication clients but not their state. */
+  /**
+   * The query identifies standbys by name, because an unprivileged role can see the names of
+   * replication clients but not their state.
+   */
   private static final String QUERY =
       """
       SELECT pg_is_in_recovery(), current_setting('transaction_isolation'), current_setting('fsync'),

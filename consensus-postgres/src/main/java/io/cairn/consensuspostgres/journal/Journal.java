@@ -30,12 +30,16 @@ public interface Journal extends AutoCloseable {
    */
   CompletionStage<Response> exchange(Request request);
 
-  /** Closes the current log segment after the last entry. Does nothing if a closed segment already
-   * exists. */
+  /**
+   * Closes the current log segment after the last entry. Does nothing if a closed segment already
+   * exists.
+   */
   CompletionStage<Void> rotate();
 
-  /** Drops the closed segment and the superseded snapshots, provided that the current snapshot
-   * covers that segment (J6). */
+  /**
+   * Drops the closed segment and the superseded snapshots, provided that the current snapshot
+   * covers that segment (J6).
+   */
   CompletionStage<Void> trim();
 
   /** Begins to store a snapshot under a new random id, and aborts any other upload. */
@@ -46,8 +50,8 @@ public interface Journal extends AutoCloseable {
 
   /**
    * Completes an upload, which becomes the journal's current snapshot. This fails if the upload was
-   * aborted, a
-   * chunk is missing, a later snapshot exists, or {@code epoch} is not the current epoch.
+   * aborted, a chunk is missing, a later snapshot exists, or {@code epoch} is not the current
+   * epoch.
    */
   CompletionStage<Void> completeSnapshot(StoredSnapshot snapshot, long epoch);
 

@@ -17,8 +17,10 @@ public final class JournalException extends RuntimeException {
     super(message, cause);
   }
 
-  /** Returns the error message from a failed {@code CompletionStage}, unwrapping the exception if
-   * necessary. */
+  /**
+   * Returns the error message from a failed {@code CompletionStage}, unwrapping the exception if
+   * necessary.
+   */
   public static String describe(Throwable failure) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null

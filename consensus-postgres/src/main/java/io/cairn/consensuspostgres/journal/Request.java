@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param seen the highest index that the member knows to be committed
  * @param held the index after which the member wants batches
  * @param bytesMax a soft limit on the response size. The batch that reaches the limit is the last
- * one returned; 0 requests no batches
+ *     one returned; 0 requests no batches
  */
 public record Request(
     Sender sender,

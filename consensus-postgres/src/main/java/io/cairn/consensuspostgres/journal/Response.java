@@ -19,8 +19,10 @@ public record Response(
   public enum Verdict {
     /** The request took effect. Its batch was appended only if the batch's condition held. */
     ACCEPTED,
-    /** The request was refused, because the journal has already seen a later exchange from this
-     * member, or another process running as this member (J4). */
+    /**
+     * The request was refused, because the journal has already seen a later exchange from this
+     * member, or another process running as this member (J4).
+     */
     FENCED,
     /** The journal lacks entries that the member has seen (J5). */
     LOST,
@@ -28,8 +30,10 @@ public record Response(
     OTHER_CLUSTER
   }
 
-  /** Confirms that the batch sent in exchange {@code sequence} was appended in {@code term},
-   * starting at index {@code first}. */
+  /**
+   * Confirms that the batch sent in exchange {@code sequence} was appended in {@code term},
+   * starting at index {@code first}.
+   */
   public record Receipt(long sequence, long first, long term) {
     /** The receipt for a process that has not appended any batch. */
     public static final Receipt NONE = new Receipt(0, 0, 0);

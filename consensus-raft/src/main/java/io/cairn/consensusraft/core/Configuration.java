@@ -102,8 +102,10 @@ public final class Configuration {
     return (isVoter(one) ? 1 : 0) + (isVoter(other) ? 1 : 0) >= quorum();
   }
 
-  /** Returns the ID of the voter at a zero-based position, which must be less than {@link
-   * #voterCount}. */
+  /**
+   * Returns the ID of the voter at a zero-based position, which must be less than {@link
+   * #voterCount}.
+   */
   public long voter(int position) {
     return voters[position];
   }

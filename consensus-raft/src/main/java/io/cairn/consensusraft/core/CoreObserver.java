@@ -14,8 +14,10 @@ public interface CoreObserver {
   /** Called on the raft lane after a step of the core, before any effect is carried out. */
   void stepped(RaftCore core, Effects effects);
 
-  /** Called on the log lane once the log write identified by {@code token}, and all earlier writes,
-   * have been synced. */
+  /**
+   * Called on the log lane once the log write identified by {@code token}, and all earlier writes,
+   * have been synced.
+   */
   void synced(long token);
 
   /** Called on the raft lane when a message is sent. */

@@ -9,10 +9,10 @@ import java.util.Deque;
  * committed.
  *
  * <p>A persist is a request to write and sync the log. Each persist has a sequence number, called
- * its token, and persists complete in order. When the log is truncated while
- * persists are in flight, the entries that those persists write after the truncation point are
- * invalid. When those persists complete, the replacement entries are not yet durable, because they
- * belong to a later token.
+ * its token, and persists complete in order. When the log is truncated while persists are in
+ * flight, the entries that those persists write after the truncation point are invalid. When those
+ * persists complete, the replacement entries are not yet durable, because they belong to a later
+ * token.
  */
 final class Durability {
 

@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The work that the caller must do after a step of the Raft core. The work must be done in the
- * order of the record's
- * components. The receiver owns the lists.
+ * order of the record's components. The receiver owns the lists.
  *
  * @param persist entries and hard state to make durable, or null for none
  * @param send messages to other members
@@ -49,11 +48,12 @@ public record Effects(
    * A message to send.
    *
    * @param after the token of the log write that must be durable before the message is sent; 0 for
-   * none
+   *     none
    */
   public record Outgoing(Message message, long after) {}
 
-  /** Reports that a linearizable read may proceed once the entry at {@code index} has been applied.
+  /**
+   * Reports that a linearizable read may proceed once the entry at {@code index} has been applied.
    */
   public record ReadReady(Object origin, long index) {}
 

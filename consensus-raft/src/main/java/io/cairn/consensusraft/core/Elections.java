@@ -131,8 +131,10 @@ final class Elections {
     }
   }
 
-  /** Whether this member may campaign. It must be a voter other than the leader, and must have
-   * applied all committed membership changes. */
+  /**
+   * Whether this member may campaign. It must be a voter other than the leader, and must have
+   * applied all committed membership changes.
+   */
   private boolean mayCampaign() {
     return state.configuration.isVoter(state.self)
         && !(state.role instanceof Leader)

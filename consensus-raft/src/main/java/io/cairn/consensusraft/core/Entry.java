@@ -49,14 +49,17 @@ public record Entry(
     return payload.length() + OVERHEAD_BYTES;
   }
 
-  /** Returns a copy of this entry with a placeholder instead of the payload, which remains on disk.
+  /**
+   * Returns a copy of this entry with a placeholder instead of the payload, which remains on disk.
    */
   public Entry asStored() {
     return new Entry(index, term, kind, format, flags, STORED, origin);
   }
 
-  /** Whether the payload is only on disk. In that case only the entry's term, kind and origin are
-   * valid. */
+  /**
+   * Whether the payload is only on disk. In that case only the entry's term, kind and origin are
+   * valid.
+   */
   @SuppressWarnings("ReferenceEquality") // See STORED.
   public boolean isStored() {
     return payload == STORED;
@@ -67,8 +70,10 @@ public record Entry(
     return new Entry(other, term, kind, format, flags, payload, origin);
   }
 
-  /** Returns this entry without its reference to the local proposal, as other members see it. A
-   * {@link Forwarded} origin is kept. */
+  /**
+   * Returns this entry without its reference to the local proposal, as other members see it. A
+   * {@link Forwarded} origin is kept.
+   */
   public Entry withoutOrigin() {
     return origin == null || origin instanceof Forwarded
         ? this

@@ -14,8 +14,10 @@ public enum EntryKind {
   COMMAND(1),
   /** A change of membership, whose payload only the state machine understands. */
   CONFIGURATION(2),
-  /** Binds a member to an incarnation of its data directory. The consensus layer handles this entry
-   * itself. */
+  /**
+   * Binds a member to an incarnation of its data directory. The consensus layer handles this entry
+   * itself.
+   */
   BINDING(3);
 
   private final int code;

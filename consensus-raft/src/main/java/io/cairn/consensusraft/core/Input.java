@@ -70,8 +70,10 @@ public sealed interface Input {
    */
   record ConfigurationApplied(long index, Configuration configuration) implements Input {}
 
-  /** Reports that member {@code to} has installed a snapshot at {@code index}. The index is 0 if
-   * the transfer failed. */
+  /**
+   * Reports that member {@code to} has installed a snapshot at {@code index}. The index is 0 if the
+   * transfer failed.
+   */
   record SnapshotDone(long to, long index) implements Input {}
 
   /** The connection to {@code peer} was lost, or messages to that peer were lost. */

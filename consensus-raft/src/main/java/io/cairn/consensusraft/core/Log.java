@@ -117,8 +117,10 @@ final class Log {
     return find(index).kind();
   }
 
-  /** Returns the entry at {@code index}, which must be in memory. The result has no payload if the
-   * payload was evicted. */
+  /**
+   * Returns the entry at {@code index}, which must be in memory. The result has no payload if the
+   * payload was evicted.
+   */
   Entry entry(long index) {
     Entry entry = find(index);
     return entry.isStored() ? entry.at(index) : entry;
@@ -274,8 +276,8 @@ final class Log {
 
   /**
    * Returns the entries from {@code from} on, stopping before the first entry whose payload was
-   * evicted. The result is
-   * limited to {@code bytesMax}, but includes at least one entry if any is available.
+   * evicted. The result is limited to {@code bytesMax}, but includes at least one entry if any is
+   * available.
    */
   List<Entry> slice(long from, long bytesMax) {
     int size = 0;

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("raft")
 public final class RaftCore {
-  /** The total size of the recent entries that are kept in memory even after every follower has
-   * received them. */
+  /**
+   * The total size of the recent entries that are kept in memory even after every follower has
+   * received them.
+   */
   private static final int SPARE_BYTES = 512 << 10;
 
   private final CoreState state;
@@ -50,8 +52,10 @@ public final class RaftCore {
     return new RaftCore(new CoreState(recovered, log, settings, rng));
   }
 
-  /** Returns an independent copy of this core. The copy draws its election timeouts from {@code
-   * rng}. */
+  /**
+   * Returns an independent copy of this core. The copy draws its election timeouts from {@code
+   * rng}.
+   */
   public RaftCore copy(Rng rng) {
     return new RaftCore(state.copy(rng));
   }
@@ -488,8 +492,10 @@ public final class RaftCore {
     return Math.min(state.handedOut, state.durability.durable());
   }
 
-  /** Whether committed entries are being held back until the state machine has applied earlier
-   * entries. */
+  /**
+   * Whether committed entries are being held back until the state machine has applied earlier
+   * entries.
+   */
   public boolean awaitsApplied() {
     return isNextReady();
   }
@@ -510,7 +516,8 @@ public final class RaftCore {
     return best == null ? 0 : best.id;
   }
 
-  /** Returns the entries in memory, for tests and diagnostics. Some entries may lack their payload.
+  /**
+   * Returns the entries in memory, for tests and diagnostics. Some entries may lack their payload.
    */
   public List<Entry> window() {
     return state.log.all();

@@ -15,7 +15,7 @@ import java.util.List;
  * @param lastIndex the last index of the member's log when this run of the process began; -1 if
  *     unknown
  * @param runs the random numbers that identify this run and earlier runs, newest first; 0 if the
- * Cairn version that ran did not record a number
+ *     Cairn version that ran did not record a number
  */
 public record DirectoryEvidence(long lastIndex, List<Long> runs) {
   /**
@@ -60,8 +60,10 @@ public record DirectoryEvidence(long lastIndex, List<Long> runs) {
     return run(0);
   }
 
-  /** Returns the random number that identified the process {@code startsAgo} restarts ago, or 0 if
-   * it is unknown. */
+  /**
+   * Returns the random number that identified the process {@code startsAgo} restarts ago, or 0 if
+   * it is unknown.
+   */
   public long run(long startsAgo) {
     return startsAgo < runs.size() ? runs.get((int) startsAgo) : 0;
   }

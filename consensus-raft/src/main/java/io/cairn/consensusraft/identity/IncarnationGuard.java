@@ -92,8 +92,10 @@ public final class IncarnationGuard {
     records.know(core.configuration());
   }
 
-  /** Updates the peer records on each tick. On the leader, this method also adds proposals to
-   * {@code inputs} that bind unbound members to their data directories. */
+  /**
+   * Updates the peer records on each tick. On the leader, this method also adds proposals to {@code
+   * inputs} that bind unbound members to their data directories.
+   */
   public void tick(List<Input> inputs) {
     ticks++;
     Configuration members = core.configuration();
@@ -202,8 +204,7 @@ public final class IncarnationGuard {
 
   /**
    * Whether this member's data directory has been refused. If so, the caller must stop passing
-   * messages to the
-   * core.
+   * messages to the core.
    */
   public boolean isRefused() {
     return isRefused;

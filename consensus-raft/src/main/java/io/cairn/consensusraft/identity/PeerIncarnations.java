@@ -75,12 +75,16 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   // and all fields below.
   private final TreeMap<Long, Seen> seen;
 
-  /** Maps each of this member's last {@code RUNS_MAX} restart counts to the random number that
-   * identifies that run of the process. */
+  /**
+   * Maps each of this member's last {@code RUNS_MAX} restart counts to the random number that
+   * identifies that run of the process.
+   */
   private final TreeMap<Long, Long> runs;
 
-  /** The peer processes that were found to have lost data, keyed by member ID. Only members in
-   * {@link #seen} are included. */
+  /**
+   * The peer processes that were found to have lost data, keyed by member ID. Only members in
+   * {@link #seen} are included.
+   */
   private final TreeMap<Long, Sender> runsWithLoss = new TreeMap<>();
 
   /** For each member, the restart count in its last accepted message. */
@@ -146,8 +150,10 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return committed;
   }
 
-  /** Sets the applied configuration, which lists the members and the incarnation to which each is
-   * bound. */
+  /**
+   * Sets the applied configuration, which lists the members and the incarnation to which each is
+   * bound.
+   */
   public void know(Configuration configuration) {
     members = configuration;
   }
@@ -214,8 +220,10 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     return null;
   }
 
-  /** Called when a connection to a member has been established. The incarnation and the restart
-   * count identify the member's process. */
+  /**
+   * Called when a connection to a member has been established. The incarnation and the restart
+   * count identify the member's process.
+   */
   public void met(long member, long incarnation, long boot) {
     met(member, incarnation, boot, 0);
   }
@@ -261,8 +269,10 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     }
   }
 
-  /** Undoes {@link #disown}, so that this member's directory is no longer marked as outdated.
-   * Called when the member is forced to start a new cluster. */
+  /**
+   * Undoes {@link #disown}, so that this member's directory is no longer marked as outdated. Called
+   * when the member is forced to start a new cluster.
+   */
   public synchronized void own(long self) {
     changed |= seen.remove(self) != null;
   }

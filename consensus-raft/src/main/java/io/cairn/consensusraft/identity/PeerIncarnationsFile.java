@@ -55,8 +55,8 @@ public final class PeerIncarnationsFile {
 
   /**
    * Whether this member may ever have been connected to another member. Every start writes the
-   * file, so a missing file
-   * must have been lost. The result is then true, because the lost file may have listed peers.
+   * file, so a missing file must have been lost. The result is then true, because the lost file may
+   * have listed peers.
    */
   public boolean mayKnowOthers() throws IOException {
     return !disk.exists(path()) || !read().seen().isEmpty();

@@ -103,8 +103,10 @@ public final class Inbox {
     this.countMax = countMax;
   }
 
-  /** Queues {@code item}, which is either {@code proposal} itself or an object that contains the
-   * proposal. */
+  /**
+   * Queues {@code item}, which is either {@code proposal} itself or an object that contains the
+   * proposal.
+   */
   public Admission offer(Object item, Proposal proposal) {
     int length = proposal.payload().length();
     boolean wake;
@@ -127,8 +129,10 @@ public final class Inbox {
     return Admission.TAKEN;
   }
 
-  /** Queues an item that does not count toward the proposal limits. Returns false if the inbox is
-   * closed. */
+  /**
+   * Queues an item that does not count toward the proposal limits. Returns false if the inbox is
+   * closed.
+   */
   public boolean offer(Object item) {
     boolean wake;
     synchronized (lock) {

@@ -69,8 +69,10 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
     return known == null ? null : known.refuses(member, incarnation, boot, evidence);
   }
 
-  /** Called when a connection to a member has been established. {@code incarnation} and {@code
-   * boot} identify the member's process. */
+  /**
+   * Called when a connection to a member has been established. {@code incarnation} and {@code boot}
+   * identify the member's process.
+   */
   public void met(long member, long incarnation, long boot) {
     PeerIncarnations known = records;
     if (known != null) {

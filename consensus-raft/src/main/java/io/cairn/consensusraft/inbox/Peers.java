@@ -12,8 +12,7 @@ import java.util.List;
 
 /**
  * Sends messages to other members on the consensus channel. All messages that one step of the Raft
- * core sends to the
- * same member share a frame.
+ * core sends to the same member share a frame.
  */
 @OnLane("raft")
 public final class Peers {

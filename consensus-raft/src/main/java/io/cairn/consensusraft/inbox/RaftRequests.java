@@ -11,8 +11,10 @@ import io.cairn.spi.network.PeerNetwork;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The requests and events that the inbox can hold, other than ordinary proposals and direct inputs
- * to the Raft core. */
+/**
+ * The requests and events that the inbox can hold, other than ordinary proposals and direct inputs
+ * to the Raft core.
+ */
 public sealed interface RaftRequests {
   /** A membership change. */
   record Change(ConfigurationChange change, Proposal proposal) implements RaftRequests {
@@ -41,7 +43,7 @@ public sealed interface RaftRequests {
    * Reports that one of the concurrent syncs of the log has completed.
    *
    * @param token the token of the last persist request that the sync made durable; 0 if nothing was
-   * left to sync
+   *     left to sync
    */
   record Synced(int slot, long token, long nanos) implements RaftRequests {}
 

@@ -125,8 +125,10 @@ public final class CommittedRun {
     return new CommittedRun(machine, inbox, committed, null, null, proposals, bytes);
   }
 
-  /** Creates a {@code CommittedRun} for an entry that binds a member to its data directory. The
-   * state machine receives an empty entry instead. */
+  /**
+   * Creates a {@code CommittedRun} for an entry that binds a member to its data directory. The
+   * state machine receives an empty entry instead.
+   */
   private static CommittedRun ofBinding(
       Entry entry, StateMachine machine, Inbox inbox, ProposalTracker own) {
     var _ = own.originOf(entry);
@@ -161,8 +163,10 @@ public final class CommittedRun {
     return entries.getLast().index();
   }
 
-  /** Applies these entries to the state machine. Call this method on the apply lane, which owns
-   * {@code membership}. */
+  /**
+   * Applies these entries to the state machine. Call this method on the apply lane, which owns
+   * {@code membership}.
+   */
   public Input apply(Membership membership) {
     Input outcome;
     if (binding != null) {

@@ -35,7 +35,7 @@ public final class FetchLog {
    * Opens the log without loading its entries.
    *
    * @param committed an index that is known to be committed; the log must extend at least to this
-   * index
+   *     index
    */
   public static FetchLog open(
       ConsensusOptions options,

@@ -75,7 +75,8 @@ public final class ForceNewCluster {
     return new Result(state, all);
   }
 
-  /** The hard state and the log entries from which Raft starts after a new cluster has been forced.
+  /**
+   * The hard state and the log entries from which Raft starts after a new cluster has been forced.
    */
   record Result(HardState hardState, List<Entry> entries) {}
 

@@ -22,7 +22,7 @@ public final class LogCompactor {
    * @param entries the number of applied entries to keep, as long as they fit into {@code bytes}
    * @param bytes the normal size limit of the retained entries
    * @param bytesWhileSending the size limit from the start of a snapshot transfer until the
-   * receiver has the entries that follow the snapshot
+   *     receiver has the entries that follow the snapshot
    * @param memoryBytes how many bytes of applied entries stay in memory for followers
    */
   public record Kept(long entries, long bytes, long bytesWhileSending, int memoryBytes) {

@@ -40,9 +40,9 @@ public final class LogOpening {
    * Opens the log.
    *
    * @param committed an index that is known to be committed; the log must extend at least to this
-   * index
+   *     index
    * @param contentBytesMax the maximum total size of the unapplied entries that are loaded into
-   * memory
+   *     memory
    */
   public static Opened open(
       ConsensusOptions options,
@@ -67,7 +67,8 @@ public final class LogOpening {
     }
   }
 
-  /** Reads the index of the last compacted entry from the log of a member that has not started yet.
+  /**
+   * Reads the index of the last compacted entry from the log of a member that has not started yet.
    */
   public static long cutIndex(ConsensusOptions options, WalOptions walOptions, Disk disk) {
     WalIdentity identity =

@@ -96,7 +96,8 @@ public final class LogPipeline {
     run(applyLane, task);
   }
 
-  /** Returns the results of the tasks that have run on the calling thread since the previous call.
+  /**
+   * Returns the results of the tasks that have run on the calling thread since the previous call.
    */
   public List<Input> takeOutcomes() {
     List<Input> result = outcomes;

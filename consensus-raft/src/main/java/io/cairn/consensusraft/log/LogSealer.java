@@ -33,7 +33,8 @@ public final class LogSealer {
     due = true;
   }
 
-  /** Seals the log if nothing has been written for long enough. The seal records the commit index.
+  /**
+   * Seals the log if nothing has been written for long enough. The seal records the commit index.
    */
   public void tick(long commit) {
     if (due && time.nanos() - lastPersistNanos >= QUIET_NANOS) {

@@ -45,8 +45,10 @@ public final class LogSyncs {
     this.policy = new SyncPolicy(beginsAt);
   }
 
-  /** Whether several syncs may be in flight at once. If so, even a single-member cluster needs
-   * separate lanes. */
+  /**
+   * Whether several syncs may be in flight at once. If so, even a single-member cluster needs
+   * separate lanes.
+   */
   public boolean overlaps() {
     return policy.overlaps();
   }

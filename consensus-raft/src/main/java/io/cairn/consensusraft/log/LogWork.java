@@ -50,8 +50,10 @@ public final class LogWork {
   // queue is bounded by the core's limits on in-flight bytes for proposals and followers.
   private final ConcurrentLinkedQueue<Persist> queue = new ConcurrentLinkedQueue<>();
 
-  /** The overlapping syncs whose completion has not yet been reported to the log. The key is the
-   * token of the last write that the sync covers. */
+  /**
+   * The overlapping syncs whose completion has not yet been reported to the log. The key is the
+   * token of the last write that the sync covers.
+   */
   private final TreeMap<Long, PendingSync> unconfirmed = new TreeMap<>();
 
   /**
@@ -113,8 +115,7 @@ public final class LogWork {
 
   /**
    * Writes all queued persist requests, and returns the sync that makes them durable. The lane of
-   * {@code
-   * slot} must run that sync.
+   * {@code slot} must run that sync.
    *
    * @param durableToken the highest token that the raft lane knows to be durable
    */
@@ -150,8 +151,7 @@ public final class LogWork {
 
   /**
    * Appends the queued writes to the log. All other work on the log calls this method first, so
-   * that operations
-   * stay in order.
+   * that operations stay in order.
    */
   private void append(long bytesMax) throws IOException {
     long bytes = 0;
@@ -180,8 +180,10 @@ public final class LogWork {
     throw exit.fail("cannot write the log; its content is unknown, so the member stops", cause);
   }
 
-  /** Returns the duration of the latest sync that {@link #persist} performed. Any thread may call
-   * this method. */
+  /**
+   * Returns the duration of the latest sync that {@link #persist} performed. Any thread may call
+   * this method.
+   */
   long lastSyncNanos() {
     return lastSyncNanos;
   }

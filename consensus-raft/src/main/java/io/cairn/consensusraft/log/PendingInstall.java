@@ -25,8 +25,10 @@ public final class PendingInstall {
   /** The snapshot that the core accepts or rejects in the current step. */
   private @Nullable ReceivedSnapshot asked;
 
-  /** The snapshot that is being recorded in the log. The next field holds the token of that log
-   * write. */
+  /**
+   * The snapshot that is being recorded in the log. The next field holds the token of that log
+   * write.
+   */
   private @Nullable ReceivedSnapshot recorded;
 
   private long token;

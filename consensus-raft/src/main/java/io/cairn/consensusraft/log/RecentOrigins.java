@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the origins of the newest log entries. An origin identifies the proposal that produced
- * an entry, and is not stored in the log. If a lagging follower needs
- * entries that are no longer in memory, the leader reads them from disk. The follower needs their
- * origins to respond to the clients that proposed those entries.
+ * an entry, and is not stored in the log. If a lagging follower needs entries that are no longer in
+ * memory, the leader reads them from disk. The follower needs their origins to respond to the
+ * clients that proposed those entries.
  */
 @OnLane("log")
 final class RecentOrigins {

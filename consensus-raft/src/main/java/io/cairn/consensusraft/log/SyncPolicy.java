@@ -57,8 +57,10 @@ final class SyncPolicy {
     return Math.max(GAP_NANOS_MIN, serialNanos / GAPS_PER_SYNC);
   }
 
-  /** Records the duration of a sync. The sync is ignored if the policy has switched between serial
-   * and overlapping mode since the sync began. */
+  /**
+   * Records the duration of a sync. The sync is ignored if the policy has switched between serial
+   * and overlapping mode since the sync began.
+   */
   void synced(boolean overlapped, long nanos, long now) {
     if (overlapped != overlaps) {
       return;

@@ -49,7 +49,8 @@ public final class ForwardedProposals {
     this.recoveredTerm = recoveredTerm;
   }
 
-  /** Converts the proposals that member {@code from} has forwarded into inputs for the Raft core.
+  /**
+   * Converts the proposals that member {@code from} has forwarded into inputs for the Raft core.
    */
   public void take(long from, PeerMessage.Forward forward, List<Input> inputs) {
     Window window = windows.get(from);

@@ -72,8 +72,10 @@ public final class ProposalBatcher {
     }
   }
 
-  /** Whether new proposals are being held back because the limit on uncommitted batches has been
-   * reached. */
+  /**
+   * Whether new proposals are being held back because the limit on uncommitted batches has been
+   * reached.
+   */
   public boolean isOn() {
     return ends.size() >= batchesMax;
   }
@@ -92,7 +94,8 @@ public final class ProposalBatcher {
     return batch;
   }
 
-  /** Called when the core has appended a batch. {@code lastIndex} is the new last index of the log.
+  /**
+   * Called when the core has appended a batch. {@code lastIndex} is the new last index of the log.
    */
   public void taken(long lastIndex) {
     if (leads && lastIndex > commit) {

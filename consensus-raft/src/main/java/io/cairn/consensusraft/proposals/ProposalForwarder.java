@@ -137,8 +137,10 @@ public final class ProposalForwarder {
     return isOwn(forwarded) ? take(forwarded.sequence()) : null;
   }
 
-  /** Removes and returns the proposal that the leader refused. Returns null if the proposal's
-   * outcome is already known. */
+  /**
+   * Removes and returns the proposal that the leader refused. Returns null if the proposal's
+   * outcome is already known.
+   */
   @Nullable PendingProposal refused(PeerMessage.Refused refused) {
     return refused.boot() == boot ? take(refused.sequence()) : null;
   }

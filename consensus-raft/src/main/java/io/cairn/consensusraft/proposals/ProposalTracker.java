@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tracks this process's proposals until their outcome is known. All of them count toward the limit
- * of the
- * inbox.
+ * of the inbox.
  *
  * <table>
  * <caption>The states of a proposal</caption>
@@ -86,8 +85,10 @@ public final class ProposalTracker {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /** Drops a proposal. {@code origin} is the proposal, or a membership change that contains the
-   * proposal. */
+  /**
+   * Drops a proposal. {@code origin} is the proposal, or a membership change that contains the
+   * proposal.
+   */
   public static void drop(Inbox inbox, Object origin, DropReason reason) {
     Proposal proposal =
         origin instanceof RaftRequests.Change change ? change.proposal() : (Proposal) origin;
@@ -95,8 +96,10 @@ public final class ProposalTracker {
     proposal.dropped(reason);
   }
 
-  /** Called when the core has declined to append a proposal. {@code drop} gives the proposal and
-   * the reason. */
+  /**
+   * Called when the core has declined to append a proposal. {@code drop} gives the proposal and the
+   * reason.
+   */
   public void notAppended(Dropped drop) {
     switch (drop.reason()) {
       case NOT_LEADER -> waiting.addLast(waitingOf(drop.origin()));
@@ -237,8 +240,10 @@ public final class ProposalTracker {
     return inputs;
   }
 
-  /** Starts the request timeout for the proposals in {@code entries}, which are about to be
-   * persisted. */
+  /**
+   * Starts the request timeout for the proposals in {@code entries}, which are about to be
+   * persisted.
+   */
   public void watch(List<Entry> entries) {
     for (int i = entries.size() - 1; i >= 0; i--) {
       if (isLocal(entries.get(i).origin())) {

@@ -35,7 +35,8 @@ final class DurableOutbox {
     }
   }
 
-  /** Sends the messages that were waiting for the log writes up to {@code token} to become durable.
+  /**
+   * Sends the messages that were waiting for the log writes up to {@code token} to become durable.
    */
   void durable(long token) {
     durableToken = Math.max(durableToken, token);

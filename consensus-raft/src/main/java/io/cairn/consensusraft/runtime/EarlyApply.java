@@ -16,8 +16,7 @@ import java.util.List;
 final class EarlyApply {
   /**
    * The maximum total size of the entries that are applied before they are durable. Such entries
-   * stay
-   * in memory until they are durable.
+   * stay in memory until they are durable.
    */
   private static final int UNLOGGED_BYTES_MAX = 4 << 20;
 

@@ -26,7 +26,8 @@ import java.util.List;
  */
 @OnLane("raft")
 final class ElectionTickAdvance {
-  /** The number of ticks that remain of the minimum election timeout after it has been shortened.
+  /**
+   * The number of ticks that remain of the minimum election timeout after it has been shortened.
    */
   private static final int TICKS_LEFT = 2;
 

@@ -440,8 +440,9 @@ public final class RaftConsensus implements Consensus, MetricSource {
     }
   }
 
-  /** Reports the loss of the log. The process exits unless a registered handler deals with the
-   * loss. */
+  /**
+   * Reports the loss of the log. The process exits unless a registered handler deals with the loss.
+   */
   private ConsensusException reportLoss(IncarnationGuard.Refused refusal) {
     String message = IncarnationGuard.refused(options.memberId());
     ConsensusException loss = ConsensusException.logLost(message, refusal);

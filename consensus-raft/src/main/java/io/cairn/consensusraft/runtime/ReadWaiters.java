@@ -48,8 +48,10 @@ final class ReadWaiters {
 
   private final LongAdder timedOut = new LongAdder();
 
-  /** Returns the group that new reads join. If there is none, this method creates a group with the
-   * given timeout. */
+  /**
+   * Returns the group that new reads join. If there is none, this method creates a group with the
+   * given timeout.
+   */
   Group openAt(long now, long timeoutNanos) {
     Group group = open;
     if (group == null) {

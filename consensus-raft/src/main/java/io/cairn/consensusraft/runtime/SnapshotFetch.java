@@ -64,8 +64,10 @@ final class SnapshotFetch implements SnapshotOutcomes {
   private boolean stopped;
   private int ticksUntilRequest;
 
-  /** The header of the heartbeat with the highest term. Only heartbeats since the last scheduled
-   * snapshot request are considered. */
+  /**
+   * The header of the heartbeat with the highest term. Only heartbeats since the last scheduled
+   * snapshot request are considered.
+   */
   private Message.@Nullable Header leader;
 
   private long asked;

@@ -18,8 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class StatusPublisher {
   private final RaftCore core;
 
-  /** The index that must be applied before reads are served in this term, or NO_INDEX if it is not
-   * known yet. */
+  /**
+   * The index that must be applied before reads are served in this term, or NO_INDEX if it is not
+   * known yet.
+   */
   private long readableFrom = Consensus.NO_INDEX;
 
   /**

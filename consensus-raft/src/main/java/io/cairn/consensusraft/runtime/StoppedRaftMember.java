@@ -8,8 +8,9 @@ import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
 
-/** Gives access to the Raft files of a stopped member, which are in {@link
- * RaftConsensus#DIRECTORY}. */
+/**
+ * Gives access to the Raft files of a stopped member, which are in {@link RaftConsensus#DIRECTORY}.
+ */
 @ThreadSafe
 final class StoppedRaftMember implements StoppedMember {
   @Override

@@ -20,12 +20,15 @@ final class OutgoingTransfer {
   final long term;
   final long begunNanos;
 
-  /** The source of the snapshot parts. It is set once the receiver has reported its start position.
+  /**
+   * The source of the snapshot parts. It is set once the receiver has reported its start position.
    */
   @Nullable SnapshotSource source;
 
-  /** The snapshot parts that were sent but not yet acknowledged. The end message counts as the last
-   * part. */
+  /**
+   * The snapshot parts that were sent but not yet acknowledged. The end message counts as the last
+   * part.
+   */
   private final Deque<Unacknowledged> unacknowledged = new ArrayDeque<>();
 
   private long unacknowledgedBytes;
@@ -57,8 +60,10 @@ final class OutgoingTransfer {
     this.lastSentNanos = now;
   }
 
-  /** Assigns the next sequence number to an outgoing frame, and keeps the frame until it is
-   * acknowledged. */
+  /**
+   * Assigns the next sequence number to an outgoing frame, and keeps the frame until it is
+   * acknowledged.
+   */
   void sent(Bytes frame, long now) {
     unacknowledged.addLast(new Unacknowledged(nextSequence++, frame));
     unacknowledgedBytes += frame.length();

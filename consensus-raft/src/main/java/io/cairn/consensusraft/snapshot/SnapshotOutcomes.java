@@ -5,8 +5,10 @@ import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.environment.ThreadSafe;
 
-/** Receives the outcomes of snapshot transfers. The methods are called on the transfer lane and
- * must not block. */
+/**
+ * Receives the outcomes of snapshot transfers. The methods are called on the transfer lane and must
+ * not block.
+ */
 @ThreadSafe
 public interface SnapshotOutcomes {
   /**

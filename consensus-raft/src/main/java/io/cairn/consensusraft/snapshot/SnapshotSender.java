@@ -43,9 +43,8 @@ final class SnapshotSender {
 
   /**
    * The timeout for a connected receiver to process one snapshot part. During that time the sender
-   * may hold a view of the
-   * engine, and the engine cannot free space until the view is closed. A receiver whose disk hangs
-   * must not fill the disk of the leader.
+   * may hold a view of the engine, and the engine cannot free space until the view is closed. A
+   * receiver whose disk hangs must not fill the disk of the leader.
    */
   private static final long PART_NANOS_MAX = 600 * SECOND;
 
@@ -146,8 +145,10 @@ final class SnapshotSender {
     }
   }
 
-  /** Produces one snapshot part, and then yields to the lane's other tasks before producing the
-   * next part. */
+  /**
+   * Produces one snapshot part, and then yields to the lane's other tasks before producing the next
+   * part.
+   */
   private void pump(OutgoingTransfer outgoingTransfer) {
     if (outgoingTransfer.pumping
         || outgoingTransfer.ended

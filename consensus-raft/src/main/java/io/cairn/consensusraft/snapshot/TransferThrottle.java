@@ -27,14 +27,18 @@ final class TransferThrottle {
     this.nextNanos = now;
   }
 
-  /** Returns the time until the next snapshot part may be sent, or a value of 0 or less if no wait
-   * is needed. */
+  /**
+   * Returns the time until the next snapshot part may be sent, or a value of 0 or less if no wait
+   * is needed.
+   */
   long waitNanos(long now) {
     return nextNanos - now;
   }
 
-  /** Counts a snapshot part of size {@code bytes} against the rate limit. {@code begun} is the time
-   * at which the sender began to produce the part. */
+  /**
+   * Counts a snapshot part of size {@code bytes} against the rate limit. {@code begun} is the time
+   * at which the sender began to produce the part.
+   */
   void sent(long bytes, long begun) {
     if (bytesPerSecondMax > 0) {
       long share = (long) (bytes * SECOND / bytesPerSecondMax);

@@ -56,8 +56,10 @@ final class BatchReader {
     return content.getLong(at + WalFormat.BATCH_COMMIT);
   }
 
-  /** Returns the position up to which the log was durable when the batch at offset {@code at} was
-   * written. */
+  /**
+   * Returns the position up to which the log was durable when the batch at offset {@code at} was
+   * written.
+   */
   Position durable(int at) {
     return new Position(
         content.getLong(at + WalFormat.BATCH_DURABLE_SEQUENCE),
@@ -72,8 +74,10 @@ final class BatchReader {
     return at + WalFormat.BATCH_HEADER_BYTES + content.getInt(at + WalFormat.BATCH_BODY);
   }
 
-  /** Whether all frames of the batch at offset {@code at} are intact. The batch's header must be
-   * valid. */
+  /**
+   * Whether all frames of the batch at offset {@code at} are intact. The batch's header must be
+   * valid.
+   */
   boolean isWhole(int at) {
     int end = end(at);
     if (end < at || end > content.limit()) {
@@ -108,8 +112,10 @@ final class BatchReader {
     return content.getInt(checksumAt);
   }
 
-  /** Passes each frame to {@code target}, in order. The batch starts at offset {@code at} and must
-   * be intact. */
+  /**
+   * Passes each frame to {@code target}, in order. The batch starts at offset {@code at} and must
+   * be intact.
+   */
   void read(int at, Frames target) {
     int frames = content.getInt(at + WalFormat.BATCH_FRAMES);
     int frameAt = at + WalFormat.BATCH_HEADER_BYTES;
@@ -133,8 +139,10 @@ final class BatchReader {
     crc.update(view.limit(at + WalFormat.BATCH_HEADER_BYTES).position(at + 4));
   }
 
-  /** Returns the length of the frame at offset {@code at}, including its header and padding, or -1
-   * if the frame is invalid. */
+  /**
+   * Returns the length of the frame at offset {@code at}, including its header and padding, or -1
+   * if the frame is invalid.
+   */
   private int frameLength(int at, int end) {
     if (at + WalFormat.FRAME_HEADER_BYTES > end) {
       return -1;

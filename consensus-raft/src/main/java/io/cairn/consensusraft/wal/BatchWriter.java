@@ -77,7 +77,7 @@ final class BatchWriter {
    * Completes the batch and makes the buffer ready to be written.
    *
    * @param batchOffset the file offset at which the batch starts; any segment header in the buffer
-   * precedes this offset
+   *     precedes this offset
    * @return the last checksum, which becomes the chain field of the next batch
    */
   int finish(long salt, long batchOffset, Position durable, long commit, int chain) {

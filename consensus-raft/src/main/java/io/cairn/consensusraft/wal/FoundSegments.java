@@ -33,8 +33,7 @@ final class FoundSegments implements AutoCloseable {
 
   /**
    * Finds and opens the segments in the log's directory. Call this method only once. If it throws,
-   * the caller must close the
-   * open segments.
+   * the caller must close the open segments.
    */
   void search() throws IOException {
     for (String name : disk.list(options.directory())) {

@@ -45,8 +45,10 @@ final class Replay {
     lastIndex = index;
   }
 
-  /** Replays the intact batch at buffer offset {@code at}. {@code position} is the batch's position
-   * in the log. */
+  /**
+   * Replays the intact batch at buffer offset {@code at}. {@code position} is the batch's position
+   * in the log.
+   */
   void take(BatchReader reader, int at, Position position) {
     commit = Math.max(commit, reader.commit(at));
     reader.read(

@@ -18,8 +18,10 @@ final class RunIndex {
   // large under a single busy client. Indexing only whole segments would make reads slow.
   private static final int RUN_BYTES = 128 << 10;
 
-  /** The consecutive entries from index {@code first} to index {@code last}. The first entry is in
-   * the batch at {@code position}. */
+  /**
+   * The consecutive entries from index {@code first} to index {@code last}. The first entry is in
+   * the batch at {@code position}.
+   */
   static final class Run {
     final Position position;
     final long first;

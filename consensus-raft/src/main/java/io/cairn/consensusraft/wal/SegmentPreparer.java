@@ -81,8 +81,10 @@ final class SegmentPreparer {
     return name.equals(PREPARING) || name.startsWith(SPARE_PREFIX);
   }
 
-  /** Takes ownership of the unused segments and the recyclable files that recovery has found.
-   * {@code unused} must be in sequence order. */
+  /**
+   * Takes ownership of the unused segments and the recyclable files that recovery has found. {@code
+   * unused} must be in sequence order.
+   */
   void adopt(long next, List<Segment> unused) throws IOException {
     synchronized (making) {
       nextSequence = next;
@@ -227,8 +229,10 @@ final class SegmentPreparer {
     return new Segment(sequence, path, file, WalFormat.salt(identity, sequence));
   }
 
-  /** Erases the header of a spare file and returns the file's path. Returns null if no spare file
-   * is available. */
+  /**
+   * Erases the header of a spare file and returns the file's path. Returns null if no spare file is
+   * available.
+   */
   private @Nullable String recycled() throws IOException {
     for (String spare = spares.poll(); spare != null; spare = spares.poll()) {
       try (DiskFile file = disk.open(spare)) {

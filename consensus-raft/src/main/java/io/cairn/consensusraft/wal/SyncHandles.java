@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class SyncHandles implements AutoCloseable {
   private final Disk disk;
 
-  /** The file handle that each sync slot used last. A sync on that handle may still be in flight.
+  /**
+   * The file handle that each sync slot used last. A sync on that handle may still be in flight.
    */
   private final @Nullable DiskFile[] used = new DiskFile[Wal.SYNCS_MAX];
 

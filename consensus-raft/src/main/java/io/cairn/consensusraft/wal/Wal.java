@@ -25,13 +25,11 @@ import java.util.concurrent.atomic.LongAdder;
  * An open write-ahead log.
  *
  * <p>{@link #append} adds records to a buffer, and {@link #sync} flushes the buffer with one write
- * and one sync.
- * Everything before a completed sync survives a power failure. Any suffix of the later writes may
- * be lost.
+ * and one sync. Everything before a completed sync survives a power failure. Any suffix of the
+ * later writes may be lost.
  *
  * <p><b>Threads.</b> Only one thread, the log lane, uses the log at a time. <b>Failure.</b> An
- * {@link IOException} is
- * fatal: the content of the disk is unknown, and the process must exit.
+ * {@link IOException} is fatal: the content of the disk is unknown, and the process must exit.
  */
 @OnLane("log")
 public final class Wal implements AutoCloseable {
@@ -110,7 +108,8 @@ public final class Wal implements AutoCloseable {
     this.configuration = recorded == null ? Configuration.EMPTY : recorded;
   }
 
-  /** Opens the log, and loads the content of all entries with an index greater than {@code after}.
+  /**
+   * Opens the log, and loads the content of all entries with an index greater than {@code after}.
    */
   public static Wal open(
       Disk disk,
@@ -194,8 +193,8 @@ public final class Wal implements AutoCloseable {
 
   /**
    * Releases the {@linkplain #recovered recovered} entries. Call this method after reading them.
-   * After a crash the entries
-   * can take tens of megabytes, and this object lives as long as the member.
+   * After a crash the entries can take tens of megabytes, and this object lives as long as the
+   * member.
    */
   public void releaseRecovered() {
     recovered = recovered.withoutEntries();
@@ -365,8 +364,10 @@ public final class Wal implements AutoCloseable {
     return runs.last(cutIndex);
   }
 
-  /** Returns the term of the entry at {@code index}. That entry must be in the log or be the last
-   * compacted entry. */
+  /**
+   * Returns the term of the entry at {@code index}. That entry must be in the log or be the last
+   * compacted entry.
+   */
   public long termAt(long index) throws IOException {
     if (index == cutIndex) {
       return cutTerm;
@@ -508,8 +509,10 @@ public final class Wal implements AutoCloseable {
     return segments.getLast();
   }
 
-  /** Returns the sequence number of the oldest segment that must be kept if the log is compacted up
-   * to {@code index}. */
+  /**
+   * Returns the sequence number of the oldest segment that must be kept if the log is compacted up
+   * to {@code index}.
+   */
   private long keptFrom(long index) {
     long keep = current().sequence();
     for (RunIndex.Run run : runs.from(index + 1)) {

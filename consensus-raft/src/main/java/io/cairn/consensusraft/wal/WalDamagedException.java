@@ -5,14 +5,15 @@ import java.io.IOException;
 
 /**
  * Thrown if the log has lost data that was durable. Opening the log would break guarantees made to
- * clients
- * and other members.
+ * clients and other members.
  */
 public final class WalDamagedException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates an exception for damage at {@code offset} in {@code file}. {@code found} describes the
-   * damage. */
+  /**
+   * Creates an exception for damage at {@code offset} in {@code file}. {@code found} describes the
+   * damage.
+   */
   public WalDamagedException(String file, long offset, String found) {
     super(
         "the log is damaged in '"

@@ -59,8 +59,10 @@ final class WalReader {
     }
   }
 
-  /** Reads up to {@link #PIECE_BYTES} bytes and collects the valid batches in them. Returns the
-   * offset of the first unread batch. */
+  /**
+   * Reads up to {@link #PIECE_BYTES} bytes and collects the valid batches in them. Returns the
+   * offset of the first unread batch.
+   */
   private static long readBatches(Segment segment, long at, EntryCollector collector)
       throws IOException {
     int length = (int) Math.min(Scale.bytes(PIECE_BYTES), segment.file().size() - at);
@@ -77,7 +79,8 @@ final class WalReader {
     return at + next;
   }
 
-  /** Reads a batch that is larger than {@link #PIECE_BYTES}, or reports that the batch is damaged.
+  /**
+   * Reads a batch that is larger than {@link #PIECE_BYTES}, or reports that the batch is damaged.
    */
   private static long readBatch(Segment segment, long at, EntryCollector collector)
       throws IOException {

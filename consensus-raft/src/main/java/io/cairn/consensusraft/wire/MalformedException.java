@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensusraft.wire;
 
-/** Thrown if a frame from another member cannot be decoded. The exception's message is intended for
- * logging. */
+/**
+ * Thrown if a frame from another member cannot be decoded. The exception's message is intended for
+ * logging.
+ */
 public final class MalformedException extends Exception {
   private static final long serialVersionUID = 1L;
 

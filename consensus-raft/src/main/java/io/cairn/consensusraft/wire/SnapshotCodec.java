@@ -8,8 +8,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Encodes the frames of the snapshot channel, one message per frame. Snapshot parts carry a CRC-32C
- * of their
- * content. They are not compressed, because that would add load to the leader.
+ * of their content. They are not compressed, because that would add load to the leader.
  */
 public final class SnapshotCodec {
   /** The version that this code writes, and the only one it reads. */

@@ -31,12 +31,16 @@ public sealed interface SnapshotMessage {
   /** A part of the snapshot. */
   record Part(long transfer, long sequence, Bytes content) implements SnapshotMessage {}
 
-  /** Acknowledges that all snapshot parts with a sequence number below {@code next} have been
-   * stored. */
+  /**
+   * Acknowledges that all snapshot parts with a sequence number below {@code next} have been
+   * stored.
+   */
   record Taken(long transfer, long next) implements SnapshotMessage {}
 
-  /** Reports that all snapshot parts have been sent. {@code point} is the log position of the
-   * snapshot. */
+  /**
+   * Reports that all snapshot parts have been sent. {@code point} is the log position of the
+   * snapshot.
+   */
   record End(long transfer, long sequence, SnapshotPoint point) implements SnapshotMessage {}
 
   /** Reports that the receiver has installed the snapshot or already has a newer state. */

@@ -44,8 +44,10 @@ final class WireWriter {
     size += 8;
   }
 
-  /** Writes a number as a varint, with seven bits per byte. This encoding is used for terms,
-   * indexes and lengths, which are small. */
+  /**
+   * Writes a number as a varint, with seven bits per byte. This encoding is used for terms, indexes
+   * and lengths, which are small.
+   */
   void writeVarint(long value) {
     reserve(VARINT_BYTES_MAX);
     long rest = value;

@@ -175,8 +175,10 @@ public final class AuthFacade implements AuthService {
 
   // Queries.
 
-  /** A permission check for a query. It returns the reason for a refusal, or null if the query is
-   * allowed. */
+  /**
+   * A permission check for a query. It returns the reason for a refusal, or null if the query is
+   * allowed.
+   */
   private interface Check {
     @Nullable Reason of(Identity identity, AccessDirectory users);
   }
@@ -245,8 +247,7 @@ public final class AuthFacade implements AuthService {
 
   /**
    * Hashes a password and proposes the request with the hash. The caller's permission is checked
-   * first, because
-   * hashing is slow and delays other logins.
+   * first, because hashing is slow and delays other logins.
    */
   private CompletableFuture<AuthResult> hashed(
       Caller caller, LoginAuthenticator logins, String password, HashedRequest request) {

@@ -121,7 +121,8 @@ public final class MemoryAdmission {
     return sum;
   }
 
-  /** Whether a write with the given {@link #cost} may be proposed. A cost of 0 is always admitted.
+  /**
+   * Whether a write with the given {@link #cost} may be proposed. A cost of 0 is always admitted.
    */
   public boolean admitsWrite(long cost) {
     if (cost == 0) {
@@ -167,8 +168,10 @@ public final class MemoryAdmission {
     return true;
   }
 
-  /** Reports the size of the key index, this member's memory limit for it, and the number of
-   * refused requests. */
+  /**
+   * Reports the size of the key index, this member's memory limit for it, and the number of refused
+   * requests.
+   */
   public void collect(MetricSink sink) {
     sink.gauge("cairn_index_bytes", "Off-heap memory used by the key index.")
         .add(indexBytes(context.statePublisher().state()));
@@ -201,8 +204,10 @@ public final class MemoryAdmission {
     }
   }
 
-  /** Counts the requests that are refused because of one limit, and logs at most one refusal per
-   * minute. */
+  /**
+   * Counts the requests that are refused because of one limit, and logs at most one refusal per
+   * minute.
+   */
   private final class Refusals {
     private final String message;
     private final LongAdder count = new LongAdder();

@@ -70,8 +70,10 @@ public final class Compactor {
   /** Compaction pauses when this many changes are waiting to be written to the engine. */
   private static final long QUEUED_MAX = 50_000;
 
-  /** How long compaction pauses if responses in progress have pinned all the records that remain to
-   * be freed. */
+  /**
+   * How long compaction pauses if responses in progress have pinned all the records that remain to
+   * be freed.
+   */
   private static final long PINNED_PAUSE_NANOS = 100_000_000;
 
   private record Waiter(long compactRevision, CompletableFuture<Void> done) {}
@@ -85,8 +87,9 @@ public final class Compactor {
   private final List<Waiter> waiters = new ArrayList<>();
   private long compactRevision;
 
-  /** The compaction that set the current compact revision, or null if this process did not apply
-   * it. */
+  /**
+   * The compaction that set the current compact revision, or null if this process did not apply it.
+   */
   private @Nullable AppliedCompaction applied;
 
   private long compacted;
@@ -125,7 +128,7 @@ public final class Compactor {
    * Creates the compactor.
    *
    * @param compacted the revision below which compacted records have already been freed, or -1 if
-   * the store was never compacted
+   *     the store was never compacted
    */
   public Compactor(
       Scheduler scheduler,
@@ -218,7 +221,8 @@ public final class Compactor {
     return done;
   }
 
-  /** Returns a future that completes when all compactions applied so far have freed their records.
+  /**
+   * Returns a future that completes when all compactions applied so far have freed their records.
    */
   public CompletableFuture<Void> whenIdle() {
     long target;
@@ -319,9 +323,8 @@ public final class Compactor {
 
   /**
    * Returns whether the last several compaction pauses have passed without a write. If there were
-   * recent writes, this
-   * method raises the number of records that may be freed. A single pause without writes does not
-   * count as idle, because the writers may just be waiting for a CPU.
+   * recent writes, this method raises the number of records that may be freed. A single pause
+   * without writes does not count as idle, because the writers may just be waiting for a CPU.
    */
   private boolean isIdle(ReplicatedState state, long freedMin) {
     long revision = state.revision();

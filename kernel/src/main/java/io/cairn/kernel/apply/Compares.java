@@ -29,7 +29,8 @@ public final class Compares {
   /** Fetches the records for revisions that were found in the key index. */
   @FunctionalInterface
   public interface Records {
-    /** Fetches the records for the first {@code count} revisions in {@code mains} and {@code subs}.
+    /**
+     * Fetches the records for the first {@code count} revisions in {@code mains} and {@code subs}.
      */
     void fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into);
   }

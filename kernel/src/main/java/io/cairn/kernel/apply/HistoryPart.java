@@ -44,8 +44,10 @@ final class HistoryPart {
     this.partition = loader.partition(partition);
   }
 
-  /** Loads this revision range concurrently with other ranges. Loading stops early if the loader
-   * must merge its sorted runs. */
+  /**
+   * Loads this revision range concurrently with other ranges. Loading stops early if the loader
+   * must merge its sorted runs.
+   */
   void loadConcurrently(StorageView view, BiConsumer<Bytes, Bytes> witness) {
     read(view, to, Long.MAX_VALUE, witness);
     partition.pause();

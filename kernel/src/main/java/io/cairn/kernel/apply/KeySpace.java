@@ -95,8 +95,10 @@ public final class KeySpace {
   private boolean complete = true;
   private long unchargedBytes;
 
-  /** Whether some of the current entry's records were flushed to the engine early. Those records
-   * may no longer be in the recent log. */
+  /**
+   * Whether some of the current entry's records were flushed to the engine early. Those records may
+   * no longer be in the recent log.
+   */
   private boolean flushedAhead;
 
   // These counters cover the time since this process started.
@@ -254,8 +256,10 @@ public final class KeySpace {
     return new PutResult(header, put.prevKv() ? retainedForClient(previous) : null);
   }
 
-  /** Returns the record if a client is waiting for the response and enough memory is available.
-   * Otherwise returns null. */
+  /**
+   * Returns the record if a client is waiting for the response and enough memory is available.
+   * Otherwise returns null.
+   */
   private @Nullable Bytes retainedForClient(@Nullable Bytes record) {
     AnswerRoom within = room;
     if (record == null || within == null) {
@@ -271,9 +275,8 @@ public final class KeySpace {
 
   /**
    * Flushes the current entry's records to the engine early if too many have accumulated. Otherwise
-   * a huge
-   * deletion, or puts that retain a key's existing large value, could exhaust the heap on every
-   * member and at every replay.
+   * a huge deletion, or puts that retain a key's existing large value, could exhaust the heap on
+   * every member and at every replay.
    */
   private void makeRoom() {
     if (flush.isBehind(recent.end())) {
@@ -311,8 +314,7 @@ public final class KeySpace {
   /**
    * Returns the next batch of keys to delete from a range. A change invalidates the cursor, so the
    * keys are collected before they are deleted. They are collected in batches, because every member
-   * executes the deletion,
-   * and a range may have more keys than fit into the heap.
+   * executes the deletion, and a range may have more keys than fit into the heap.
    */
   private List<Bytes> firstKeys(KeyRange range) {
     List<Bytes> keys = new ArrayList<>();

@@ -29,9 +29,8 @@ import org.jspecify.annotations.Nullable;
  * index from the history of keys.
  *
  * <p>The history is divided into revision ranges, which the lanes load in parallel. The checksum of
- * every record
- * is verified. Records beyond the stored revision belong to an entry that was only partly flushed.
- * They are removed, and the log delivers that entry again.
+ * every record is verified. Records beyond the stored revision belong to an entry that was only
+ * partly flushed. They are removed, and the log delivers that entry again.
  */
 @OnLane("start")
 public final class Recovery {

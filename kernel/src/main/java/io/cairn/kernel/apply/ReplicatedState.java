@@ -50,8 +50,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine: applies entries to the unpublished key space and the registries, publishes the
- * new
- * state, passes the changes to the flusher, and then completes the proposals.
+ * new state, passes the changes to the flusher, and then completes the proposals.
  *
  * <p>The apply lane owns all data that this class changes. The only other writer is physical
  * compaction, which trims the unpublished index between batches. A lock serializes the two writers
@@ -69,8 +68,10 @@ public final class ReplicatedState implements StateMachine {
   public record Registries(
       LeaseRegistry leases, MemberRegistry members, AlarmRegistry alarms, AccessControl access) {
 
-    /** Replaces the leases, members and alarms with those in {@code other}. Access control is not
-     * replaced. */
+    /**
+     * Replaces the leases, members and alarms with those in {@code other}. Access control is not
+     * replaced.
+     */
     void replaceWith(Registries other) {
       leases.replaceWith(other.leases);
       members.replaceWith(other.members);
@@ -315,8 +316,7 @@ public final class ReplicatedState implements StateMachine {
 
   /**
    * Performs one step of index compaction and passes the deletions to the flusher. This method runs
-   * outside
-   * the apply lane.
+   * outside the apply lane.
    *
    * @return true if there is more to do, or if a snapshot was installed meanwhile; false if the
    *     compaction is finished and has been recorded as such
@@ -424,8 +424,8 @@ public final class ReplicatedState implements StateMachine {
 
   /**
    * Appends {@code rows} to {@code mutations}, and removes earlier mutations of the same rows. Each
-   * grant of a permission rewrites
-   * its whole role, so a batch of grants would otherwise hold one copy of the role per grant.
+   * grant of a permission rewrites its whole role, so a batch of grants would otherwise hold one
+   * copy of the role per grant.
    */
   private static void supersede(List<Mutation> mutations, List<Mutation> rows) {
     Set<Bytes> written = new TreeSet<>();

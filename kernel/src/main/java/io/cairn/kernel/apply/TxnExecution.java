@@ -34,7 +34,8 @@ final class TxnExecution {
     this.compares = keys.compares();
   }
 
-  /** Executes the transaction. If this method throws {@link StoreException}, nothing has changed.
+  /**
+   * Executes the transaction. If this method throws {@link StoreException}, nothing has changed.
    */
   TxnResult run(TxnRequest txn, KeySpace.HeaderSource headers) {
     Path path = choose(txn);

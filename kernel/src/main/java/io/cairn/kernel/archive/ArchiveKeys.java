@@ -13,8 +13,10 @@ import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The encryption keys of an archive. New objects are encrypted with the first key. Any of the keys
- * can be used for decryption. */
+/**
+ * The encryption keys of an archive. New objects are encrypted with the first key. Any of the keys
+ * can be used for decryption.
+ */
 @ThreadSafe
 public final class ArchiveKeys {
   /** The key set of an unencrypted archive. */
@@ -26,8 +28,10 @@ public final class ArchiveKeys {
   private final List<Key> keys;
   private final boolean acceptsUnencrypted;
 
-  /** One key from the key file. The key's ID is stored in encrypted objects and does not reveal the
-   * key. */
+  /**
+   * One key from the key file. The key's ID is stored in encrypted objects and does not reveal the
+   * key.
+   */
   static final class Key {
     private final SecretKeySpec secret;
     private final long id;
@@ -109,8 +113,10 @@ public final class ArchiveKeys {
     return keys.isEmpty() ? this : new ArchiveKeys(keys.subList(0, 1), false);
   }
 
-  /** Returns the ID of the current encryption key, or the string {@code none} if encryption is
-   * disabled. */
+  /**
+   * Returns the ID of the current encryption key, or the string {@code none} if encryption is
+   * disabled.
+   */
   @Override
   public String toString() {
     return keys.isEmpty() ? "none" : HexFormat.of().toHexDigits(keys.getFirst().id());

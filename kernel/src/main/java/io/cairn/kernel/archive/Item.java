@@ -13,7 +13,8 @@ public sealed interface Item {
   /** A record from the key history. */
   record KeyChange(RevisionKey at, Bytes record) implements Item {}
 
-  /** A change to the leases or to access control. It takes effect at the next {@link Reached} item.
+  /**
+   * A change to the leases or to access control. It takes effect at the next {@link Reached} item.
    */
   record RowChange(Mutation mutation) implements Item {}
 

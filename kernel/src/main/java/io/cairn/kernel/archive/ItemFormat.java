@@ -10,8 +10,7 @@ import io.cairn.spi.store.WireCursor;
 
 /**
  * Encodes and decodes archive items. An item is encoded as its kind, followed by its fields.
- * Numbers are varints; byte strings are prefixed with
- * their length.
+ * Numbers are varints; byte strings are prefixed with their length.
  */
 public final class ItemFormat {
   private static final int PREVIOUS = 1;

@@ -9,8 +9,7 @@ import java.util.Arrays;
 
 /**
  * Buffers the content of one archive object at a time. It reserves space for the object's header
- * and
- * trailer.
+ * and trailer.
  */
 @OnLane("owner")
 final class ObjectBuffer {
@@ -49,8 +48,10 @@ final class ObjectBuffer {
     return end - START;
   }
 
-  /** Adds the header and trailer, and returns the finished object. The result is valid until {@link
-   * #clear} is called. */
+  /**
+   * Adds the header and trailer, and returns the finished object. The result is valid until {@link
+   * #clear} is called.
+   */
   Bytes seal(String name, ArchiveKeys keys, Rng rng) {
     return ObjectEnvelope.seal(name, array, end, keys, rng);
   }

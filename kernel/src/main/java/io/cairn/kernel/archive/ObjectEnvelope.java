@@ -45,8 +45,7 @@ final class ObjectEnvelope {
 
   /**
    * Adds the header and trailer to the content, in place, and encrypts the content if there is a
-   * key. The content lies in {@code buffer} from {@link
-   * #HEADER_BYTES_MAX} to {@code end}.
+   * key. The content lies in {@code buffer} from {@link #HEADER_BYTES_MAX} to {@code end}.
    */
   static Bytes seal(String name, byte[] buffer, int end, ArchiveKeys keys, Rng rng) {
     ArchiveKeys.Key key = keys.findEncrypting().orElse(null);

@@ -8,9 +8,7 @@ package io.cairn.kernel.archive;
  * @param revision the store's revision after that entry
  */
 public record Point(long index, long revision) {
-  /**
-   * Whether this point is at or before {@code limit} in both index and revision.
-   */
+  /** Whether this point is at or before {@code limit} in both index and revision. */
   public boolean isWithin(Point limit) {
     return index <= limit.index && revision <= limit.revision;
   }

@@ -11,9 +11,8 @@ import java.util.stream.LongStream;
 
 /**
  * A base (snapshot) or a delta (set of changes) in an archive. It consists of numbered parts and a
- * final object, which is written last. The
- * name of the final object holds all components of this record, so a listing is enough to plan a
- * restore.
+ * final object, which is written last. The name of the final object holds all components of this
+ * record, so a listing is enough to plan a restore.
  *
  * @param from the point to which a delta applies; equal to {@code to} for a base and for a start
  *     marker
@@ -41,10 +40,13 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
     BASE,
     /** All changes between two points. Every revision between them can be restored. */
     CHANGES,
-    /** All key records between two points. Leases and users are included only as of the second
-     * point. */
+    /**
+     * All key records between two points. Leases and users are included only as of the second
+     * point.
+     */
     JUMP,
-    /** An empty marker that shows where a chain of deltas begins, either initially or after a gap.
+    /**
+     * An empty marker that shows where a chain of deltas begins, either initially or after a gap.
      */
     START
   }
@@ -55,7 +57,8 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
    * @param begunMillis the time at which the upload began
    */
   public record Id(long begunMillis, long random) {
-    /** Returns the object name for part {@code number} of the segment. Parts are numbered from 0.
+    /**
+     * Returns the object name for part {@code number} of the segment. Parts are numbered from 0.
      */
     public String partName(int number) {
       return directory() + padded(number, 8);
@@ -72,8 +75,10 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
     }
   }
 
-  /** Parses an object name that is relative to its timeline. The result is empty if the name does
-   * not denote a segment. */
+  /**
+   * Parses an object name that is relative to its timeline. The result is empty if the name does
+   * not denote a segment.
+   */
   public static Optional<Segment> parse(String name) {
     Matcher fields = NAME.matcher(name);
     if (!fields.matches()) {
@@ -120,8 +125,7 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
 
   /**
    * Returns the object name for part {@code number} of this segment. Passing {@link #parts} gives
-   * the name of the final
-   * object.
+   * the name of the final object.
    */
   public String objectName(int number) {
     return number < parts ? id.partName(number) : name();

@@ -68,8 +68,10 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
     return delta == null ? 0 : delta.to().revision();
   }
 
-  /** Whether the history in {@code view} includes the newest archived position and agrees with the
-   * newest archived record. */
+  /**
+   * Whether the history in {@code view} includes the newest archived position and agrees with the
+   * newest archived record.
+   */
   boolean isPartOf(StorageView view) {
     StoredNumbers stored = StoredNumbers.of(view);
     if (delta != null

@@ -18,8 +18,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
-/** Tracks the archiver's progress and failures, and reports them through metrics, health checks and
- * the log. */
+/**
+ * Tracks the archiver's progress and failures, and reports them through metrics, health checks and
+ * the log.
+ */
 @ThreadSafe
 public final class ArchiveStatus implements MetricSource, HealthCheck {
   private static final long HEALTHY_LAG_MILLIS_MAX = TimeUnit.MINUTES.toMillis(1);

@@ -21,8 +21,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the archive while this member is the leader. The archiver starts with fresh state in each
- * term. */
+/**
+ * Writes the archive while this member is the leader. The archiver starts with fresh state in each
+ * term.
+ */
 @ThreadSafe
 public final class Archiver {
   private final ArchiveSources sources;
@@ -37,8 +39,10 @@ public final class Archiver {
   private boolean needsNewTimeline;
   private boolean stopped;
 
-  /** Creates the archiver and its lanes, and enables the change journal. Call this constructor
-   * before any entry is applied. */
+  /**
+   * Creates the archiver and its lanes, and enables the change journal. Call this constructor
+   * before any entry is applied.
+   */
   public Archiver(ArchiveSources sources, ArchiveOptions options, Rng rng) {
     ServiceContext context = sources.context();
     this.sources = sources;
@@ -90,8 +94,10 @@ public final class Archiver {
     }
   }
 
-  /** The archiver's work during one term as leader. It finds the cluster's timeline and newest
-   * delta, and then starts the uploads. */
+  /**
+   * The archiver's work during one term as leader. It finds the cluster's timeline and newest
+   * delta, and then starts the uploads.
+   */
   @OnLane("archive")
   private final class Term {
 

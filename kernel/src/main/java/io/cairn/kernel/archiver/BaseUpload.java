@@ -16,8 +16,10 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Uploads one base in small steps. A base has the same content as a snapshot that is sent to a
- * member. */
+/**
+ * Uploads one base in small steps. A base has the same content as a snapshot that is sent to a
+ * member.
+ */
 @OnLane("archive-base")
 final class BaseUpload implements AutoCloseable {
   /**

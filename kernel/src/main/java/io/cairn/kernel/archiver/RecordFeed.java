@@ -52,8 +52,10 @@ final class RecordFeed implements AutoCloseable {
   private final ArchiveSources sources;
   private RevisionPins.Pin pin;
 
-  /** The store whose records are pinned against compaction. Installing a snapshot replaces the
-   * store. */
+  /**
+   * The store whose records are pinned against compaction. Installing a snapshot replaces the
+   * store.
+   */
   private StateStore pinnedStore;
 
   // The archive lane writes this field. The compaction lane reads it when checking the revision
@@ -70,8 +72,10 @@ final class RecordFeed implements AutoCloseable {
     this.pin = sources.pins().pinAll(this::heldNanosMax);
   }
 
-  /** Resumes copying after {@code revision}, and lets compaction free the records up to that
-   * revision. */
+  /**
+   * Resumes copying after {@code revision}, and lets compaction free the records up to that
+   * revision.
+   */
   void resumeAfter(long revision) {
     main = revision;
     sub = ALL;
@@ -85,8 +89,10 @@ final class RecordFeed implements AutoCloseable {
     nearQuota = sources.flushed().engine().size().inUseBytes() > quota - quota / 4;
   }
 
-  /** Copies the records up to {@code revision} into {@code out}, and uploads each object as it
-   * becomes full. */
+  /**
+   * Copies the records up to {@code revision} into {@code out}, and uploads each object as it
+   * becomes full.
+   */
   Outcome copyUpTo(long revision, SegmentWriter out) throws IOException {
     while (firstMissing() <= revision) {
       if (out.isFull()) {
@@ -111,8 +117,10 @@ final class RecordFeed implements AutoCloseable {
     pin.close();
   }
 
-  /** Copies records from the recent log until {@code out} is full or {@code revision} has been
-   * copied. */
+  /**
+   * Copies records from the recent log until {@code out} is full or {@code revision} has been
+   * copied.
+   */
   private void copyRecent(RecentCursor records, long revision, SegmentWriter out) {
     while (records.next() && records.main() <= revision) {
       if (records.main() > main || records.sub() > sub) {

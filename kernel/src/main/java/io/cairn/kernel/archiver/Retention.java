@@ -86,8 +86,10 @@ final class Retention {
     return deltas.size() > limit;
   }
 
-  /** Deletes the objects in {@code directory} whose names begin with a timestamp earlier than
-   * {@code millis}. */
+  /**
+   * Deletes the objects in {@code directory} whose names begin with a timestamp earlier than {@code
+   * millis}.
+   */
   private boolean deleteBefore(String directory, long millis) throws IOException {
     int limit = Scale.count(DELETIONS_MAX);
     String end = directory + Segment.timeText(millis);

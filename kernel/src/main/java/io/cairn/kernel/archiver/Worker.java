@@ -12,8 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs the steps of one archiving activity on a lane, for one term of leadership. At most one step
- * is
- * scheduled at a time. A step that fails is reported and retried with backoff.
+ * is scheduled at a time. A step that fails is reported and retried with backoff.
  */
 @OnLane("archive or archive-base")
 final class Worker {

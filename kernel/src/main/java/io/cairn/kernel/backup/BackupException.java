@@ -15,8 +15,10 @@ public final class BackupException extends IOException {
     super(message);
   }
 
-  /** Creates an exception for a damaged backup. {@code where} gives the location of the damage, and
-   * {@code what} describes it. */
+  /**
+   * Creates an exception for a damaged backup. {@code where} gives the location of the damage, and
+   * {@code what} describes it.
+   */
   public static BackupException damaged(String where, String what) {
     return new BackupException(
         "the backup is damaged: %s: %s. Copy the file again, or use another backup"

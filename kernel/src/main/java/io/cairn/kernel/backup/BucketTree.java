@@ -35,8 +35,10 @@ final class BucketTree {
   private long leafBytes = Pages.HEADER_BYTES;
   private long nextPage;
 
-  /** Creates a tree builder that writes pages to {@code out}, starting with page number {@code
-   * firstPage}. */
+  /**
+   * Creates a tree builder that writes pages to {@code out}, starting with page number {@code
+   * firstPage}.
+   */
   BucketTree(PageOutput out, long firstPage) {
     this.out = out;
     this.nextPage = firstPage;

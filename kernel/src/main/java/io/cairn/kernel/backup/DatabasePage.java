@@ -9,8 +9,8 @@ import java.nio.ByteOrder;
 
 /**
  * A leaf page or branch page in a bbolt database that is being read. The page's content is
- * untrusted: every
- * offset and length is checked against the page, and every page number against the database.
+ * untrusted: every offset and length is checked against the page, and every page number against the
+ * database.
  *
  * <p>The elements are held in memory, with as much of the page as fits into {@link #HELD_BYTES};
  * keys and values beyond that are read on demand. So a page that claims to be huge costs no memory.
@@ -93,8 +93,10 @@ final class DatabasePage {
     return new DatabasePage(database, at, where, bytes, held, branch);
   }
 
-  /** Parses the inline leaf page of a small bucket. The page is stored in the bucket's value, after
-   * the root page number. */
+  /**
+   * Parses the inline leaf page of a small bucket. The page is stored in the bucket's value, after
+   * the root page number.
+   */
   static DatabasePage inline(DatabaseReader database, String where, Bytes page) throws IOException {
     ByteBuffer held = page.asByteBuffer().slice().order(ByteOrder.LITTLE_ENDIAN);
     if (held.remaining() < Pages.HEADER_BYTES || held.getShort(8) != Pages.LEAF) {

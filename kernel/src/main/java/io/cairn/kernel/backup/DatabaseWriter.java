@@ -41,7 +41,8 @@ final class DatabaseWriter implements AutoCloseable {
     return measured;
   }
 
-  /** Returns the length of the file. Call this method only after {@link #isMeasured} returns true.
+  /**
+   * Returns the length of the file. Call this method only after {@link #isMeasured} returns true.
    */
   long fileBytes() {
     InvariantViolation.check(measured, "a backup is measured before its size is requested");

@@ -34,7 +34,8 @@ final class Pages {
   private static final short FREE_LIST = 0x10;
   static final int BUCKET = 0x01;
 
-  /** The size of a bucket header, which holds the bucket's root page number and a sequence number.
+  /**
+   * The size of a bucket header, which holds the bucket's root page number and a sequence number.
    */
   static final int BUCKET_BYTES = 16;
 
@@ -44,8 +45,7 @@ final class Pages {
 
   /**
    * The page number of the free list. The first four pages are two meta pages, the free list, and
-   * the
-   * root.
+   * the root.
    */
   static final int FREE_LIST_PAGE = 2;
 
@@ -77,8 +77,10 @@ final class Pages {
     return (bytes + PAGE_BYTES - 1) / PAGE_BYTES;
   }
 
-  /** Writes the pages that precede the first bucket. {@code end} is the database's last page number
-   * plus one. */
+  /**
+   * Writes the pages that precede the first bucket. {@code end} is the database's last page number
+   * plus one.
+   */
   static void writeFront(PageOutput out, List<Bucket> buckets, long end) {
     writeMeta(out, 0, TRANSACTION, end);
     writeMeta(out, 1, TRANSACTION - 1, end);
@@ -135,8 +137,10 @@ final class Pages {
     write(out, page);
   }
 
-  /** Returns the space that an entry takes in a leaf page, including its element header, key and
-   * value. */
+  /**
+   * Returns the space that an entry takes in a leaf page, including its element header, key and
+   * value.
+   */
   static long leafBytes(Bytes key, Bytes value) {
     return (long) ELEMENT_BYTES + key.length() + value.length();
   }

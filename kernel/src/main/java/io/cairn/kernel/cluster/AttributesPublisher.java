@@ -71,8 +71,7 @@ public final class AttributesPublisher {
    * Starts publishing.
    *
    * @return a future that completes when the cluster has applied the attributes, which shows that
-   * this member can
-   *     serve
+   *     this member can serve
    */
   public CompletableFuture<Void> start() {
     lane.execute(this::publish);
@@ -153,8 +152,10 @@ public final class AttributesPublisher {
             + " If it is not in the member list, restart it with an empty data directory";
   }
 
-  /** Whether the failure means that this member has stopped, so that retrying is useless. This also
-   * covers a removed member, because {@link RemovalDetector} stops it. */
+  /**
+   * Whether the failure means that this member has stopped, so that retrying is useless. This also
+   * covers a removed member, because {@link RemovalDetector} stops it.
+   */
   private static boolean isOver(Throwable failure) {
     return failure instanceof StoreException refusal && refusal.reason() instanceof Reason.Stopped;
   }

@@ -14,10 +14,9 @@ import java.util.List;
  * is a member that is about to join and does not know the ids yet.
  *
  * <p>The description is encoded as a protobuf message with these field numbers: 1 the layout's
- * version, 2 cluster id, 3 member (repeated: 1 id, 2
- * {@link MemberFormat}), 4 former member's id (repeated), 5 the version that the cluster has agreed
- * on, 6 the id of the responding member, 7 the feature level, 8 the responding member's {@link
- * JoinMode}. Unknown fields are skipped.
+ * version, 2 cluster id, 3 member (repeated: 1 id, 2 {@link MemberFormat}), 4 former member's id
+ * (repeated), 5 the version that the cluster has agreed on, 6 the id of the responding member, 7
+ * the feature level, 8 the responding member's {@link JoinMode}. Unknown fields are skipped.
  *
  * @param clusterId the cluster
  * @param memberId the responding member

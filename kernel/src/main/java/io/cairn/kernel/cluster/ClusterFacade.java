@@ -240,8 +240,10 @@ public final class ClusterFacade implements ClusterService {
     return strict ? checks().rejectionToPromote() : null;
   }
 
-  /** Returns a future that completes when this member has applied {@code index}. The future fails
-   * after {@code waitNanos}. */
+  /**
+   * Returns a future that completes when this member has applied {@code index}. The future fails
+   * after {@code waitNanos}.
+   */
   private CompletableFuture<Boolean> applied(long index, long waitNanos) {
     CompletableFuture<Boolean> applied = new CompletableFuture<>();
     Scheduler.Cancellable timer =

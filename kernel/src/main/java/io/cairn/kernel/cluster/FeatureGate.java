@@ -22,8 +22,7 @@ public final class FeatureGate {
 
   /**
    * Returns a future that completes when the cluster has reached the feature level {@code level}.
-   * The future fails with {@link
-   * Reason.AuthNotKnownToAll} if a member does not support that level.
+   * The future fails with {@link Reason.AuthNotKnownToAll} if a member does not support that level.
    */
   public CompletableFuture<?> require(int level) {
     if (members.membership().level() >= level) {

@@ -90,8 +90,10 @@ record JoinChecks(
         .formatted(member);
   }
 
-  /** Returns a refusal unless the healthy voters form a majority. The voter that is being replaced
-   * counts toward the total number of voters. */
+  /**
+   * Returns a refusal unless the healthy voters form a majority. The voter that is being replaced
+   * counts toward the total number of voters.
+   */
   private @Nullable String refusalForHealth(List<Member> others, boolean removesVoter) {
     List<Member> voters = others.stream().filter(other -> !other.learner()).toList();
     List<String> unhealthy =

@@ -5,8 +5,10 @@ import java.util.stream.Stream;
 
 /** How a member takes part in automatic membership changes. */
 public enum JoinMode {
-  /** Only an operator changes the membership. Members of releases that do not support automatic
-   * changes are treated as having this mode. */
+  /**
+   * Only an operator changes the membership. Members of releases that do not support automatic
+   * changes are treated as having this mode.
+   */
   MANUAL(0),
   /**
    * The member admits other members while it is the leader. If it is a learner, it asks to be

@@ -31,8 +31,10 @@ record JoinRequest(long clusterId, long id, long replaces, List<String> peerUrls
     return Bytes.of(out.toByteArray());
   }
 
-  /** Decodes a request. Throws {@link IllegalArgumentException} if the message is malformed or
-   * incomplete. */
+  /**
+   * Decodes a request. Throws {@link IllegalArgumentException} if the message is malformed or
+   * incomplete.
+   */
   static JoinRequest decode(Bytes message) {
     long clusterId = 0;
     long id = 0;

@@ -39,8 +39,10 @@ import java.util.stream.Stream;
 public final class Joiner {
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** The number of round trips that a join request takes: one to query the members, one for a read
-   * index, and two for membership changes. */
+  /**
+   * The number of round trips that a join request takes: one to query the members, one for a read
+   * index, and two for membership changes.
+   */
   private static final int REQUEST_STEPS = 4;
 
   /**
@@ -62,7 +64,7 @@ public final class Joiner {
    *     cluster
    * @param takesAddedId whether the process takes the id of an added member that has never started
    * @param respectsRemoval whether the process refrains from joining if {@code formerId} has been
-   * removed and not replaced. False if an earlier run may have asked for that removal
+   *     removed and not replaced. False if an earlier run may have asked for that removal
    */
   public record Candidate(
       List<String> peerUrls,
@@ -96,8 +98,10 @@ public final class Joiner {
 
   private long id;
 
-  /** Whether this process may join even if its former member ID has been removed. The process's own
-   * join request can cause that removal. */
+  /**
+   * Whether this process may join even if its former member ID has been removed. The process's own
+   * join request can cause that removal.
+   */
   private boolean mayReturn;
 
   /**
@@ -278,8 +282,10 @@ public final class Joiner {
             && running.stream().noneMatch(each -> hasStarted(listed.id(), each.membership())));
   }
 
-  /** Whether {@code cluster} is still waiting for the initial member {@code founder} to start for
-   * the first time. */
+  /**
+   * Whether {@code cluster} is still waiting for the initial member {@code founder} to start for
+   * the first time.
+   */
   private static boolean awaits(ClusterDescription cluster, Ids founder) {
     return cluster.clusterId() == founder.clusterId()
         && !hasStarted(founder.memberId(), cluster.membership());
@@ -292,8 +298,7 @@ public final class Joiner {
 
   /**
    * Bootstraps the cluster, but only if all other initial members confirm that the cluster is new.
-   * A member that does
-   * not respond may hold the only remaining copy of the data.
+   * A member that does not respond may hold the only remaining copy of the data.
    */
   private void found(Ids founder, Survey survey) {
     Map<String, ClusterDescription> running = survey.running();
@@ -385,8 +390,10 @@ public final class Joiner {
     var _ = environment.scheduler().after(electionNanos / 2, environment.lane(), this::survey);
   }
 
-  /** Runs {@code next} on the joiner's lane after {@code step} completes. The join fails if {@code
-   * next} throws. */
+  /**
+   * Runs {@code next} on the joiner's lane after {@code step} completes. The join fails if {@code
+   * next} throws.
+   */
   private <T> void then(CompletableFuture<T> step, Consumer<T> next) {
     var _ =
         step.thenAcceptAsync(

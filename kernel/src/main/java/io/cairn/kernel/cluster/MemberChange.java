@@ -62,8 +62,10 @@ public record MemberChange(Kind kind, Member member, int learnersMax) {
     return new ConfigurationChange(kind, member.id(), Bytes.of(out.toByteArray()));
   }
 
-  /** Decodes a membership change. Throws {@link IllegalArgumentException} if the change's context
-   * field is malformed. */
+  /**
+   * Decodes a membership change. Throws {@link IllegalArgumentException} if the change's context
+   * field is malformed.
+   */
   static MemberChange decode(ConfigurationChange change) {
     Member member = bare(change.member(), List.of());
     int learnersMax = 0;

@@ -24,13 +24,15 @@ public final class MemberIds {
     return digest(joined(peerUrls) + clusterToken);
   }
 
-  /** Derives the ID for a member that is added to a running cluster at the time {@code
-   * unixSeconds}. */
+  /**
+   * Derives the ID for a member that is added to a running cluster at the time {@code unixSeconds}.
+   */
   public static long ofAddedMember(List<String> peerUrls, long unixSeconds) {
     return digest(joined(peerUrls) + unixSeconds);
   }
 
-  /** Derives a new cluster's ID from the IDs of its founding members. Their order does not matter.
+  /**
+   * Derives a new cluster's ID from the IDs of its founding members. Their order does not matter.
    */
   public static long ofCluster(List<Long> memberIds) {
     ByteBuffer ids = ByteBuffer.allocate(memberIds.size() * Long.BYTES);
@@ -40,9 +42,9 @@ public final class MemberIds {
 
   /**
    * Derives a restored cluster's id from the ids of its founding members and the digest of the
-   * restored content. Unlike in etcd, the id depends on the content. So a restored
-   * member refuses peers with different content or no content. It also refuses the members of the
-   * original cluster.
+   * restored content. Unlike in etcd, the id depends on the content. So a restored member refuses
+   * peers with different content or no content. It also refuses the members of the original
+   * cluster.
    */
   public static long ofRestoredCluster(List<Long> memberIds, Bytes contentDigest) {
     ByteBuffer ids = ByteBuffer.allocate(memberIds.size() * Long.BYTES + contentDigest.length());

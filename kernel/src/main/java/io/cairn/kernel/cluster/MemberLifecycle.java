@@ -117,8 +117,8 @@ public final class MemberLifecycle {
    * Starts the background membership tasks. Call this method after consensus has started.
    *
    * @return a future that completes, on a lane, when this member's attributes have been published.
-   * If this member
-   *     is a learner that requests promotion, the future also waits for the promotion
+   *     If this member is a learner that requests promotion, the future also waits for the
+   *     promotion
    */
   public CompletableFuture<Void> start() {
     agreement.start();

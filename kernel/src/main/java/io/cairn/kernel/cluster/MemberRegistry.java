@@ -91,8 +91,10 @@ public final class MemberRegistry {
     replaceWith(read);
   }
 
-  /** Replaces this registry's content with that of {@code other}. This method is called when a
-   * snapshot is installed. */
+  /**
+   * Replaces this registry's content with that of {@code other}. This method is called when a
+   * snapshot is installed.
+   */
   public void replaceWith(MemberRegistry other) {
     requireKnown(other.membership.level());
     replaceWith(other.membership);

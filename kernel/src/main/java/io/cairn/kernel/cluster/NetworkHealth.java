@@ -11,8 +11,10 @@ public final class NetworkHealth implements PeerHealth {
   private final PeerNetwork network;
   private final Consensus consensus;
 
-  /** Creates an instance that gets connection state from {@code network} and replication progress
-   * from {@code consensus}. */
+  /**
+   * Creates an instance that gets connection state from {@code network} and replication progress
+   * from {@code consensus}.
+   */
   public NetworkHealth(PeerNetwork network, Consensus consensus) {
     this.network = network;
     this.consensus = consensus;

@@ -15,7 +15,8 @@ public final class PeerAddressUpdater implements MemberRegistry.Listener {
   private final PeerNetwork network;
   private final long self;
 
-  /** Creates an updater that passes the URLs of all members except {@code self} to {@code network}.
+  /**
+   * Creates an updater that passes the URLs of all members except {@code self} to {@code network}.
    */
   public PeerAddressUpdater(PeerNetwork network, long self) {
     this.network = network;

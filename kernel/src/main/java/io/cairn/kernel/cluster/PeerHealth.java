@@ -12,7 +12,9 @@ public interface PeerHealth {
   /** How long the connection to another member has been up, or {@link #DISCONNECTED}. */
   long connectedNanos(long member);
 
-  /** Whether a learner has replicated at least 90% of the leader's committed log. Call this method
-   * only on the leader. */
+  /**
+   * Whether a learner has replicated at least 90% of the leader's committed log. Call this method
+   * only on the leader.
+   */
   boolean isInSync(long learner);
 }

@@ -48,8 +48,10 @@ final class PeerUrls {
     return one.containsAll(other) && other.containsAll(one);
   }
 
-  /** Whether the remainder of a URL is valid for its scheme. {@code rest} starts at the colon after
-   * the scheme. */
+  /**
+   * Whether the remainder of a URL is valid for its scheme. {@code rest} starts at the colon after
+   * the scheme.
+   */
   private static boolean isWellFormed(String scheme, String rest) {
     return switch (scheme) {
       case "http", "https" -> rest.startsWith("://") && isAuthority(rest.substring(3));

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
 final class PromotionMetrics {
   private final LongAdder successes = new LongAdder();
 
-  /** Maps each failure reason to its count. The map stays small, because there are only a few
-   * reasons. */
+  /**
+   * Maps each failure reason to its count. The map stays small, because there are only a few
+   * reasons.
+   */
   private final Map<String, LongAdder> failures = new ConcurrentSkipListMap<>();
 
   void promoted(@Nullable Throwable failure) {

@@ -16,8 +16,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * Maintains the membership of a cluster with a shared log. A member adds itself and replaces an
  * unresponsive member with the same peer URL. The leader removes voters that have been unresponsive
- * for a long
- * time.
+ * for a long time.
  *
  * <p>A member that replaces a learner becomes a learner itself. So the operator adds a learner in
  * the same way as with Raft, and that member is still a learner after it has lost its data. An
@@ -51,8 +50,10 @@ final class SelfRegistration {
     this.electionNanos = TimeUnit.MILLISECONDS.toNanos(context.options().electionMillis());
   }
 
-  /** Starts the registration. The returned future completes when the membership includes this
-   * member with its peer URLs. */
+  /**
+   * Starts the registration. The returned future completes when the membership includes this member
+   * with its peer URLs.
+   */
   @OnLane("any")
   CompletableFuture<Void> start() {
     context.background().execute(this::register);
@@ -68,8 +69,10 @@ final class SelfRegistration {
     then(context.barrier().pass(), this::takeNextStep, this::register);
   }
 
-  /** Performs the next step of the registration. The step is chosen from the current membership, so
-   * any step can safely fail or be repeated. */
+  /**
+   * Performs the next step of the registration. The step is chosen from the current membership, so
+   * any step can safely fail or be repeated.
+   */
   private void takeNextStep() {
     Membership now = members.membership();
     if (now.isRemoved(self)) {
@@ -166,8 +169,8 @@ final class SelfRegistration {
 
   /**
    * Runs {@code next} if {@code step} succeeds, and {@code retry} otherwise. A step fails only
-   * after losing a race with another
-   * member, or during an outage. The consensus engine reports outages itself.
+   * after losing a race with another member, or during an outage. The consensus engine reports
+   * outages itself.
    */
   private void then(CompletableFuture<?> step, Runnable next, Runnable retry) {
     var _ =

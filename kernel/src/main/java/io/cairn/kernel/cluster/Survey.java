@@ -24,7 +24,8 @@ record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> 
     return 2 * electionNanos + TimeUnit.SECONDS.toNanos(1);
   }
 
-  /** Requests the cluster description from all URLs concurrently. The returned future never fails.
+  /**
+   * Requests the cluster description from all URLs concurrently. The returned future never fails.
    */
   static CompletableFuture<Survey> of(
       PeerNetwork network, Collection<String> urls, long timeoutNanos) {
@@ -74,7 +75,8 @@ record Survey(Map<String, ClusterDescription> descriptions, Map<String, String> 
     failures.put(url, String.valueOf(StoreFutures.cause(failure).getMessage()));
   }
 
-  /** Returns the responses from members that already know their cluster's membership, keyed by URL.
+  /**
+   * Returns the responses from members that already know their cluster's membership, keyed by URL.
    */
   Map<String, ClusterDescription> running() {
     Map<String, ClusterDescription> running = new TreeMap<>(descriptions);

@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Maintains the cluster-wide versions while this member is the leader. It sets the cluster's API
- * version if there is none
- * yet, and raises the feature level once every member has published that it supports the next
- * level.
+ * version if there is none yet, and raises the feature level once every member has published that
+ * it supports the next level.
  */
 @ThreadSafe
 public final class VersionAgreement {

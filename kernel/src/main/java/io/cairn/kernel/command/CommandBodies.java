@@ -170,8 +170,10 @@ final class CommandBodies {
     }
   }
 
-  /** Decodes the command that has the given field number. Throws if this member does not know the
-   * number. */
+  /**
+   * Decodes the command that has the given field number. Throws if this member does not know the
+   * number.
+   */
   static Command<?> read(int field, WireCursor in) {
     return switch (field) {
       case PUT -> new Put(OperationCodec.readPut(in));

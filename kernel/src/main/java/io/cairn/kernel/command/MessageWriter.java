@@ -29,8 +29,10 @@ final class MessageWriter {
     return value == 0 ? 0 : presentNumberSize(field, value);
   }
 
-  /** Returns the encoded size of a numeric field that is written even if it is zero, such as a
-   * field in a protobuf oneof. */
+  /**
+   * Returns the encoded size of a numeric field that is written even if it is zero, such as a field
+   * in a protobuf oneof.
+   */
   static int presentNumberSize(int field, long value) {
     return tagSize(field) + WireCursor.varintSize(value);
   }
@@ -47,8 +49,10 @@ final class MessageWriter {
     return value.isEmpty() ? 0 : messageSize(field, value.getBytes(StandardCharsets.UTF_8).length);
   }
 
-  /** Returns the encoded size of a field that holds a nested message. {@code size} is the message's
-   * size and may be 0. */
+  /**
+   * Returns the encoded size of a field that holds a nested message. {@code size} is the message's
+   * size and may be 0.
+   */
   static int messageSize(int field, int size) {
     return Math.addExact(tagSize(field) + WireCursor.varintSize(size), size);
   }

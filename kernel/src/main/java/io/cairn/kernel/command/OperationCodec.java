@@ -37,8 +37,10 @@ final class OperationCodec {
   private static final int COMPARE_VALUE = 7;
   private static final int COMPARE_RANGE_END = 64;
 
-  /** These lists map etcd's enum numbers to constants by position. A number beyond the end of a
-   * list is treated as unknown. */
+  /**
+   * These lists map etcd's enum numbers to constants by position. A number beyond the end of a list
+   * is treated as unknown.
+   */
   private static final List<SortOrder> ORDERS =
       List.of(SortOrder.NONE, SortOrder.ASCEND, SortOrder.DESCEND);
 

@@ -8,8 +8,8 @@ import java.util.Optional;
 
 /**
  * Manages the marker files {@code member/engine-<n>.damaged}. Such a file means that the engine
- * must be rebuilt,
- * and contains the cause. The file is needed because startup cannot detect every kind of damage.
+ * must be rebuilt, and contains the cause. The file is needed because startup cannot detect every
+ * kind of damage.
  */
 @ThreadSafe
 public final class DamageMarks {
@@ -36,8 +36,10 @@ public final class DamageMarks {
     listing.sync();
   }
 
-  /** Reads the cause from the current engine's damage marker. The result is empty if there is no
-   * marker. */
+  /**
+   * Reads the cause from the current engine's damage marker. The result is empty if there is no
+   * marker.
+   */
   public Optional<String> findCause() throws IOException {
     String path = ofCurrent();
     return disk.exists(path) ? Optional.of(SmallFile.read(disk, path).strip()) : Optional.empty();

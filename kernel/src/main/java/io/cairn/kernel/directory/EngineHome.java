@@ -36,8 +36,7 @@ public interface EngineHome {
   /**
    * Records durably that the next engine holds the complete snapshot up to the entry {@code
    * appliedIndex}. Call this method after the engine's durability barrier. A restart then uses that
-   * engine if the log has recorded
-   * the same index.
+   * engine if the log has recorded the same index.
    */
   void completeNext(long appliedIndex);
 

@@ -9,8 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Manages the engine directories, their marker files and the file CURRENT in the {@code member}
- * directory. */
+/**
+ * Manages the engine directories, their marker files and the file CURRENT in the {@code member}
+ * directory.
+ */
 @ThreadSafe
 final class EngineListing {
   /** The suffix of the file that marks a received snapshot as complete. */
@@ -89,8 +91,10 @@ final class EngineListing {
     return !numbers.isEmpty() && !numbers.contains(current);
   }
 
-  /** Throws if CURRENT {@linkplain #isInDoubt names a missing engine} although another engine
-   * exists. */
+  /**
+   * Throws if CURRENT {@linkplain #isInDoubt names a missing engine} although another engine
+   * exists.
+   */
   void requireCertain(long current) throws IOException {
     if (isInDoubt(current)) {
       throw new StorageException.Damaged(
@@ -103,8 +107,9 @@ final class EngineListing {
     }
   }
 
-  /** Returns, in ascending order, each number {@code n} for which {@code engine-<n><suffix>}
-   * exists. */
+  /**
+   * Returns, in ascending order, each number {@code n} for which {@code engine-<n><suffix>} exists.
+   */
   List<Long> list(String suffix) throws IOException {
     List<Long> numbers = new ArrayList<>();
     for (String name : disk.list(MemberDirectory.MEMBER)) {

@@ -45,8 +45,10 @@ import java.util.zip.CRC32C;
  * written. <b>Threads.</b> One thread uses this class, at startup.
  */
 public final class MemberDirectory {
-  /** The name of the subdirectory that holds the member's files. The subdirectory exists once the
-   * member has been started. */
+  /**
+   * The name of the subdirectory that holds the member's files. The subdirectory exists once the
+   * member has been started.
+   */
   public static final String MEMBER = "member";
 
   /** The directory of the consensus log. */
@@ -98,8 +100,10 @@ public final class MemberDirectory {
     return stored.map(identity -> exchanged == null ? identity : identity.withBackend(exchanged));
   }
 
-  /** Reads the member's identity from {@code FORMAT} only. Unlike {@link #read}, this method
-   * ignores {@code CURRENT}, so the backend name may be outdated. */
+  /**
+   * Reads the member's identity from {@code FORMAT} only. Unlike {@link #read}, this method ignores
+   * {@code CURRENT}, so the backend name may be outdated.
+   */
   public Optional<MemberIdentity> readFormat() throws IOException {
     if (!disk.exists(FORMAT)) {
       refuseForeignContent();

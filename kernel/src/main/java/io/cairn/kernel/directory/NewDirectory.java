@@ -41,8 +41,7 @@ public final class NewDirectory {
 
   /**
    * Completes the directory, so that the member can start. The engine and the log must be closed
-   * and
-   * durable.
+   * and durable.
    */
   public void complete(MemberIdentity identity) throws IOException {
     disk.syncDirectory(EngineListing.directory(MemberDirectory.FIRST_ENGINE));

@@ -44,8 +44,9 @@ public record Repair(long number, long begunMillis, Kind kind, State state, Stri
     }
   }
 
-  /** Truncates the cause and replaces its unprintable characters, because it may quote damaged
-   * data. */
+  /**
+   * Truncates the cause and replaces its unprintable characters, because it may quote damaged data.
+   */
   public Repair {
     cause =
         cause.substring(0, Math.min(cause.length(), CAUSE_LENGTH_MAX)).replaceAll("[^ -~]", "?");

@@ -150,8 +150,10 @@ public final class Repairs implements MetricSource {
     kept.keep(history.isEmpty() ? 0 : history.getLast().number(), path);
   }
 
-  /** Removes the files kept from earlier repairs, oldest first, until the disk has space for a copy
-   * of {@code path}. */
+  /**
+   * Removes the files kept from earlier repairs, oldest first, until the disk has space for a copy
+   * of {@code path}.
+   */
   public synchronized void freeSpaceToReplace(String path) throws IOException {
     kept.prune(path);
   }

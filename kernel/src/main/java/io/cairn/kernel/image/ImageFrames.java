@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A frame consists of the content length (4 bytes), a cumulative CRC-32C (4 bytes), and the
  * content. The checksum covers the content of this frame and all earlier frames. So a frame is
- * verified before it is decoded, and the last
- * checksum identifies the whole sequence.
+ * verified before it is decoded, and the last checksum identifies the whole sequence.
  */
 @OnLane("owner")
 final class ImageFrames {

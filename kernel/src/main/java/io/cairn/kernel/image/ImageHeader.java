@@ -39,8 +39,9 @@ record ImageHeader(
     int checksum) {
   static final int BYTES = 9 * Long.BYTES + 4 * Integer.BYTES;
 
-  /** The magic number: the letters CAIRNIX, followed by the format version of the header and
-   * frames. */
+  /**
+   * The magic number: the letters CAIRNIX, followed by the format version of the header and frames.
+   */
   private static final long MAGIC = 0x434149524e495831L;
 
   /**
@@ -92,8 +93,7 @@ record ImageHeader(
 
   /**
    * Computes a fingerprint of the last record in {@code revision}, including the record's value.
-   * Returns 0 if there
-   * is no such record. The record survives every compaction up to that revision.
+   * Returns 0 if there is no such record. The record survives every compaction up to that revision.
    */
   static int anchorOf(StorageView view, long revision) {
     try (Cursor cursor =

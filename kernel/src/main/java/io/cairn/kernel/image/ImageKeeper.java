@@ -39,8 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class ImageKeeper {
   /**
    * The estimated cost, per byte of key index, of rebuilding the index at startup. A short key
-   * takes 16 bytes in the index and half a
-   * microsecond to load.
+   * takes 16 bytes in the index and half a microsecond to load.
    */
   private static final long COST_PER_INDEX_BYTE = 32;
 

@@ -49,8 +49,10 @@ public final class ImageLoader {
 
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
 
-  /** A key index that was loaded from an image and published at the engine's revision. The caller
-   * owns the index. */
+  /**
+   * A key index that was loaded from an image and published at the engine's revision. The caller
+   * owns the index.
+   */
   public static final class Loaded {
     private final KeyIndex index;
     private final ImageHeader header;

@@ -98,7 +98,7 @@ final class ImageWriter {
    * Writes the header. Call this method after the last frame has been written.
    *
    * @return the header; null if a snapshot has replaced the store, or if the engine has not reached
-   * the newest revision in the image
+   *     the newest revision in the image
    */
   @Nullable ImageHeader writeHeader() throws IOException {
     try (StorageView view = store.tryView()) {

@@ -100,7 +100,8 @@ final class HistoryPages {
     return id;
   }
 
-  /** Prepends a copy of the record {@code id} to the chain {@code link}, and returns the new chain.
+  /**
+   * Prepends a copy of the record {@code id} to the chain {@code link}, and returns the new chain.
    */
   int pushCopy(int id, int link) {
     return push(create(slab, id), main(slab, id), version(slab, id), sub(slab, id), link);
@@ -183,15 +184,19 @@ final class HistoryPages {
     return page != filling && used(slab, page) < SLOTS / 4;
   }
 
-  /** Searches a key's history chain for the record that was current at {@code revision}. Returns
-   * null if the key did not exist then. */
+  /**
+   * Searches a key's history chain for the record that was current at {@code revision}. Returns
+   * null if the key did not exist then.
+   */
   static @Nullable KeyRecord find(PageSlab slab, int chain, long revision) {
     int id = seek(slab, chain, revision);
     return id == 0 || version(slab, id) == 0 ? null : record(slab, id);
   }
 
-  /** Returns the newest record in the chain whose main revision is at most {@code revision}, or 0
-   * if there is none. */
+  /**
+   * Returns the newest record in the chain whose main revision is at most {@code revision}, or 0 if
+   * there is none.
+   */
   static int seek(PageSlab slab, int chain, long revision) {
     int id = chain;
     while (isNewer(slab, id, revision)) {

@@ -68,8 +68,10 @@ public final class IndexCursor {
     end = range.isSingle() ? (found >= 0 ? found + 1 : 0) : endOfLeaf();
   }
 
-  /** Advances to the next key that existed at the cursor's revision. Returns false at the end of
-   * the range. */
+  /**
+   * Advances to the next key that existed at the cursor's revision. Returns false at the end of the
+   * range.
+   */
   public boolean next() {
     while (nextRow(revision == IndexReader.LATEST)) {
       if (read(Page.row(memory, base, index))) {
@@ -79,8 +81,9 @@ public final class IndexCursor {
     return false;
   }
 
-  /** Advances to the next key in the index, even if that key did not exist at the cursor's
-   * revision. */
+  /**
+   * Advances to the next key in the index, even if that key did not exist at the cursor's revision.
+   */
   boolean nextRow() {
     return nextRow(false);
   }
@@ -203,8 +206,10 @@ public final class IndexCursor {
     return main;
   }
 
-  /** Returns the sub revision of the put that wrote the key's value, that is, the put's position
-   * within its revision. */
+  /**
+   * Returns the sub revision of the put that wrote the key's value, that is, the put's position
+   * within its revision.
+   */
   public int sub() {
     return sub;
   }

@@ -78,8 +78,10 @@ public final class IndexLoader {
     return partitions.get(i);
   }
 
-  /** Whether the sorted runs use so much memory that they should be merged before more runs are
-   * added. */
+  /**
+   * Whether the sorted runs use so much memory that they should be merged before more runs are
+   * added.
+   */
   public boolean isCrowded() {
     return isCrowded;
   }
@@ -95,8 +97,10 @@ public final class IndexLoader {
     return index.writer().publish(revision);
   }
 
-  /** Builds the main tree and the tree of leased keys from {@code leaves}, as part of the writer's
-   * current batch. */
+  /**
+   * Builds the main tree and the tree of leased keys from {@code leaves}, as part of the writer's
+   * current batch.
+   */
   void install(PageRows leaves) {
     if (leaves.count > 0) {
       editor.replaceRoot(PagePacker.raise(slab, batch, leaves));
@@ -107,7 +111,8 @@ public final class IndexLoader {
     }
   }
 
-  /** Collects the leased keys from {@code leaves} and packs them into new leaves, ordered by lease.
+  /**
+   * Collects the leased keys from {@code leaves} and packs them into new leaves, ordered by lease.
    */
   private PageRows leasedKeys(PageRows leaves) {
     Partition attached = new Partition();
@@ -394,8 +399,7 @@ public final class IndexLoader {
 
     /**
      * Merges the sorted runs of this partition and of all earlier partitions. The earlier
-     * partitions must
-     * be closed. No other thread may be loading.
+     * partitions must be closed. No other thread may be loading.
      */
     public void consolidate() {
       pause();

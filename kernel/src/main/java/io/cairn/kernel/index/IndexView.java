@@ -60,8 +60,7 @@ public final class IndexView implements IndexReader, AutoCloseable {
 
   /**
    * Returns a cursor that points to the key at {@code position} within {@code range}, as of the
-   * newest revision. Takes
-   * O(log n).
+   * newest revision. Takes O(log n).
    *
    * @param position the zero-based position of the key; it must be less than the {@link #count} of
    *     the range
@@ -91,8 +90,10 @@ public final class IndexView implements IndexReader, AutoCloseable {
         .of(new IndexCursor(slab, root.page(), range, LATEST));
   }
 
-  /** Returns the index memory occupied by the keys that were deleted at {@code revision}. This
-   * method scans the whole index. */
+  /**
+   * Returns the index memory occupied by the keys that were deleted at {@code revision}. This
+   * method scans the whole index.
+   */
   public long tombstoneBytes(long revision) {
     return Tree.tombstoneBytes(slab, root.page(), revision);
   }

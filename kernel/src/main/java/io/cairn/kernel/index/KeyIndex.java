@@ -98,8 +98,8 @@ public final class KeyIndex implements AutoCloseable {
    * Pins {@code root}, a state that this index has published.
    *
    * @return null if the index is retired, or if two or more states were published after {@code
-   * root}. The pages of such an old root may have been reused. The caller should retry with a newer
-   * root
+   *     root}. The pages of such an old root may have been reused. The caller should retry with a
+   *     newer root
    */
   public @Nullable IndexView tryView(IndexRoot root) {
     ReaderSlots.Block block = reclamation.readers().first();
@@ -141,8 +141,10 @@ public final class KeyIndex implements AutoCloseable {
     return limitBytes;
   }
 
-  /** Returns the memory used by the newest published state, excluding pages that the writer has
-   * replaced. This method takes no lock. */
+  /**
+   * Returns the memory used by the newest published state, excluding pages that the writer has
+   * replaced. This method takes no lock.
+   */
   public long publishedBytes() {
     return publishedBytes;
   }

@@ -13,12 +13,16 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("start")
 public final class LeafDecoder {
-  /** Supplies the buffers ("pieces") that {@link LeafEncoder} filled, unchanged and in their
-   * original order. */
+  /**
+   * Supplies the buffers ("pieces") that {@link LeafEncoder} filled, unchanged and in their
+   * original order.
+   */
   @FunctionalInterface
   public interface Pieces {
-    /** Returns the next non-empty piece of the encoded index in an array-backed buffer, or null
-     * after the last piece. */
+    /**
+     * Returns the next non-empty piece of the encoded index in an array-backed buffer, or null
+     * after the last piece.
+     */
     @Nullable ByteBuffer next() throws IOException;
   }
 
@@ -33,8 +37,10 @@ public final class LeafDecoder {
    */
   private final HistoryPages reversed;
 
-  /** Holds one row for each leaf, with the leaf's page number and separator key. The first leaf has
-   * no separator. */
+  /**
+   * Holds one row for each leaf, with the leaf's page number and separator key. The first leaf has
+   * no separator.
+   */
   private final PageRows leaves = new PageRows(true);
 
   private final PageRows neighbours = new PageRows(false);
@@ -113,8 +119,10 @@ public final class LeafDecoder {
     }
   }
 
-  /** Moves the records of a reversed chain onto the chain {@code below}, starting with the record
-   * {@code oldest}. */
+  /**
+   * Moves the records of a reversed chain onto the chain {@code below}, starting with the record
+   * {@code oldest}.
+   */
   private int pushAll(int oldest, int below) {
     int chain = below;
     for (int id = oldest; id != 0; ) {

@@ -37,8 +37,10 @@ public final class LeafEncoder {
 
   private final PageSlab slab;
 
-  /** A copy of the current leaf, because the writer may replace the original between two calls to
-   * {@link #encode}. */
+  /**
+   * A copy of the current leaf, because the writer may replace the original between two calls to
+   * {@link #encode}.
+   */
   private final PageMemory leaf = new PageMemory(MemorySegment.ofArray(new byte[Page.SIZE]));
 
   /** The lower bound of the next leaf; null after the last leaf. */
@@ -114,8 +116,10 @@ public final class LeafEncoder {
     out.position(out.position() + length);
   }
 
-  /** Appends a variable-length integer with seven bits per byte, lowest bits first. A byte has its
-   * high bit set if more bytes follow. */
+  /**
+   * Appends a variable-length integer with seven bits per byte, lowest bits first. A byte has its
+   * high bit set if more bytes follow.
+   */
   private static void appendNumber(long number, ByteBuffer out) {
     long rest = number;
     for (; rest >>> 7 != 0; rest >>>= 7) {

@@ -44,8 +44,10 @@ final class LeasedKeys {
     return Bytes.of(entry);
   }
 
-  /** Returns a cursor over the keys attached to a lease, using the tree whose root page is {@code
-   * root}. */
+  /**
+   * Returns a cursor over the keys attached to a lease, using the tree whose root page is {@code
+   * root}.
+   */
   static IndexCursor scan(PageSlab slab, int root, long lease) {
     KeyRange range = KeyRange.prefix(entry(lease, Bytes.EMPTY));
     return new IndexCursor(slab, root, range, IndexReader.LATEST, Long.BYTES);

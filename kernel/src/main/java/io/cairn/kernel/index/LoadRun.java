@@ -19,8 +19,7 @@ final class LoadRun {
 
   /**
    * The maximum number of records in a sorted run. A full run takes about 5 MB of arrays. The limit
-   * is
-   * small because heap pages that are touched during startup stay resident.
+   * is small because heap pages that are touched during startup stay resident.
    */
   static final int RECORDS_MAX = 1 << 16;
 

@@ -35,8 +35,10 @@ final class LongChain {
   private final long compactRevision;
   private final byte[] key;
 
-  /** The ids of the original records that survive the compaction. They are grouped by round of
-   * copying, newest first within each round. */
+  /**
+   * The ids of the original records that survive the compaction. They are grouped by round of
+   * copying, newest first within each round.
+   */
   private final RecordIds kept = new RecordIds();
 
   /** The dropped records, newest first. */
@@ -61,8 +63,10 @@ final class LongChain {
   /** The next position in {@link #kept} or {@link #gone}. */
   private int at;
 
-  /** The record at which the chain is cut: it is dropped together with all older records. The value
-   * is 0 if there is no such record. */
+  /**
+   * The record at which the chain is cut: it is dropped together with all older records. The value
+   * is 0 if there is no such record.
+   */
   private int tail;
 
   private int copy;

@@ -41,8 +41,9 @@ final class Page {
   static final int HEADER = 24;
   static final int HEAP_END = SIZE - 8;
 
-  /** The total number of bytes that a page has for its rows, its key heap and its common key
-   * prefix. */
+  /**
+   * The total number of bytes that a page has for its rows, its key heap and its common key prefix.
+   */
   static final int CAPACITY = HEAP_END - HEADER;
 
   static final int HEAD_MAX = 1000;
@@ -61,8 +62,10 @@ final class Page {
 
   static final int INNER_ROW = ROW_KEY + 12;
 
-  /** The size of the link to a long key's tail. The link is stored in the key heap and holds the
-   * tail's first page and length. */
+  /**
+   * The size of the link to a long key's tail. The link is stored in the key heap and holds the
+   * tail's first page and length.
+   */
   static final int TAIL_LINK = 8;
 
   static final int AT_INNER = 0;
@@ -78,7 +81,8 @@ final class Page {
   static final int AT_LEASE_WIDTH = 14;
   static final int AT_EPOCH = 16;
 
-  /** The offsets of two fields within a row: the key's position in the heap, and the key's length.
+  /**
+   * The offsets of two fields within a row: the key's position in the heap, and the key's length.
    */
   static final int AT_KEY_HEAP = 4;
 

@@ -15,7 +15,8 @@ final class PageKeys {
 
   private PageKeys() {}
 
-  /** Returns the length of a row's key, excluding the page's common prefix and any overflow tail.
+  /**
+   * Returns the length of a row's key, excluding the page's common prefix and any overflow tail.
    */
   static int suffixLength(PageMemory s, long row) {
     return s.getShort(row + Page.AT_KEY_LENGTH) & (Page.TAIL_MARK - 1);
@@ -47,8 +48,10 @@ final class PageKeys {
     s.read(b + Page.HEAP_END - length, target, at, length);
   }
 
-  /** Copies a row's key into {@code target}, excluding the page's common prefix and any overflow
-   * tail. */
+  /**
+   * Copies a row's key into {@code target}, excluding the page's common prefix and any overflow
+   * tail.
+   */
   static void readSuffix(PageMemory s, long b, long row, byte[] target, int at) {
     int length = suffixLength(s, row);
     if (length >= Page.START) {
@@ -66,8 +69,10 @@ final class PageKeys {
     }
   }
 
-  /** Returns the space that a key needs in the page's key heap. {@code suffix} is the key's length,
-   * excluding the common prefix and any overflow tail. */
+  /**
+   * Returns the space that a key needs in the page's key heap. {@code suffix} is the key's length,
+   * excluding the common prefix and any overflow tail.
+   */
   static int heapNeed(int suffix, boolean tail) {
     return Math.max(0, suffix - Page.START) + (tail ? Page.TAIL_LINK : 0);
   }
@@ -118,8 +123,8 @@ final class PageKeys {
    * Finds a key.
    *
    * @return the key's row number. If the key is absent, the result is {@code -row - 1}, where
-   * {@code row} is the insertion point. The
-   *     first row of an inner page has no key and is not considered.
+   *     {@code row} is the insertion point. The first row of an inner page has no key and is not
+   *     considered.
    */
   static int find(PageSlab slab, PageMemory s, long b, byte[] key, int at, int length) {
     int low = Page.isInner(s, b) ? 1 : 0;

@@ -20,8 +20,10 @@ final class PagePacker {
   private final long batch;
   private final PageRows rows;
 
-  /** Holds one row for each written page, with the page's number and separator key. The first page
-   * has no separator. */
+  /**
+   * Holds one row for each written page, with the page's number and separator key. The first page
+   * has no separator.
+   */
   private final PageRows pages = new PageRows(true);
 
   /**
@@ -43,8 +45,10 @@ final class PagePacker {
     this.rows = new PageRows(inner);
   }
 
-  /** Returns the buffer of pending rows. The caller appends the next row to it and then calls
-   * {@link #added}. */
+  /**
+   * Returns the buffer of pending rows. The caller appends the next row to it and then calls {@link
+   * #added}.
+   */
   PageRows rows() {
     return rows;
   }
@@ -65,8 +69,10 @@ final class PagePacker {
     }
   }
 
-  /** Adds row {@code i}, which is the last row, to the running totals from which the packed size is
-   * computed. */
+  /**
+   * Adds row {@code i}, which is the last row, to the running totals from which the packed size is
+   * computed.
+   */
   private void note(int i) {
     int shared = rows.prefix(0, rows.count);
     if (shared == prefix && i > 0) {

@@ -20,8 +20,10 @@ final class PageRows {
   final boolean inner;
   int count;
 
-  /** The head (the leading bytes, which are stored in tree pages) of every key, in no particular
-   * order. */
+  /**
+   * The head (the leading bytes, which are stored in tree pages) of every key, in no particular
+   * order.
+   */
   byte[] heads = new byte[1024];
 
   private int headsUsed;
@@ -70,15 +72,18 @@ final class PageRows {
     setKey(i, key, from, headLength, tail, tailBytes);
   }
 
-  /** Inserts a row at position {@code i}, and copies its key from row {@code j} of {@code other}.
+  /**
+   * Inserts a row at position {@code i}, and copies its key from row {@code j} of {@code other}.
    */
   void insert(int i, PageRows other, int j) {
     open(i);
     setKey(i, other, j);
   }
 
-  /** Copies the key from row {@code j} of {@code other} to row {@code i}, including the link to the
-   * key's tail. */
+  /**
+   * Copies the key from row {@code j} of {@code other} to row {@code i}, including the link to the
+   * key's tail.
+   */
   void setKey(int i, PageRows other, int j) {
     setKey(i, other.heads, other.at[j], other.length[j], other.tailPage[j], other.tailLength[j]);
   }
@@ -176,8 +181,9 @@ final class PageRows {
     return from;
   }
 
-  /** Returns how many leading bytes the keys of two rows have in common. Overflow tails are
-   * ignored. */
+  /**
+   * Returns how many leading bytes the keys of two rows have in common. Overflow tails are ignored.
+   */
   int common(int i, int j) {
     int n = Math.min(length[i], length[j]);
     int differs = Arrays.mismatch(heads, at[i], at[i] + n, heads, at[j], at[j] + n);
@@ -189,8 +195,10 @@ final class PageRows {
     return inner ? from + 1 : from;
   }
 
-  /** Returns the length of the key prefix that rows {@code from} (inclusive) to {@code to}
-   * (exclusive) would share in a page. */
+  /**
+   * Returns the length of the key prefix that rows {@code from} (inclusive) to {@code to}
+   * (exclusive) would share in a page.
+   */
   int prefix(int from, int to) {
     int first = firstKeyed(from);
     return first >= to ? 0 : Math.min(Page.PREFIX_MAX, common(first, to - 1));
@@ -202,8 +210,10 @@ final class PageRows {
     return prefix + (to - from) * rowSize(from, to) + heapBytes(from, to, prefix);
   }
 
-  /** Returns the space that these rows need in a page's key heap, given a common prefix of {@code
-   * prefix} bytes. */
+  /**
+   * Returns the space that these rows need in a page's key heap, given a common prefix of {@code
+   * prefix} bytes.
+   */
   int heapBytes(int from, int to, int prefix) {
     int bytes = 0;
     for (int i = firstKeyed(from); i < to; i++) {

@@ -44,8 +44,10 @@ final class ReaderSlots {
     /** The next block. It is set once, by compare-and-set, and any thread may read it. */
     private volatile @Nullable Block next;
 
-    /** Claims a free slot for {@code epoch} and returns its index, or -1 if all slots in this block
-     * are taken. */
+    /**
+     * Claims a free slot for {@code epoch} and returns its index, or -1 if all slots in this block
+     * are taken.
+     */
     int claim(long epoch) {
       for (int i = 1; i <= PER_BLOCK; i++) {
         int slot = i * STRIDE;
@@ -77,8 +79,10 @@ final class ReaderSlots {
     return first;
   }
 
-  /** Returns the oldest epoch of any open view, or the argument {@code none} if no view is older
-   * than that. */
+  /**
+   * Returns the oldest epoch of any open view, or the argument {@code none} if no view is older
+   * than that.
+   */
   long oldest(long none) {
     long oldest = none;
     for (Block block = first; block != null; block = block.next) {

@@ -5,8 +5,9 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import org.jspecify.annotations.Nullable;
 
-/** Read operations on a tree, given its root page. The tree may be published or still being
- * written. */
+/**
+ * Read operations on a tree, given its root page. The tree may be published or still being written.
+ */
 final class Tree {
 
   private Tree() {}
@@ -79,8 +80,9 @@ final class Tree {
    */
   record Place(int leaf, @Nullable Bytes fence) {}
 
-  /** Finds the leaf that covers {@code key}, and returns it with the upper bound of the leaf's
-   * keys. */
+  /**
+   * Finds the leaf that covers {@code key}, and returns it with the upper bound of the leaf's keys.
+   */
   static Place place(PageSlab slab, int root, Bytes key) {
     int page = root;
     int fencePage = 0;
@@ -138,8 +140,10 @@ final class Tree {
     }
   }
 
-  /** Returns the live key at the zero-based position {@code rank} in key order. This is the inverse
-   * of {@link #rank}. */
+  /**
+   * Returns the live key at the zero-based position {@code rank} in key order. This is the inverse
+   * of {@link #rank}.
+   */
   static Bytes select(PageSlab slab, int page, long rank) {
     PageMemory s = slab.memory(page);
     long b = PageSlab.base(page);

@@ -89,8 +89,10 @@ final class TreeEditor {
     Page.setAlive(s, base(leaf), Page.alive(s, base(leaf)) + change);
   }
 
-  /** Sets the columns of row {@code i} in the current leaf. This may invalidate the saved path to
-   * the leaf. */
+  /**
+   * Sets the columns of row {@code i} in the current leaf. This may invalidate the saved path to
+   * the leaf.
+   */
   void update(int i, long create, long mod, long version, int sub, long lease, int link) {
     int leaf = path[depth];
     PageMemory s = memory(leaf);
@@ -105,8 +107,9 @@ final class TreeEditor {
     pack(depth, leafRows, -1);
   }
 
-  /** Adds a row with a live key to the current leaf. This may invalidate the saved path to the
-   * leaf. */
+  /**
+   * Adds a row with a live key to the current leaf. This may invalidate the saved path to the leaf.
+   */
   void insert(int i, byte[] key, int at, int length, long main, int sub, long lease) {
     addAlive(1);
     int head = Math.min(length, Page.HEAD_MAX);
@@ -129,8 +132,10 @@ final class TreeEditor {
     pack(depth, leafRows, i);
   }
 
-  /** Writes {@code rows} to the page at {@code level} on the saved path, and splits the page if
-   * they do not fit. */
+  /**
+   * Writes {@code rows} to the page at {@code level} on the saved path, and splits the page if they
+   * do not fit.
+   */
   private void pack(int level, PageRows rows, int inserted) {
     PageRows promoted = new PageRows(true);
     spread(rows, 0, rows.count, path[level], inserted, promoted);
@@ -260,8 +265,10 @@ final class TreeEditor {
     }
   }
 
-  /** Merges the page at {@code level} on the saved path with a neighbour, if the page has become
-   * small. */
+  /**
+   * Merges the page at {@code level} on the saved path with a neighbour, if the page has become
+   * small.
+   */
   private void merge(int level) {
     if (level == 0) {
       lowerRoot();
@@ -315,8 +322,10 @@ final class TreeEditor {
     }
   }
 
-  /** Returns a writable version of the page. A page from an earlier batch is copied first, and the
-   * copy replaces it. */
+  /**
+   * Returns a writable version of the page. A page from an earlier batch is copied first, and the
+   * copy replaces it.
+   */
   private int own(int page) {
     long batch = reclamation.batch();
     if (Page.epoch(memory(page), base(page)) == batch) {

@@ -30,8 +30,10 @@ final class FetchSize {
     return records <= RECORDS_MIN ? Long.MAX_VALUE : 4 * Scale.bytes(BYTES_WANTED);
   }
 
-  /** Returns how many records to fetch next, given that the read needs only {@code bytes} more
-   * bytes. */
+  /**
+   * Returns how many records to fetch next, given that the read needs only {@code bytes} more
+   * bytes.
+   */
   int next(long bytes) {
     return recordBytes == 0
         ? RECORDS_MIN

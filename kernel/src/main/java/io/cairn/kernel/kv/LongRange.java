@@ -94,8 +94,10 @@ final class LongRange implements LongRangeResult {
         && request.order() != RangeRequest.SortOrder.DESCEND;
   }
 
-  /** Reads the range. If its records do not fit into the available memory, this method only
-   * measures their size. */
+  /**
+   * Reads the range. If its records do not fit into the available memory, this method only measures
+   * their size.
+   */
   CompletableFuture<RangeAnswer> read() {
     readNext();
     return result;

@@ -41,8 +41,10 @@ final class RangePages implements RangeStream {
     }
   }
 
-  /** One part of the response, the stream position after that part, and the memory reserved for the
-   * part. */
+  /**
+   * One part of the response, the stream position after that part, and the memory reserved for the
+   * part.
+   */
   private record Step(Part part, Place after, long taken) {}
 
   private final ReadExecutor reads;

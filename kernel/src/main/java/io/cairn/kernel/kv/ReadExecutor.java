@@ -61,7 +61,7 @@ final class ReadExecutor {
      * Executes the read. This method may run more than once, each time from the start.
      *
      * @return null if {@code records} gave up, or if the read is too long for a thread that must
-     * not block ({@link Records#isShort})
+     *     not block ({@link Records#isShort})
      */
     @Nullable R run(StateView view, Records records);
   }
@@ -126,8 +126,8 @@ final class ReadExecutor {
   }
 
   /**
-   * Keeps {@code revision} readable for a multi-part response until the pin is closed or the
-   * call ends.
+   * Keeps {@code revision} readable for a multi-part response until the pin is closed or the call
+   * ends.
    *
    * @throws StoreException if the revision has been compacted already
    */
@@ -137,8 +137,10 @@ final class ReadExecutor {
     return pin;
   }
 
-  /** Receives the outcome of reading one part of a response. Either {@code part} or {@code failure}
-   * is null. */
+  /**
+   * Receives the outcome of reading one part of a response. Either {@code part} or {@code failure}
+   * is null.
+   */
   @FunctionalInterface
   interface PartTaker<R> {
     void take(@Nullable R part, @Nullable StoreException failure);

@@ -106,8 +106,7 @@ final class RequestChecks {
 
   /**
    * Whether both branches of the transaction contain only reads. A transaction that contains nested
-   * transactions counts as a
-   * write.
+   * transactions counts as a write.
    */
   static boolean isReadOnly(TxnRequest txn) {
     return isReadOnly(txn.success()) && isReadOnly(txn.failure());

@@ -114,8 +114,10 @@ final class TxnOverlaps {
     return any;
   }
 
-  /** Adds the deleted ranges of {@code other}. This object may take ownership of the map in {@code
-   * other}. */
+  /**
+   * Adds the deleted ranges of {@code other}. This object may take ownership of the map in {@code
+   * other}.
+   */
   private void addDeletes(TxnOverlaps other) {
     TreeMap<Bytes, Bytes> fewer = other.deletes;
     if (fewer.size() > deletes.size()) {

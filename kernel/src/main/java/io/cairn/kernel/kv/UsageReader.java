@@ -84,8 +84,10 @@ final class UsageReader {
     return new SizedKey(key.key(), (long) kv.key().length() + kv.value().length());
   }
 
-  /** Returns the recently written keys in {@code range}. The keys are slices of the recent log, so
-   * nothing is copied or read from the engine. */
+  /**
+   * Returns the recently written keys in {@code range}. The keys are slices of the recent log, so
+   * nothing is copied or read from the engine.
+   */
   private static List<Bytes> recentWrites(RecentView recent, KeyRange range, int writesMax) {
     List<Bytes> keys = new ArrayList<>();
     int examined = 0;

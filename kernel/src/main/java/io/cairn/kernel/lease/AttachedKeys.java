@@ -18,7 +18,8 @@ public interface AttachedKeys {
    */
   boolean allMatch(long lease, Predicate<Bytes> test);
 
-  /** Returns an instance that looks up keys in the newest published state. Any thread may use it.
+  /**
+   * Returns an instance that looks up keys in the newest published state. Any thread may use it.
    */
   static AttachedKeys published(StatePublisher statePublisher) {
     return (lease, test) -> {

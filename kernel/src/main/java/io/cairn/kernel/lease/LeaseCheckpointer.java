@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("lease")
 final class LeaseCheckpointer {
-  /** The interval between lease checkpoints. A lease is checkpointed only if its remaining time
-   * exceeds this interval. */
+  /**
+   * The interval between lease checkpoints. A lease is checkpointed only if its remaining time
+   * exceeds this interval.
+   */
   static final long INTERVAL_SECONDS = 300;
 
   /** The maximum number of leases in one checkpoint log entry. */

@@ -60,8 +60,9 @@ final class LeaseClock implements LeaseRegistry.Listener {
     /** The lease does not exist in the state that this member has applied. */
     record Unknown() implements Renewal {}
 
-    /** The lease has passed its deadline. The stage completes with the final outcome of the
-     * renewal. */
+    /**
+     * The lease has passed its deadline. The stage completes with the final outcome of the renewal.
+     */
     record Due(CompletionStage<Renewal> outcome) implements Renewal {}
 
     /** This member is not tracking lease deadlines, which only the leader does. */

@@ -33,8 +33,10 @@ final class LeaseExpiry {
   /** The maximum number of revokes in flight. */
   static final int OUTSTANDING_MAX = 16;
 
-  /** The name of a test probe that delays proposing a revoke until long after the lease was found
-   * expired. */
+  /**
+   * The name of a test probe that delays proposing a revoke until long after the lease was found
+   * expired.
+   */
   static final String REVOKE_LATE = "lease.revoke-late";
 
   private final LeaseClock clock;
@@ -123,7 +125,8 @@ final class LeaseExpiry {
     }
   }
 
-  /** Returns the delay for a late revoke, which is half of the retry interval for expired leases.
+  /**
+   * Returns the delay for a late revoke, which is half of the retry interval for expired leases.
    */
   private long lateNanos() {
     return TimeUnit.MILLISECONDS.toNanos(retryMillis) / 2;

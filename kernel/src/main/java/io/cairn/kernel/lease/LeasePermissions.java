@@ -30,8 +30,10 @@ public final class LeasePermissions {
   private final LeaseRegistry leases;
   private final AttachedKeys attached;
 
-  /** Creates a permission checker for the leases in {@code registry}. It uses {@code attached} to
-   * find the keys of a lease. */
+  /**
+   * Creates a permission checker for the leases in {@code registry}. It uses {@code attached} to
+   * find the keys of a lease.
+   */
   public LeasePermissions(LeaseRegistry registry, AttachedKeys attached) {
     this.leases = registry;
     this.attached = attached;
@@ -70,8 +72,8 @@ public final class LeasePermissions {
 
   /**
    * Performs the same check as {@link #rejectionToWrite}. The apply lane calls this method before
-   * {@code identity}
-   * attaches another key to the lease. The permission to write that key is checked separately.
+   * {@code identity} attaches another key to the lease. The permission to write that key is checked
+   * separately.
    */
   public @Nullable Reason rejectionToAttach(AccessView access, Identity identity, long lease) {
     Reason refusal = rejectionToWrite(access, identity, lease);

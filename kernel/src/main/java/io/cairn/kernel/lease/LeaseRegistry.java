@@ -18,9 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The replicated registry of lease IDs and TTLs, stored in {@link Tables#LEASES}. The keys attached
- * to a
- * lease are known to the key index ({@link AttachedKeys}), because every stored key-value names its
- * lease.
+ * to a lease are known to the key index ({@link AttachedKeys}), because every stored key-value
+ * names its lease.
  *
  * <p><b>Threads.</b> Only the apply lane changes the registry. Any thread may read: the lock is
  * held for a look-up, or for copying all leases.
@@ -43,8 +42,10 @@ public final class LeaseRegistry {
    */
   public record Lease(long id, long ttlSeconds, long remainingSeconds, long grantIndex) {}
 
-  /** A user that was allowed to write every key of a lease when access control was at {@code
-   * accessRevision}. */
+  /**
+   * A user that was allowed to write every key of a lease when access control was at {@code
+   * accessRevision}.
+   */
   record Writer(String user, long accessRevision) {}
 
   /** Called on the apply lane for each change, before the change is published. */
@@ -52,8 +53,10 @@ public final class LeaseRegistry {
     /** Called when a lease was granted. */
     void granted(Lease lease);
 
-    /** Called when a lease has been revoked. The log entry that revokes the lease also deletes the
-     * attached keys. */
+    /**
+     * Called when a lease has been revoked. The log entry that revokes the lease also deletes the
+     * attached keys.
+     */
     void revoked(long id);
 
     /** Called when the remaining time of a lease was recorded, or a checkpoint was reverted. */
@@ -95,8 +98,7 @@ public final class LeaseRegistry {
   /**
    * Replaces all leases with those in {@code other}, which must not be used afterwards. This method
    * runs on the apply lane, and never on the leader. A follower keeps no deadlines, and a later
-   * leader resets every
-   * lease to its TTL.
+   * leader resets every lease to its TTL.
    */
   public void replaceWith(LeaseRegistry other) {
     synchronized (leases) {

@@ -47,9 +47,7 @@ final class LeaseRenewer {
   /** The memory overhead of a key in a response. */
   private static final int KEY_BYTES = 64;
 
-  /**
-   * A response may always contain this many bytes of keys, however small the memory budget is.
-   */
+  /** A response may always contain this many bytes of keys, however small the memory budget is. */
   private static final long KEYS_BYTES_MIN = 4 << 20;
 
   private final ServiceContext context;

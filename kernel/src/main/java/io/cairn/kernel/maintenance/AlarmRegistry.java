@@ -102,7 +102,7 @@ public final class AlarmRegistry {
    * Executes an alarm command.
    *
    * @return the alarms that the command listed, raised or cleared. Raising an alarm that is already
-   * active also returns that alarm
+   *     active also returns that alarm
    */
   public List<Alarm> apply(Alarm.Action action, Alarm alarm, List<Mutation> batch) {
     return switch (action) {

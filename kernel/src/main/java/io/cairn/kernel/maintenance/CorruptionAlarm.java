@@ -36,7 +36,7 @@ public final class CorruptionAlarm {
    * up to date.
    *
    * @param whenCleared runs at once if the alarm is not raised, and otherwise on the background
-   * lane after the alarm has been cleared
+   *     lane after the alarm has been cleared
    */
   public void clear(Runnable whenCleared) {
     if (alarms.list(Alarm.Kind.CORRUPT).contains(own)) {

@@ -76,8 +76,10 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     }
   }
 
-  /** Creates the damage handler. If the member has to be stopped, the handler stops it from {@code
-   * lane}. */
+  /**
+   * Creates the damage handler. If the member has to be stopped, the handler stops it from {@code
+   * lane}.
+   */
   public DamagedStorage(
       MemberStatus member,
       Consensus consensus,
@@ -98,7 +100,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
    *
    * @param whenFound runs at most once, when the engine has to be rebuilt
    * @param whenDiverged runs on the lane each time this member's data is found to differ from the
-   * majority's
+   *     majority's
    */
   public void enableRebuild(Runnable whenFound, Consumer<StorageException.Damaged> whenDiverged) {
     this.whenDiverged = whenDiverged;
@@ -148,8 +150,10 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
             });
   }
 
-  /** Creates the exception that stops a member whose data at {@code revision} differs from the
-   * majority's. */
+  /**
+   * Creates the exception that stops a member whose data at {@code revision} differs from the
+   * majority's.
+   */
   public static StorageException.Damaged divergence(long revision) {
     return new StorageException.Damaged(
         "this member's data differs from the majority's at revision " + revision);
@@ -220,8 +224,10 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     });
   }
 
-  /** If this member is the leader, transfers leadership to the voter with the longest log among
-   * those with no known damage. */
+  /**
+   * If this member is the leader, transfers leadership to the voter with the longest log among
+   * those with no known damage.
+   */
   private CompletionStage<Void> handOver(Census census) {
     return (census.sound().isEmpty() ? census.older() : census.sound())
         .stream()

@@ -197,8 +197,10 @@ public final class DatabaseContent {
     return Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(value).array());
   }
 
-  /** Encodes the arguments as a protobuf message with varint fields numbered from 1. Fields whose
-   * value is zero are omitted. */
+  /**
+   * Encodes the arguments as a protobuf message with varint fields numbered from 1. Fields whose
+   * value is zero are omitted.
+   */
   private static Bytes message(long... fields) {
     byte[] target = new byte[fields.length * (1 + 10)];
     int end = 0;

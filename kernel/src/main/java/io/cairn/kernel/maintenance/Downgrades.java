@@ -35,8 +35,10 @@ final class Downgrades {
         : Optional.empty();
   }
 
-  /** Checks whether the cluster may prepare a downgrade to {@code target}. Returns the reason for
-   * refusal, or null. */
+  /**
+   * Checks whether the cluster may prepare a downgrade to {@code target}. Returns the reason for
+   * refusal, or null.
+   */
   static @Nullable Reason rejectionFor(Membership membership, Version target) {
     Version present = parse(membership.clusterVersion()).orElse(null);
     if (present == null) {

@@ -15,8 +15,10 @@ interface EngineScan<R> extends AutoCloseable {
   /** Starts a scan of a view. The caller is responsible for closing the view. */
   @FunctionalInterface
   interface Opener<R> {
-    /** Opens the scan. Throws {@link io.cairn.spi.store.StoreException} if the view cannot serve
-     * the request. */
+    /**
+     * Opens the scan. Throws {@link io.cairn.spi.store.StoreException} if the view cannot serve the
+     * request.
+     */
     EngineScan<R> open(StorageView view);
   }
 

@@ -254,10 +254,8 @@ public final class HistoryComparison {
 
   /**
    * Compares data with the other members, and returns those that respond with a different hash. The
-   * stage fails with {@link
-   * io.cairn.spi.storage.StorageException.Damaged} if this member's data differs from the
-   * majority's and this
-   * member's engine can be rebuilt.
+   * stage fails with {@link io.cairn.spi.storage.StorageException.Damaged} if this member's data
+   * differs from the majority's and this member's engine can be rebuilt.
    */
   public CompletableFuture<List<Long>> findDifferingMembers() {
     return compareContent()
@@ -320,8 +318,10 @@ public final class HistoryComparison {
         });
   }
 
-  /** Logs that the hashes differ. If {@code raisesAlarms} is true, also raises an alarm for each
-   * member at fault. */
+  /**
+   * Logs that the hashes differ. If {@code raisesAlarms} is true, also raises an alarm for each
+   * member at fault.
+   */
   private void report(long revision, Hashes hashes, boolean raisesAlarms) {
     List<Long> atFault = hashes.atFault();
     boolean isUnknown = atFault.equals(List.of(UNKNOWN_MEMBER));

@@ -73,8 +73,10 @@ final class LeaderTransfer {
                 field("current-leader-member-id", MemberIds.text(successor))));
   }
 
-  /** Transfers leadership to {@code target}. The future completes when that member is the leader,
-   * and fails if the client's call ends first. */
+  /**
+   * Transfers leadership to {@code target}. The future completes when that member is the leader,
+   * and fails if the client's call ends first.
+   */
   CompletableFuture<Void> to(long target, Caller.Call call) {
     if (!memberStatus.leadership().self()) {
       return StoreFutures.refused(new Reason.NotLeader());

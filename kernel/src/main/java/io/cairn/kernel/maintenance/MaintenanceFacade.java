@@ -97,8 +97,10 @@ public final class MaintenanceFacade implements MaintenanceService {
     return reads.stop();
   }
 
-  /** Transfers leadership before this member stops. The stage completes at once if this member is
-   * not the leader. */
+  /**
+   * Transfers leadership before this member stops. The stage completes at once if this member is
+   * not the leader.
+   */
   public CompletionStage<Void> handOver() {
     return transfer.beforeStop();
   }
@@ -193,8 +195,10 @@ public final class MaintenanceFacade implements MaintenanceService {
     return administer(caller, () -> parts.metrics().revisionHash(() -> hashKvAt(caller, revision)));
   }
 
-  /** Computes the same hash as {@link #hashKv}, for a comparison between members. This method also
-   * works on a learner. */
+  /**
+   * Computes the same hash as {@link #hashKv}, for a comparison between members. This method also
+   * works on a learner.
+   */
   CompletableFuture<KvHash> hashForComparison(long revision) {
     return parts.metrics().revisionHash(() -> hashKvAt(Caller.LOCAL, revision));
   }

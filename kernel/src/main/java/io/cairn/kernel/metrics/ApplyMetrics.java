@@ -36,8 +36,10 @@ public final class ApplyMetrics {
     private int successful;
   }
 
-  /** Creates the metrics, using {@code time} as the clock. Batches that take longer than {@code
-   * slowNanos} are logged. */
+  /**
+   * Creates the metrics, using {@code time} as the clock. Batches that take longer than {@code
+   * slowNanos} are logged.
+   */
   public ApplyMetrics(TimeSource time, EventLog log, long slowNanos) {
     this.log = log;
     this.slowNanos = slowNanos;

@@ -46,8 +46,10 @@ final class OperationTimes {
     return Arrays.stream(histogram.counts()).sum();
   }
 
-  /** Reports the histograms for each kind of operation that has occurred. {@code kindLabel} is the
-   * name of the label that holds the kind. */
+  /**
+   * Reports the histograms for each kind of operation that has occurred. {@code kindLabel} is the
+   * name of the label that holds the kind.
+   */
   void collect(MetricSink.Distributions into, String kindLabel, String... more) {
     kinds.forEach((kind, outcomes) -> {
       String[] labels = Arrays.copyOf(more, more.length + 4);

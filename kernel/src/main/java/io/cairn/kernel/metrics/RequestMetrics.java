@@ -29,16 +29,20 @@ public final class RequestMetrics {
   private final Histogram backups = Histogram.ofSeconds(0.01, 17);
   private final LongAdder failedProposals = new LongAdder();
 
-  /** Creates the metrics, using {@code time} as the clock. Requests that take longer than {@code
-   * slowNanos} are logged. */
+  /**
+   * Creates the metrics, using {@code time} as the clock. Requests that take longer than {@code
+   * slowNanos} are logged.
+   */
   public RequestMetrics(TimeSource time, EventLog log, long slowNanos) {
     this.log = log;
     this.slowNanos = slowNanos;
     this.time = time;
   }
 
-  /** Returns the current time as a request's start time, which the caller later passes to {@link
-   * #ended}. */
+  /**
+   * Returns the current time as a request's start time, which the caller later passes to {@link
+   * #ended}.
+   */
   public long begun() {
     return time.nanos();
   }

@@ -43,8 +43,10 @@ public final class EngineCopy {
   /** Receives a progress report after each batch. */
   @FunctionalInterface
   public interface Progress {
-    /** Reports that {@code rows} rows have been processed, with a total of {@code bytes} bytes of
-     * keys and values. */
+    /**
+     * Reports that {@code rows} rows have been processed, with a total of {@code bytes} bytes of
+     * keys and values.
+     */
     void at(long rows, long bytes);
   }
 
@@ -83,8 +85,10 @@ public final class EngineCopy {
     return copy(source, target, BATCH_BYTES, progress);
   }
 
-  /** Copies the tables in batches. A batch is committed as soon as it holds {@code batchBytes}
-   * bytes. */
+  /**
+   * Copies the tables in batches. A batch is committed as soon as it holds {@code batchBytes}
+   * bytes.
+   */
   static Content copy(
       StorageEngine source, StorageEngine target, long batchBytes, Progress progress) {
     EngineCopy copy = new EngineCopy(progress);

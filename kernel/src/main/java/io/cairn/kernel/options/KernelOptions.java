@@ -17,8 +17,7 @@ import java.util.List;
  * @param electionMillis the election timeout, from which other timeouts are derived, as in etcd
  * @param requestTimeoutMillis how long a proposal or read index may take
  * @param recoverOnLanes whether recovery may divide its work among other lanes while startup waits;
- * false
- *     where all lanes share a thread
+ *     false where all lanes share a thread
  * @param watch the parameters of watches
  * @param cluster the member's own attributes, and the checks of membership changes
  * @param retention the history that automatic compaction keeps
@@ -153,8 +152,10 @@ public record KernelOptions(
     /** Keeps all history. */
     record Everything() implements Retention {}
 
-    /** Keeps the revisions that were current within the last {@code nanos} nanoseconds. The
-     * duration is positive. */
+    /**
+     * Keeps the revisions that were current within the last {@code nanos} nanoseconds. The duration
+     * is positive.
+     */
     record Period(long nanos) implements Retention {}
 
     /** Keeps the last {@code count} revisions. The count is positive. */

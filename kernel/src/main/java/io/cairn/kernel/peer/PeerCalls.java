@@ -29,16 +29,20 @@ public final class PeerCalls {
     this.network = network;
   }
 
-  /** Sends a request to {@code member}. The stage either fails, or completes with the response on a
-   * network lane. */
+  /**
+   * Sends a request to {@code member}. The stage either fails, or completes with the response on a
+   * network lane.
+   */
   public CompletionStage<PeerResponse> ask(long member, PeerRequest request, long timeoutNanos) {
     return network
         .request(member, PeerCodec.encode(request), timeoutNanos)
         .thenApply(PeerCodec::decodeResponse);
   }
 
-  /** Registers {@code server} to handle incoming requests. Call this method before any request can
-   * arrive. */
+  /**
+   * Registers {@code server} to handle incoming requests. Call this method before any request can
+   * arrive.
+   */
   public void serve(Server server) {
     network.respond((from, message) -> {
       PeerRequest request;

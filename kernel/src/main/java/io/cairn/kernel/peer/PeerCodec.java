@@ -58,8 +58,10 @@ final class PeerCodec {
     };
   }
 
-  /** Decodes a message. Throws {@link IllegalArgumentException} if this release does not know the
-   * message's version or kind. */
+  /**
+   * Decodes a message. Throws {@link IllegalArgumentException} if this release does not know the
+   * message's version or kind.
+   */
   static PeerRequest decodeRequest(Bytes message) {
     ByteBuffer in = open(message);
     try {
@@ -100,8 +102,10 @@ final class PeerCodec {
     };
   }
 
-  /** Decodes a message. Throws {@link IllegalArgumentException} if this release does not know the
-   * message's version or kind. */
+  /**
+   * Decodes a message. Throws {@link IllegalArgumentException} if this release does not know the
+   * message's version or kind.
+   */
   static PeerResponse decodeResponse(Bytes message) {
     ByteBuffer in = open(message);
     try {

@@ -26,8 +26,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 public final class ProposalTraces implements ProposalObserver {
   /**
    * The maximum number of pending trace notes from other members. A note stays pending if its
-   * command never arrives, or was
-   * applied before the note arrived.
+   * command never arrives, or was applied before the note arrived.
    */
   private static final int EXPECTED_MAX = 1024;
 
@@ -44,17 +43,17 @@ public final class ProposalTraces implements ProposalObserver {
 
   /**
    * The request ids of the last commands that were applied here. They are kept because a trace note
-   * may
-   * arrive after its command. The apply lane writes this array before it looks for the note. The
-   * thread that receives a note stores the note before it reads this array. So at least one of the
-   * two threads sees the other's write and ends the traced request.
+   * may arrive after its command. The apply lane writes this array before it looks for the note.
+   * The thread that receives a note stores the note before it reads this array. So at least one of
+   * the two threads sees the other's write and ends the traced request.
    */
   private final AtomicLongArray applied = new AtomicLongArray(APPLIED_KNOWN);
 
   // Owned by the apply lane.
   private int appliedCount;
 
-  /** Creates an instance that sends trace contexts to the leader reported by {@code memberStatus}.
+  /**
+   * Creates an instance that sends trace contexts to the leader reported by {@code memberStatus}.
    */
   public ProposalTraces(RequestTracer tracer, MemberStatus memberStatus, PeerCalls calls) {
     this.tracer = tracer;

@@ -39,8 +39,10 @@ final class CacheAdmission {
   // time of the read in seconds.
   private long @Nullable [] samples;
 
-  /** Creates the admission policy. A read counts as a repeat if the same record was read within the
-   * last {@code windowNanos}. */
+  /**
+   * Creates the admission policy. A read counts as a repeat if the same record was read within the
+   * last {@code windowNanos}.
+   */
   CacheAdmission(TimeSource time, long windowNanos) {
     this.time = time;
     this.windowSeconds = windowNanos / NANOS_PER_SECOND;

@@ -9,9 +9,8 @@ import java.nio.ByteOrder;
 
 /**
  * A 1 MiB block of off-heap memory that holds records of a {@link CacheShard}, back to back. A
- * record has
- * its main revision (8 bytes), its sub revision (4), its length and a read flag (4 together), then
- * its bytes, padded to a multiple of eight.
+ * record has its main revision (8 bytes), its sub revision (4), its length and a read flag (4
+ * together), then its bytes, padded to a multiple of eight.
  *
  * <p><b>Threads.</b> Callers must hold the shard's lock.
  */
@@ -33,8 +32,10 @@ final class CacheSegment implements AutoCloseable {
   private int used;
   private long writtenNanos;
 
-  /** Returns the space that a record of {@code length} bytes occupies, including its header and
-   * padding. */
+  /**
+   * Returns the space that a record of {@code length} bytes occupies, including its header and
+   * padding.
+   */
   static int sizeOf(int length) {
     return (HEADER + length + Long.BYTES - 1) & -Long.BYTES;
   }
@@ -61,7 +62,8 @@ final class CacheSegment implements AutoCloseable {
     return number;
   }
 
-  /** Assigns a number to this empty segment. Segment numbers within a shard range from 1 to 32,767.
+  /**
+   * Assigns a number to this empty segment. Segment numbers within a shard range from 1 to 32,767.
    */
   void assign(int number) {
     this.number = number;

@@ -242,7 +242,8 @@ final class CacheShard implements AutoCloseable {
     return isQueued;
   }
 
-  /** Frees a segment that has been removed from the queue, and shrinks the hash table if possible.
+  /**
+   * Frees a segment that has been removed from the queue, and shrinks the hash table if possible.
    */
   private void free(CacheSegment segment) {
     segment.close();

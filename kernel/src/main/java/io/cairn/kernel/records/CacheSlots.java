@@ -11,10 +11,9 @@ import java.lang.invoke.VarHandle;
  * The table of {@link ValueCache}: open addressing with linear probing over words outside the heap.
  *
  * <p>An entry is one word: an in-use bit and 15 bits of the hash, the number of a chunk (24 bits),
- * the
- * offset in that chunk (24 bits). 0 means empty. Entries are never removed. An entry that points to
- * a dropped chunk is skipped, and overwritten when a new entry needs its slot. Only one thread
- * writes at a time, and readers read whole words.
+ * the offset in that chunk (24 bits). 0 means empty. Entries are never removed. An entry that
+ * points to a dropped chunk is skipped, and overwritten when a new entry needs its slot. Only one
+ * thread writes at a time, and readers read whole words.
  *
  * <p>Eight consecutive revisions have their home slots in one CPU cache line, and probing goes from
  * line to line. So a flush or a range over consecutive records has one cache miss per eight
@@ -80,8 +79,10 @@ final class CacheSlots {
     return next <= mask ? next : (next + 1) & IN_LINE;
   }
 
-  /** Reads an entry with acquire semantics, so the caller sees everything that was written before
-   * the entry was stored. */
+  /**
+   * Reads an entry with acquire semantics, so the caller sees everything that was written before
+   * the entry was stored.
+   */
   long get(int i) {
     return (long) WORD.getAcquire(words, (long) i * Long.BYTES);
   }
@@ -108,8 +109,10 @@ final class CacheSlots {
     WORD.setRelease(words, (long) i * Long.BYTES, entry);
   }
 
-  /** Adds an entry in the first empty slot. The table must not contain entries that point to
-   * dropped chunks. */
+  /**
+   * Adds an entry in the first empty slot. The table must not contain entries that point to dropped
+   * chunks.
+   */
   void add(long hash, int chunk, int offset) {
     int i = home(hash);
     while (get(i) != 0) {

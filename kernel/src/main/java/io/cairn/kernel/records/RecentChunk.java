@@ -16,12 +16,16 @@ final class RecentChunk {
   final long firstMain;
   final int firstSub;
 
-  /** The chunk's bytes. Only the writer uses this field, because each view has its own reference to
-   * the array. */
+  /**
+   * The chunk's bytes. Only the writer uses this field, because each view has its own reference to
+   * the array.
+   */
   byte[] data;
 
-  /** The numbers of bytes and records written so far. Only the writer uses these fields; readers
-   * get their bounds from a view. */
+  /**
+   * The numbers of bytes and records written so far. Only the writer uses these fields; readers get
+   * their bounds from a view.
+   */
   int used;
 
   int records;
@@ -35,8 +39,10 @@ final class RecentChunk {
     this.lastMain = firstMain - 1;
   }
 
-  /** Whether the chunk has space for another framed record and for that record's row in the {@link
-   * RecordTable}. */
+  /**
+   * Whether the chunk has space for another framed record and for that record's row in the {@link
+   * RecordTable}.
+   */
   boolean fits(int frameLength) {
     return frameLength <= data.length - used - (records + 1) * RecordTable.ROW_BYTES;
   }
@@ -52,8 +58,10 @@ final class RecentChunk {
     records++;
   }
 
-  /** Returns the offset just after the last record of revision {@code main} in this chunk. Only the
-   * writer may call this method. */
+  /**
+   * Returns the offset just after the last record of revision {@code main} in this chunk. Only the
+   * writer may call this method.
+   */
   int endOf(long main) {
     return main == lastMain
         ? used

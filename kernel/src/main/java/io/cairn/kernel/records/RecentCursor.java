@@ -107,8 +107,7 @@ public final class RecentCursor {
 
   /**
    * Returns the key-value as it appears in the current record's watch event. For a deletion it
-   * contains the key and the modification
-   * revision.
+   * contains the key and the modification revision.
    */
   public Bytes eventKeyValue() {
     return view.eventKv(chunk, number);

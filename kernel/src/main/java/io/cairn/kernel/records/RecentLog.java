@@ -15,9 +15,9 @@ import java.util.Arrays;
  *
  * <p>Each record is kept as the watch event that it causes (rule V3 of {@link EventFormat}), so
  * that any range of the log is a sequence of encoded events that a transport can copy unchanged.
- * The stored
- * record is a slice of the event. For a put, the slice is the whole key-value. For a deletion it is
- * only the first field, the key, without the modification revision that follows in the event.
+ * The stored record is a slice of the event. For a put, the slice is the whole key-value. For a
+ * deletion it is only the first field, the key, without the modification revision that follows in
+ * the event.
  *
  * <p>Records are stored back to back in arrays of about 2 MiB ({@link ChunkSize}; a larger record
  * gets a larger array). When the log exceeds its budget, it drops flushed arrays, oldest first.
@@ -32,8 +32,10 @@ public final class RecentLog {
   private final long budgetBytes;
   private final int chunkBytes;
 
-  /** The retained chunks, oldest first. The array is replaced rather than modified. Only the apply
-   * lane accesses this field. */
+  /**
+   * The retained chunks, oldest first. The array is replaced rather than modified. Only the apply
+   * lane accesses this field.
+   */
   private RecentChunk[] chunks = {};
 
   private long heldBytes;
@@ -141,8 +143,10 @@ public final class RecentLog {
     lastSub = sub;
   }
 
-  /** Returns the position just after the last appended record, even if that record is not published
-   * yet. */
+  /**
+   * Returns the position just after the last appended record, even if that record is not published
+   * yet.
+   */
   public long end() {
     if (chunks.length == 0) {
       return published.end();
@@ -151,14 +155,18 @@ public final class RecentLog {
     return last.startPosition + last.used;
   }
 
-  /** Returns a view that includes unpublished records, so that the apply lane can read its own
-   * writes within a batch. */
+  /**
+   * Returns a view that includes unpublished records, so that the apply lane can read its own
+   * writes within a batch.
+   */
   public RecentView unpublished() {
     return new RecentView(chunks, lastMain, lastSub, end());
   }
 
-  /** Makes the appended records visible to readers. If the log exceeds its memory budget, the
-   * oldest flushed chunks are dropped. */
+  /**
+   * Makes the appended records visible to readers. If the log exceeds its memory budget, the oldest
+   * flushed chunks are dropped.
+   */
   public RecentView publish() {
     drop(true);
     RecentView view = new RecentView(chunks, lastMain, lastSub, end());
@@ -168,8 +176,7 @@ public final class RecentLog {
 
   /**
    * Drops the oldest flushed chunks if the log exceeds its memory budget in the middle of applying
-   * an entry. All records
-   * of that entry's revision must be flushed before they are published.
+   * an entry. All records of that entry's revision must be flushed before they are published.
    */
   public void dropUnpublished() {
     drop(false);

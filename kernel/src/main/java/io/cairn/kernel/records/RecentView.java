@@ -31,8 +31,8 @@ public final class RecentView {
   private final long end;
 
   /**
-   * How many records in the last chunk belong to this view. The view includes all records
-   * of the other chunks.
+   * How many records in the last chunk belong to this view. The view includes all records of the
+   * other chunks.
    */
   private final int lastRecords;
 
@@ -233,8 +233,10 @@ public final class RecentView {
     return Bytes.of(arrays[c], start, frameEnd(c, n) - start);
   }
 
-  /** Returns the index of the only chunk that could hold revision (main, sub), or -1 if that
-   * revision is older than all chunks. */
+  /**
+   * Returns the index of the only chunk that could hold revision (main, sub), or -1 if that
+   * revision is older than all chunks.
+   */
   private int chunkOf(long main, int sub) {
     int low = 0;
     int high = chunks.length - 1;

@@ -37,8 +37,10 @@ public final class RecordFormat {
     this.nameBytes = name.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Prefixes {@code content} with a checksum, and returns the value to store under {@code key}.
-   * The result is a new array. */
+  /**
+   * Prefixes {@code content} with a checksum, and returns the value to store under {@code key}. The
+   * result is a new array.
+   */
   public Bytes seal(Bytes key, Bytes content) {
     byte[] value = new byte[CHECKSUM + content.length()];
     content.copyTo(value, CHECKSUM);

@@ -45,8 +45,10 @@ public final class SecondaryCache implements AutoCloseable {
   private static final int SHARD_BITS = 4;
   static final int SHARDS = 1 << SHARD_BITS;
 
-  /** Each group of 2^RUN_BITS consecutive revisions maps to one shard, so its records are adjacent
-   * in memory. */
+  /**
+   * Each group of 2^RUN_BITS consecutive revisions maps to one shard, so its records are adjacent
+   * in memory.
+   */
   private static final int RUN_BITS = 6;
 
   private final SpareMemory spare;
@@ -141,8 +143,10 @@ public final class SecondaryCache implements AutoCloseable {
     tidy(isInUse);
   }
 
-  /** Evicts records from at most one segment per shard in each task, so that other tasks on the
-   * lane can run in between. */
+  /**
+   * Evicts records from at most one segment per shard in each task, so that other tasks on the lane
+   * can run in between.
+   */
   private void tidy(boolean goesOn) {
     boolean hasSwept = false;
     for (CacheShard shard : shards) {

@@ -96,8 +96,10 @@ public final class ValueCache implements AutoCloseable {
   /** Replaced under the lock when the table grows; read by any thread. */
   private volatile CacheSlots slots;
 
-  /** The cache's current size limit: its budget minus the memory that it has yielded to other
-   * components. */
+  /**
+   * The cache's current size limit: its budget minus the memory that it has yielded to other
+   * components.
+   */
   private long limitBytes;
 
   /** The total bytes of the records that were inserted because a read had missed the cache. */

@@ -73,8 +73,9 @@ public final class EngineRebuild {
     return consensus.fetchesSnapshots() || !consensus.needsMajority();
   }
 
-  /** Searches {@code failure} and its causes for an exception that reports a damaged storage
-   * engine. */
+  /**
+   * Searches {@code failure} and its causes for an exception that reports a damaged storage engine.
+   */
   public static Optional<StorageException.Damaged> findDamage(Throwable failure) {
     for (Throwable at = failure; at != null; at = at.getCause()) {
       if (at instanceof StorageException.Damaged damage) {
@@ -102,8 +103,7 @@ public final class EngineRebuild {
 
   /**
    * Finishes any rebuild step left over from an earlier startup. Returns whether the member must
-   * now {@link #fetch} a snapshot
-   * instead of opening the engine.
+   * now {@link #fetch} a snapshot instead of opening the engine.
    *
    * @param isAllowed whether the member may rebuild its engine
    * @throws Repairs.TooMany if the member has reached its limit of repairs

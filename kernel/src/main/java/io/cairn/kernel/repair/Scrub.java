@@ -26,9 +26,9 @@ import java.util.concurrent.atomic.LongAdder;
  * It verifies the checksum of every record; the engine also runs its own checks as it reads.
  *
  * <p>A pass reads the engine in slices. Each slice has its own view, so the engine can free space
- * during a pass. The pause after a
- * slice is {@link #PAUSE_FACTOR} times the duration of the slice. The scrub therefore takes at most
- * 2 % of the time of one thread, however slow or busy the machine is.
+ * during a pass. The pause after a slice is {@link #PAUSE_FACTOR} times the duration of the slice.
+ * The scrub therefore takes at most 2 % of the time of one thread, however slow or busy the machine
+ * is.
  */
 @OnLane("background")
 public final class Scrub implements MetricSource {

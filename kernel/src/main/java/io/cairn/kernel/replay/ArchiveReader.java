@@ -45,8 +45,9 @@ public final class ArchiveReader {
   /** Receives the progress of each pass over the archive. */
   @FunctionalInterface
   public interface Progress {
-    /** Reports that the current pass has read {@code bytes} out of approximately {@code
-     * totalBytes}. */
+    /**
+     * Reports that the current pass has read {@code bytes} out of approximately {@code totalBytes}.
+     */
     void at(long bytes, long totalBytes);
   }
 
@@ -107,8 +108,10 @@ public final class ArchiveReader {
     return new Point(Long.MAX_VALUE, revision);
   }
 
-  /** Returns the last point in the archive before the time {@code millis}. If the archive ends
-   * before that time, returns its newest point. */
+  /**
+   * Returns the last point in the archive before the time {@code millis}. If the archive ends
+   * before that time, returns its newest point.
+   */
   public Point atTime(long millis) throws IOException {
     // Deltas have more precise timestamps than bases, so consider a base only if it is newer than
     // the last delta.
@@ -131,8 +134,10 @@ public final class ArchiveReader {
     return newest();
   }
 
-  /** Verifies all archive objects that are needed to restore {@code target}, and returns the state
-   * at that point. */
+  /**
+   * Verifies all archive objects that are needed to restore {@code target}, and returns the state
+   * at that point.
+   */
   public ArchivedState open(Point target) throws IOException {
     return read(target, ArchivedState::read);
   }
@@ -141,7 +146,7 @@ public final class ArchiveReader {
    * Reads the keys in {@code range} as of {@code target}, in key order.
    *
    * @throws ArchiveException if the archive lacks that state, or if the keys need more memory than
-   * {@code bytesMax}
+   *     {@code bytesMax}
    */
   public List<KeyValue> get(Point target, KeyRange range, boolean keysOnly, long bytesMax)
       throws IOException {

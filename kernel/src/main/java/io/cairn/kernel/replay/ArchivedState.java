@@ -45,8 +45,10 @@ public final class ArchivedState implements AutoCloseable {
     this.index = index;
   }
 
-  /** Builds the state by making the first pass over the archive. {@code passes} starts a new pass
-   * each time it is called. */
+  /**
+   * Builds the state by making the first pass over the archive. {@code passes} starts a new pass
+   * each time it is called.
+   */
   static ArchivedState read(Supplier<Replay> passes) throws IOException {
     Replay replay = passes.get();
     KeyIndex index = new KeyIndex();
@@ -104,8 +106,10 @@ public final class ArchivedState implements AutoCloseable {
     return new Source(compactRevision());
   }
 
-  /** Returns a restore source without history, as if the store had been compacted at this state's
-   * revision. */
+  /**
+   * Returns a restore source without history, as if the store had been compacted at this state's
+   * revision.
+   */
   public RestoreSource withoutHistory() {
     return new Source(revision());
   }
@@ -128,8 +132,10 @@ public final class ArchivedState implements AutoCloseable {
     index.close();
   }
 
-  /** A restore source that presents the store as if a compaction to revision {@code floor} had
-   * completed. */
+  /**
+   * A restore source that presents the store as if a compaction to revision {@code floor} had
+   * completed.
+   */
   private final class Source implements RestoreSource {
     private final long floor;
 

@@ -25,9 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One pass over a base and its deltas. It returns the records in order, and collects the leases,
- * the users and
- * the compact revision on the way. The collected data is complete once {@link #next} has returned
- * false.
+ * the users and the compact revision on the way. The collected data is complete once {@link #next}
+ * has returned false.
  *
  * <p><b>Failure.</b> {@link DamagedObjectException} for an object that is missing or invalid.
  */
@@ -40,8 +39,10 @@ final class Replay {
   private final ItemStream deltaItems;
   private final Map<String, NavigableMap<Bytes, Bytes>> tables = new TreeMap<>();
 
-  /** The row changes that have been read but not yet applied. They take effect at the next {@link
-   * Item.Reached} item. */
+  /**
+   * The row changes that have been read but not yet applied. They take effect at the next {@link
+   * Item.Reached} item.
+   */
   private final List<Mutation> pendingRows = new ArrayList<>();
 
   private @Nullable SnapshotReader base;
@@ -100,7 +101,8 @@ final class Replay {
     return revision;
   }
 
-  /** The time at which the cluster was at the replayed revision, accurate to a tenth of a second.
+  /**
+   * The time at which the cluster was at the replayed revision, accurate to a tenth of a second.
    */
   long millis() {
     return millis;

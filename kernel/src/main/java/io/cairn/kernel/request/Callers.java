@@ -154,8 +154,10 @@ public final class Callers {
     return StoreFutures.refused(refusal);
   }
 
-  /** Runs a permission check against the current state of access control. Returns the reason for
-   * refusal, or null. */
+  /**
+   * Runs a permission check against the current state of access control. Returns the reason for
+   * refusal, or null.
+   */
   public @Nullable Reason rejectionNow(Identity identity, Rejection rejection) {
     AccessView view = access.view();
     return view.enabled() ? rejection.of(view, identity) : null;
@@ -164,8 +166,10 @@ public final class Callers {
   /** The permission check of a request. */
   @FunctionalInterface
   public interface Rejection {
-    /** Checks the permissions of {@code identity} in {@code view}. Returns the reason for refusal,
-     * or null. */
+    /**
+     * Checks the permissions of {@code identity} in {@code view}. Returns the reason for refusal,
+     * or null.
+     */
     @Nullable Reason of(AccessView view, Identity identity);
   }
 }

@@ -79,8 +79,10 @@ public final class MemberStatus {
     return learner ? new Reason.NotSupportedForLearner() : rejectionWithoutLeader(caller);
   }
 
-  /** Checks whether this member may serve a linearizable read, a watch or a login. Returns the
-   * reason for refusal, or null. */
+  /**
+   * Checks whether this member may serve a linearizable read, a watch or a login. Returns the
+   * reason for refusal, or null.
+   */
   public @Nullable Reason rejectionOfRead(Caller caller) {
     return learnerServesReads ? rejectionWithoutLeader(caller) : rejectionFor(caller);
   }
@@ -101,8 +103,10 @@ public final class MemberStatus {
     return caller.requireLeader() && leadership.leader() == 0 ? new Reason.NoLeader() : null;
   }
 
-  /** Refuses all further requests, because this member's data is wrong. Any thread may call this
-   * method. */
+  /**
+   * Refuses all further requests, because this member's data is wrong. Any thread may call this
+   * method.
+   */
   public void withdraw() {
     isWithdrawn = true;
     withdrawalActions.forEach(Runnable::run);

@@ -31,7 +31,8 @@ public final class NoLeaderNotifier {
   private boolean stopped;
   private Scheduler.@Nullable Cancellable nextCheck;
 
-  /** Creates the notifier, which checks for a leader on {@code lane} once {@link #start} is called.
+  /**
+   * Creates the notifier, which checks for a leader on {@code lane} once {@link #start} is called.
    */
   public NoLeaderNotifier(
       MemberStatus memberStatus, Scheduler scheduler, Lane lane, int electionMillis) {
@@ -56,8 +57,10 @@ public final class NoLeaderNotifier {
     });
   }
 
-  /** Registers {@code lost} to run on the lane when there is no leader. The action may run several
-   * times. */
+  /**
+   * Registers {@code lost} to run on the lane when there is no leader. The action may run several
+   * times.
+   */
   public void add(Runnable lost) {
     synchronized (waiting) {
       waiting.add(lost);

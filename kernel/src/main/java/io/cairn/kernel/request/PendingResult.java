@@ -28,8 +28,10 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
     this(payload, null);
   }
 
-  /** Creates a proposal whose log entry contains {@code payload}. If the proposal times out, {@code
-   * timeoutClassifier} determines the probable cause. */
+  /**
+   * Creates a proposal whose log entry contains {@code payload}. If the proposal times out, {@code
+   * timeoutClassifier} determines the probable cause.
+   */
   PendingResult(Bytes payload, @Nullable TimeoutClassifier timeoutClassifier) {
     this.payload = payload;
     this.timeoutClassifier = timeoutClassifier;
@@ -40,8 +42,10 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
     return payload;
   }
 
-  /** Stores the result for {@link #deliver}. The result must be an {@code R}. Only the apply lane
-   * may call this method. */
+  /**
+   * Stores the result for {@link #deliver}. The result must be an {@code R}. Only the apply lane
+   * may call this method.
+   */
   public final void succeed(Object result) {
     outcome = result;
   }
@@ -51,8 +55,10 @@ public class PendingResult<R> extends CompletableFuture<R> implements Proposal {
     outcome = refusal;
   }
 
-  /** Completes the future with the stored outcome. Only the apply lane may call this method, and
-   * only after it has published the new state. */
+  /**
+   * Completes the future with the stored outcome. Only the apply lane may call this method, and
+   * only after it has published the new state.
+   */
   @SuppressWarnings("unchecked") // Applying a command produces the result type that belongs to it.
   public final void deliver() {
     Object kept = outcome;

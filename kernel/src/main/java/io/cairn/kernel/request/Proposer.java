@@ -21,7 +21,7 @@ public interface Proposer {
    * large.
    *
    * @param room the memory allowance for stored values in the response. If the allowance is too
-   * small, the command is still executed, and the caller gets {@link
+   *     small, the command is still executed, and the caller gets {@link
    *     io.cairn.spi.store.Reason.AnswerTooLarge}
    * @return completes with the outcome of applying the command on this member, or fails with {@link
    *     io.cairn.spi.store.StoreException}
@@ -37,14 +37,18 @@ public interface Proposer {
     return propose(command, identity, room);
   }
 
-  /** Proposes a command on behalf of {@code caller}. The command's response must be small, because
-   * its memory is not limited. */
+  /**
+   * Proposes a command on behalf of {@code caller}. The command's response must be small, because
+   * its memory is not limited.
+   */
   default <R> CompletableFuture<R> propose(Command<R> command, Identity identity, Caller caller) {
     return propose(command, identity, AnswerRoom.UNBOUNDED, caller.call().memory());
   }
 
-  /** Proposes a command on behalf of this member. The command's response must be small, because its
-   * memory is not limited. */
+  /**
+   * Proposes a command on behalf of this member. The command's response must be small, because its
+   * memory is not limited.
+   */
   default <R> CompletableFuture<R> propose(Command<R> command, Identity identity) {
     return propose(command, identity, AnswerRoom.UNBOUNDED);
   }

@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses writes when the engine has reached its quota. The quota is checked before a write is
- * proposed. */
+/**
+ * Refuses writes when the engine has reached its quota. The quota is checked before a write is
+ * proposed.
+ */
 @ThreadSafe
 @FunctionalInterface
 public interface Quota {

@@ -22,8 +22,10 @@ public final class ReadBarrier {
   private final Consensus consensus;
   private final StatePublisher statePublisher;
 
-  /** Creates a barrier that gets the read index from {@code consensus}, and waits until {@code
-   * statePublisher} has reached that index. */
+  /**
+   * Creates a barrier that gets the read index from {@code consensus}, and waits until {@code
+   * statePublisher} has reached that index.
+   */
   public ReadBarrier(Consensus consensus, StatePublisher statePublisher) {
     this.consensus = consensus;
     this.statePublisher = statePublisher;
@@ -52,9 +54,9 @@ public final class ReadBarrier {
 
   /**
    * Waits until a linearizable read is possible, and provides the state to read. The future
-   * completes on the executor of {@code call}, so that
-   * reads do not occupy the apply lane or the consensus lanes. Any failure is a {@link
-   * StoreException}. The reason may be {@link Reason.CallCanceled} once the call has ended.
+   * completes on the executor of {@code call}, so that reads do not occupy the apply lane or the
+   * consensus lanes. Any failure is a {@link StoreException}. The reason may be {@link
+   * Reason.CallCanceled} once the call has ended.
    */
   public CompletableFuture<State> pass(Caller.Call call) {
     Executor executor = call.executor();

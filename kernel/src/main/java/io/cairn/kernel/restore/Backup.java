@@ -76,8 +76,10 @@ public final class Backup {
     this.alarms = readAlarms();
   }
 
-  /** Returns etcd's storage version, such as {@code 3.7.0}. The string is empty for backups from
-   * before etcd 3.6. */
+  /**
+   * Returns etcd's storage version, such as {@code 3.7.0}. The string is empty for backups from
+   * before etcd 3.6.
+   */
   public String storageVersion() {
     return storageVersion;
   }

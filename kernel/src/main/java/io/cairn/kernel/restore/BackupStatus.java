@@ -19,8 +19,10 @@ import java.util.zip.CRC32C;
  */
 public record BackupStatus(int hash, long revision, long keys, long bytes, String version) {
 
-  /** Computes the status by reading the whole backup. This needs as much off-heap memory as a
-   * member's key index. */
+  /**
+   * Computes the status by reading the whole backup. This needs as much off-heap memory as a
+   * member's key index.
+   */
   public static BackupStatus of(Backup backup) throws IOException {
     CRC32C crc = new CRC32C();
     for (String name : backup.database().buckets()) {

@@ -69,8 +69,10 @@ public final class Restoration {
   /** Receives periodic progress reports. */
   @FunctionalInterface
   public interface Progress {
-    /** Reports that {@code rows} rows have been processed, with a total of {@code bytes} bytes of
-     * keys and values. */
+    /**
+     * Reports that {@code rows} rows have been processed, with a total of {@code bytes} bytes of
+     * keys and values.
+     */
     void at(long rows, long bytes);
   }
 
@@ -90,8 +92,10 @@ public final class Restoration {
     this(new BackupSource(backup), founders, bump);
   }
 
-  /** Prepares to restore {@code source}. The other parameters are described at {@link
-   * #Restoration(Backup, List, long)}. */
+  /**
+   * Prepares to restore {@code source}. The other parameters are described at {@link
+   * #Restoration(Backup, List, long)}.
+   */
   public Restoration(RestoreSource source, List<ConfigurationChange> founders, long bump) {
     this.source = source;
     this.founders = List.copyOf(founders);
@@ -108,8 +112,10 @@ public final class Restoration {
     return new Run(engine, progress).run();
   }
 
-  /** Computes the digest of all rows in {@code engine}, so that the caller can verify what was
-   * written. */
+  /**
+   * Computes the digest of all rows in {@code engine}, so that the caller can verify what was
+   * written.
+   */
   public static Bytes digest(StorageEngine engine, Progress progress) {
     ContentDigest digest = new ContentDigest();
     long rows = 0;

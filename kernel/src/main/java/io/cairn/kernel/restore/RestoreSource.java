@@ -26,8 +26,10 @@ public interface RestoreSource {
   /** The revision up to which compacted records have been removed from the history, or -1. */
   long compacted();
 
-  /** Passes the leases to {@code sink}, sorted by their keys in the lease table. The restore
-   * ignores each lease's grant index. */
+  /**
+   * Passes the leases to {@code sink}, sorted by their keys in the lease table. The restore ignores
+   * each lease's grant index.
+   */
   void leases(Consumer<LeaseRegistry.Lease> sink) throws IOException;
 
   /** Returns the rows of the access control table. */

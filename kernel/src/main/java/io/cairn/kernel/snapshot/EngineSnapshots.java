@@ -92,8 +92,10 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
     return send(resumeFrom, Scale.bytes(OutgoingSnapshot.PART_BYTES));
   }
 
-  /** Starts sending a snapshot in parts of {@code partBytes} bytes, so that tests can use small
-   * parts. */
+  /**
+   * Starts sending a snapshot in parts of {@code partBytes} bytes, so that tests can use small
+   * parts.
+   */
   SnapshotSource send(Bytes resumeFrom, int partBytes) {
     if (isDistrusted) {
       throw new IllegalStateException("the storage engine of this member has to be rebuilt");

@@ -28,13 +28,15 @@ import org.jspecify.annotations.Nullable;
  * use.
  *
  * <p>Each snapshot part is written in one commit, which also updates a row with the progress of the
- * transfer. After a
- * crash an engine shows a prefix of the commits (S4), so that row always matches the records.
+ * transfer. After a crash an engine shows a prefix of the commits (S4), so that row always matches
+ * the records.
  */
 @OnLane("snapshot")
 final class IncomingSnapshot implements SnapshotSink {
-  /** The key in {@link Tables#META} under which the transfer's progress is stored. The row is
-   * deleted when the snapshot is complete. */
+  /**
+   * The key in {@link Tables#META} under which the transfer's progress is stored. The row is
+   * deleted when the snapshot is complete.
+   */
   static final Bytes RECEIVING = Bytes.utf8("receiving");
 
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
@@ -73,8 +75,7 @@ final class IncomingSnapshot implements SnapshotSink {
 
   /**
    * Continues a snapshot transfer into {@code engine}. The data already in the engine is described
-   * by {@code
-   * progress}.
+   * by {@code progress}.
    */
   IncomingSnapshot(
       Destination transfers,

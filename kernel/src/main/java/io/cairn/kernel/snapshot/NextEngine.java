@@ -88,7 +88,8 @@ final class NextEngine {
     this.log = log;
   }
 
-  /** What happens to the receiving engine when a transfer ends and its snapshot is not installed.
+  /**
+   * What happens to the receiving engine when a transfer ends and its snapshot is not installed.
    */
   enum Remains {
     /** The engine is kept, and the next transfer resumes in it. */
@@ -101,8 +102,10 @@ final class NextEngine {
     FULL
   }
 
-  /** The engine that receives a snapshot, and the progress that any earlier transfer made in that
-   * engine. */
+  /**
+   * The engine that receives a snapshot, and the progress that any earlier transfer made in that
+   * engine.
+   */
   record Opened(StorageEngine engine, ResumePoint progress) {}
 
   /**
@@ -289,8 +292,10 @@ final class NextEngine {
     busy = false;
   }
 
-  /** Closes the engine of an interrupted transfer at shutdown. The engine stays on disk and is
-   * found again at the next startup. */
+  /**
+   * Closes the engine of an interrupted transfer at shutdown. The engine stays on disk and is found
+   * again at the next startup.
+   */
   void close() {
     @Nullable StorageEngine left;
     synchronized (this) {

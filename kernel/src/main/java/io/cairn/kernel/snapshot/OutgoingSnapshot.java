@@ -41,13 +41,14 @@ import org.jspecify.annotations.Nullable;
 final class OutgoingSnapshot implements SnapshotSource {
   /**
    * The size of a snapshot part. Large parts would fill the young generation: with parts of a
-   * megabyte, the
-   * sender runs a full garbage collection several times a second.
+   * megabyte, the sender runs a full garbage collection several times a second.
    */
   static final int PART_BYTES = 256 << 10;
 
-  /** The number of bytes that one call reads while listing the records that survived compaction.
-   * The resulting snapshot parts are much smaller. */
+  /**
+   * The number of bytes that one call reads while listing the records that survived compaction. The
+   * resulting snapshot parts are much smaller.
+   */
   private static final long SCAN_BYTES = 4 << 20;
 
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
@@ -77,8 +78,10 @@ final class OutgoingSnapshot implements SnapshotSource {
 
   private final ConvergenceMonitor convergenceMonitor = new ConvergenceMonitor();
 
-  /** The key of the last record sent in the first stage of the transfer, or empty if no record has
-   * been sent yet. */
+  /**
+   * The key of the last record sent in the first stage of the transfer, or empty if no record has
+   * been sent yet.
+   */
   private Bytes last = Bytes.EMPTY;
 
   // The checksum of all records sent so far. While the sender lists the records that survived
@@ -91,12 +94,15 @@ final class OutgoingSnapshot implements SnapshotSource {
   private @Nullable StoredNumbers numbers;
   private @Nullable AppliedPoint point;
 
-  /** The cursor from which the surviving records are listed, and later the small tables are sent.
+  /**
+   * The cursor from which the surviving records are listed, and later the small tables are sent.
    */
   private @Nullable Cursor entries;
 
-  /** The end of the key range in which the receiver may hold records that the sender has since
-   * removed. */
+  /**
+   * The end of the key range in which the receiver may hold records that the sender has since
+   * removed.
+   */
   private Bytes survivorsEnd = Bytes.EMPTY;
 
   private int table;
@@ -227,8 +233,7 @@ final class OutgoingSnapshot implements SnapshotSource {
 
   /**
    * Keeps {@code view} as the final view (the cut), which determines the snapshot's state. The
-   * records up to
-   * {@code at} have been sent.
+   * records up to {@code at} have been sent.
    */
   private void cut(StorageView view, StoredNumbers now, Bytes at) {
     cut = view;

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The encoding of snapshot parts. A part consists of its kind, its fields, and a CRC-32C over both
- * (four bytes, big endian). Numbers
- * are varints, byte strings are prefixed with their length.
+ * (four bytes, big endian). Numbers are varints, byte strings are prefixed with their length.
  *
  * <table>
  *   <caption>Parts</caption>

@@ -10,8 +10,7 @@ import java.util.zip.CRC32C;
 
 /**
  * Writes one snapshot part: numbers as varints, byte strings with a length prefix, and a checksum
- * at the
- * end.
+ * at the end.
  */
 @OnLane("snapshot")
 final class PartWriter {
@@ -53,14 +52,16 @@ final class PartWriter {
     return length;
   }
 
-  /** Returns the fields written so far, without the leading byte that identifies the kind of part.
+  /**
+   * Returns the fields written so far, without the leading byte that identifies the kind of part.
    */
   Bytes content() {
     return Bytes.of(part, 1, length - 1);
   }
 
-  /** Appends the checksum and returns the finished snapshot part. Nothing can be written
-   * afterwards. */
+  /**
+   * Appends the checksum and returns the finished snapshot part. Nothing can be written afterwards.
+   */
   Bytes finish() {
     CRC32C crc = new CRC32C();
     crc.update(part, 0, length);

@@ -28,8 +28,7 @@ import java.util.List;
 final class SnapshotLoader implements AutoCloseable {
   /**
    * The number of bytes to read back from the engine after each snapshot part arrives. It exceeds
-   * the size of a part, so that the loader
-   * catches up.
+   * the size of a part, so that the loader catches up.
    */
   private static final long READ_BYTES = 1 << 20;
 

@@ -25,8 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class ChangeJournal {
-  /** The tables whose row changes are recorded. Members and alarms are left out, because they apply
-   * only to the original cluster. */
+  /**
+   * The tables whose row changes are recorded. Members and alarms are left out, because they apply
+   * only to the original cluster.
+   */
   public static final List<Table> TABLES = List.of(Tables.LEASES, Tables.AUTH);
 
   /**
@@ -58,8 +60,10 @@ public final class ChangeJournal {
   private long bytes;
   private long millis;
 
-  /** The state at the end of the newest batch. A later change in the same time window replaces this
-   * value. */
+  /**
+   * The state at the end of the newest batch. A later change in the same time window replaces this
+   * value.
+   */
   private @Nullable Change batchEnd;
 
   /** Creates a disabled journal for a member that has applied {@code appliedIndex}. */
@@ -73,8 +77,10 @@ public final class ChangeJournal {
     this.bytesMax = bytesMax;
   }
 
-  /** Records a log entry that changed the compact revision or table rows. {@code rows} may include
-   * any table, but only changes to {@link #TABLES} are kept. */
+  /**
+   * Records a log entry that changed the compact revision or table rows. {@code rows} may include
+   * any table, but only changes to {@link #TABLES} are kept.
+   */
   public void entryApplied(long index, long revision, long compactRevision, List<Mutation> rows) {
     if (bytesMax > 0) {
       List<Mutation> kept = rows.stream().filter(row -> TABLES.contains(row.table())).toList();
@@ -113,8 +119,7 @@ public final class ChangeJournal {
 
   /**
    * Returns up to {@code countMax} changes that follow the log entry {@code index}, in order. The
-   * newest ones may not be published
-   * yet.
+   * newest ones may not be published yet.
    *
    * @return nothing if some of the requested changes have been dropped or were never recorded
    */

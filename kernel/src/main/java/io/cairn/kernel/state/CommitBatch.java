@@ -29,8 +29,10 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
   private final List<Supplier<Mutation>> mutations = new ArrayList<>();
   private long recordBytes;
 
-  /** Maps each key in {@link Tables#AUTH} to the position of its put in this batch. Any deletion
-   * from that table clears the map. */
+  /**
+   * Maps each key in {@link Tables#AUTH} to the position of its put in this batch. Any deletion
+   * from that table clears the map.
+   */
   private final Map<Bytes, Integer> accessRows = new TreeMap<>();
 
   /** Appends a mutation that stores a record. The record's bytes must not change afterwards. */

@@ -78,12 +78,16 @@ public final class EngineFlusher implements FlushedEngine {
   private boolean timed;
   private State newest;
 
-  /** The index of the last entry that is durable in the consensus log. It stays at Long.MAX_VALUE
-   * unless the consensus engine reports an index. */
+  /**
+   * The index of the last entry that is durable in the consensus log. It stays at Long.MAX_VALUE
+   * unless the consensus engine reports an index.
+   */
   private long loggedIndex = Long.MAX_VALUE;
 
-  /** Whether the latest commit left states in the queue because their entries are not yet durable
-   * in the consensus log. */
+  /**
+   * Whether the latest commit left states in the queue because their entries are not yet durable in
+   * the consensus log.
+   */
   private boolean isHoldingBack;
 
   // The lock that guards the fields below. It is held during engine calls, and must not be acquired
@@ -153,8 +157,7 @@ public final class EngineFlusher implements FlushedEngine {
 
   /**
    * Adds the size of a flush unit to the queue's size, or subtracts it. The caller holds the
-   * queue's
-   * lock.
+   * queue's lock.
    */
   @SuppressWarnings("NonAtomicVolatileUpdate")
   private void count(FlushUnit unit, int sign) {
@@ -164,8 +167,10 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Schedules a commit, which starts immediately if enough data is queued. The caller holds the
-   * queue's lock. */
+  /**
+   * Schedules a commit, which starts immediately if enough data is queued. The caller holds the
+   * queue's lock.
+   */
   private void scheduleFlush() {
     if (queuedOperations >= options.operations() || recent.unflushedBytes() >= options.bytes()) {
       requestFlush();
@@ -175,8 +180,10 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Records that the consensus log is durable up to {@code index}, so states up to that entry may
-   * be committed to the engine. Any thread may call this method. */
+  /**
+   * Records that the consensus log is durable up to {@code index}, so states up to that entry may
+   * be committed to the engine. Any thread may call this method.
+   */
   public void logged(long index) {
     synchronized (queue) {
       loggedIndex = index;
@@ -191,14 +198,17 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Whether the queue can accept more states that have to wait for {@link #logged}. Any thread may
-   * call this method. */
+  /**
+   * Whether the queue can accept more states that have to wait for {@link #logged}. Any thread may
+   * call this method.
+   */
   public boolean canHoldMore() {
     return queuedMutationBytes <= options.unflushedBytesMax();
   }
 
-  /** Commits to the engine on the calling lane if the unflushed bytes exceed their configured
-   * limit. */
+  /**
+   * Commits to the engine on the calling lane if the unflushed bytes exceed their configured limit.
+   */
   public void makeRoom() {
     long bytes = recent.unflushedBytes() + queuedMutationBytes;
     if (bytes > options.unflushedBytesMax()) {
@@ -269,7 +279,8 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Flushes all submitted states and makes them durable. The future completes on the flush lane.
+  /**
+   * Flushes all submitted states and makes them durable. The future completes on the flush lane.
    */
   public CompletableFuture<Void> flushDurably() {
     CompletableFuture<Void> durable = new CompletableFuture<>();
@@ -387,8 +398,10 @@ public final class EngineFlusher implements FlushedEngine {
     release(done);
   }
 
-  /** Commits the queued batches whose entries are durable in the consensus log. The caller holds
-   * the commit lock. */
+  /**
+   * Commits the queued batches whose entries are durable in the consensus log. The caller holds the
+   * commit lock.
+   */
   private void commitQueued() {
     List<FlushUnit> units = new ArrayList<>();
     RecentView records;
@@ -406,8 +419,10 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Completes the futures that wait for flush units up to {@code sequence}. No lock is held while
-   * they complete. */
+  /**
+   * Completes the futures that wait for flush units up to {@code sequence}. No lock is held while
+   * they complete.
+   */
   private void release(long sequence) {
     List<Waiter> ready = new ArrayList<>();
     synchronized (queue) {

@@ -16,12 +16,16 @@ public interface FlushedEngine {
    */
   CompletableFuture<Void> flush();
 
-  /** Returns the engine, so that the caller can open views, query sizes and reclaim space. Only the
-   * flush lane may commit to it. */
+  /**
+   * Returns the engine, so that the caller can open views, query sizes and reclaim space. Only the
+   * flush lane may commit to it.
+   */
   StorageEngine engine();
 
-  /** Returns the index of the last entry that is durable in the engine, and so need not be replayed
-   * from the log after a power failure. */
+  /**
+   * Returns the index of the last entry that is durable in the engine, and so need not be replayed
+   * from the log after a power failure.
+   */
   long durableIndex();
 
   /**

@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public interface RecordReader {
-  /** Returns the encoded key-value, or null if it is not in memory. The result may be a copy. This
-   * method never blocks. */
+  /**
+   * Returns the encoded key-value, or null if it is not in memory. The result may be a copy. This
+   * method never blocks.
+   */
   @Nullable Bytes tryRead(long main, int sub);
 
   /**

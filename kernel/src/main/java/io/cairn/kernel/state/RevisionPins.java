@@ -11,8 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Tracks the revisions that are still being read for unfinished responses. Compaction refuses new
- * reads of these
- * revisions at once, but frees their records only when those responses have ended.
+ * reads of these revisions at once, but frees their records only when those responses have ended.
  *
  * <p>A client that reads slowly, or not at all, must not keep disk space in use forever. So once a
  * response's revision has been compacted, the response keeps its pin for {@link #HELD_MILLIS_MAX},
@@ -48,7 +47,7 @@ public final class RevisionPins {
    * Creates an empty set of pins for the states that {@code statePublisher} publishes.
    *
    * @param heldBytesMax how many bytes may be written to the store while a pin keeps compacted
-   * records from being freed
+   *     records from being freed
    */
   public RevisionPins(StatePublisher statePublisher, TimeSource time, long heldBytesMax) {
     this.statePublisher = statePublisher;
@@ -76,14 +75,18 @@ public final class RevisionPins {
     return pin;
   }
 
-  /** Pins all revisions that are readable now. The pin also covers any state that the caller
-   * obtains later. */
+  /**
+   * Pins all revisions that are readable now. The pin also covers any state that the caller obtains
+   * later.
+   */
   public Pin pinAll() {
     return pinAll(_ -> HELD_NANOS_MAX);
   }
 
-  /** Pins all revisions that are readable now, like {@link #pinAll()}, but with the given time
-   * limit. */
+  /**
+   * Pins all revisions that are readable now, like {@link #pinAll()}, but with the given time
+   * limit.
+   */
   public Pin pinAll(TimeLimit limit) {
     while (true) {
       Pin pin = new Pin(statePublisher.state().compactRevision(), limit);
@@ -170,7 +173,8 @@ public final class RevisionPins {
       }
     }
 
-    /** Whether the pinned revision is readable in every state that was obtained before this call.
+    /**
+     * Whether the pinned revision is readable in every state that was obtained before this call.
      */
     public boolean isKept() {
       return kept;

@@ -23,8 +23,10 @@ public final class StatePublisher {
   /** Called for every published state. */
   @FunctionalInterface
   public interface Listener {
-    /** Called when {@code after} has replaced {@code before} as the visible state. Runs on the
-     * apply lane. */
+    /**
+     * Called when {@code after} has replaced {@code before} as the visible state. Runs on the apply
+     * lane.
+     */
     void published(State before, State after);
   }
 
@@ -95,8 +97,10 @@ public final class StatePublisher {
     state = next;
   }
 
-  /** Runs the waiting actions whose index has been applied. This is the last step of {@link
-   * #publish}. */
+  /**
+   * Runs the waiting actions whose index has been applied. This is the last step of {@link
+   * #publish}.
+   */
   public void release() {
     if (anyWaiters) {
       release(state);
@@ -123,9 +127,8 @@ public final class StatePublisher {
   /**
    * Runs {@code action} once {@code index} is applied, unless the caller gives up. Once {@code
    * ended} returns true, {@code dropped} may run instead of the action, on any thread. Abandoned
-   * actions
-   * are dropped because a member can lag for hours, for example while it receives a snapshot.
-   * Clients that time out and retry would otherwise fill the member's memory.
+   * actions are dropped because a member can lag for hours, for example while it receives a
+   * snapshot. Clients that time out and retry would otherwise fill the member's memory.
    */
   public void whenApplied(
       long index, BooleanSupplier ended, Consumer<State> action, Runnable dropped) {

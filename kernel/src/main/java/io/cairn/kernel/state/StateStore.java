@@ -94,8 +94,10 @@ public final class StateStore {
     uses.decrementAndGet();
   }
 
-  /** Retires the store, so that it accepts no new readers. The caller must first publish a state
-   * that refers to another store. */
+  /**
+   * Retires the store, so that it accepts no new readers. The caller must first publish a state
+   * that refers to another store.
+   */
   @OnLane("apply")
   public void retire() {
     index.retire();

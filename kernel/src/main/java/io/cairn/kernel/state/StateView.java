@@ -6,8 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A published state whose key index is pinned for reading. Close the view promptly, because it
- * keeps
- * alive all index pages that the writer replaces meanwhile.
+ * keeps alive all index pages that the writer replaces meanwhile.
  *
  * @param state the state
  * @param keys the state's keys, which may be read at every revision from the state's compact

@@ -8,8 +8,8 @@ import java.util.List;
 
 /**
  * The store-wide numbers, such as the applied index, in the engine's {@code meta} table. They are
- * committed together with the data they
- * describe, so the numbers and the data in a view always match.
+ * committed together with the data they describe, so the numbers and the data in a view always
+ * match.
  *
  * @param appliedIndex the last applied entry
  * @param appliedTerm that entry's term

@@ -161,10 +161,9 @@ public final class StoredRecords implements RecordReader {
 
   /**
    * Whether a read may evict cached records to cache its own. A scan that is larger than the cache
-   * would
-   * evict all records that other reads use, and the eviction would cost about as much as the scan
-   * itself. So only some parts of a scan go into a full cache; records that are read repeatedly are
-   * cached after a few reads.
+   * would evict all records that other reads use, and the eviction would cost about as much as the
+   * scan itself. So only some parts of a scan go into a full cache; records that are read
+   * repeatedly are cached after a few reads.
    */
   private boolean isWorthEvicting(int misses, int count) {
     return misses < Math.max(Scale.count(SCAN_MISSES_MIN), count - count / 8)

@@ -7,8 +7,10 @@ import io.cairn.spi.storage.Table.KeyOrder;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
 
-/** Defines the engine's tables and the keys in the {@link #META} table. These names are part of the
- * storage format. */
+/**
+ * Defines the engine's tables and the keys in the {@link #META} table. These names are part of the
+ * storage format.
+ */
 public final class Tables {
   /** The history of keys. It maps etcd's revision keys to a checksum and the encoded key-value. */
   public static final Table REVISIONS = new Table("revisions", KeyOrder.ASCENDING);
@@ -25,8 +27,10 @@ public final class Tables {
   /** Raised alarms. */
   public static final Table ALARMS = new Table("alarms", KeyOrder.ANY);
 
-  /** Holds store-wide numbers, such as the applied index. The keys are defined below. Each value is
-   * 8 bytes, big endian. */
+  /**
+   * Holds store-wide numbers, such as the applied index. The keys are defined below. Each value is
+   * 8 bytes, big endian.
+   */
   public static final Table META = new Table("meta", KeyOrder.ANY);
 
   /** All tables, in the fixed order that is used to open an engine. */

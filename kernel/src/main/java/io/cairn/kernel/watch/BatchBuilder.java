@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
  * revision that would make the response larger than {@link #BYTES_MAX}. A single larger revision
  * gets a response of its own. If the watcher allows fragments, that revision is split as in etcd:
  * each fragment contains at least one event, and more events are added while its encoded size stays
- * below the
- * threshold. A revision larger than {@link #WHOLE_BYTES_MAX} is split for every watcher: a deletion
- * of many keys, with their previous values, can be larger than the heap.
+ * below the threshold. A revision larger than {@link #WHOLE_BYTES_MAX} is split for every watcher:
+ * a deletion of many keys, with their previous values, can be larger than the heap.
  */
 @OnLane("owner")
 final class BatchBuilder {
@@ -34,8 +33,10 @@ final class BatchBuilder {
     MORE,
     /** The response is complete. */
     ENOUGH,
-    /** The revision cannot be added on this thread, because a record is not in memory or too many
-     * records would have to be read. */
+    /**
+     * The revision cannot be added on this thread, because a record is not in memory or too many
+     * records would have to be read.
+     */
     BLOCKED
   }
 
@@ -155,9 +156,7 @@ final class BatchBuilder {
     return cursor.isOn() && cursor.main() == main;
   }
 
-  /**
-   * Returns the cursor's current event, encoded as {@code target} requested. May block.
-   */
+  /** Returns the cursor's current event, encoded as {@code target} requested. May block. */
   Bytes eventFor(Watcher target, EventCursor cursor) {
     return Objects.requireNonNull(event(target, cursor));
   }
@@ -200,8 +199,10 @@ final class BatchBuilder {
     return new WatchBatch(runs.finish(), revision, next, nextSub, fragment, 0);
   }
 
-  /** Returns the collected events. The caller must already have searched all revisions below {@code
-   * end}. */
+  /**
+   * Returns the collected events. The caller must already have searched all revisions below {@code
+   * end}.
+   */
   WatchBatch finishAt(long end) {
     return new WatchBatch(runs.finish(), revision, Math.max(next, end), nextSub, fragment, 0);
   }

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watch stream of one client. {@link StreamRequests} handles the
- * stream's requests, and {@link StreamDelivery} produces the stream's messages.
+ * The watch stream of one client. {@link StreamRequests} handles the stream's requests, and {@link
+ * StreamDelivery} produces the stream's messages.
  *
  * <p>The stream, its watchers and its queued requests and responses are charged to the caller's
  * memory account. A new watcher is refused if the account is exhausted.

@@ -12,8 +12,10 @@ import io.cairn.spi.store.WireCursor;
  * computes the size of responses.
  */
 final class EventBytes {
-  /** The maximum result of {@link #responseSize}: six numeric fields, plus the header's tag and
-   * length prefix. */
+  /**
+   * The maximum result of {@link #responseSize}: six numeric fields, plus the header's tag and
+   * length prefix.
+   */
   static final int RESPONSE_SIZE_MAX = 6 * 11 + 2;
 
   private EventBytes() {}

@@ -17,8 +17,10 @@ package io.cairn.kernel.watch;
 record EventSpan(
     Watcher watcher, long[] noted, long from, int fromSub, long next, int nextSub, long bytes) {
 
-  /** Returns the span of revisions covered by {@code batch}, which is about to be sent to {@code
-   * watcher}. */
+  /**
+   * Returns the span of revisions covered by {@code batch}, which is about to be sent to {@code
+   * watcher}.
+   */
   static EventSpan of(Watcher watcher, long[] noted, WatchBatch batch) {
     return new EventSpan(
         watcher,
@@ -41,8 +43,10 @@ record EventSpan(
     return !before && !endsBefore(event) && watcher.wants(event);
   }
 
-  /** Whether the message ends before the cursor's current event, and therefore before all later
-   * events. */
+  /**
+   * Whether the message ends before the cursor's current event, and therefore before all later
+   * events.
+   */
   boolean endsBefore(EventCursor event) {
     return event.main() > next || (event.main() == next && event.sub() >= nextSub);
   }

@@ -191,9 +191,8 @@ final class HistoryReader {
 
   /**
    * Opens a cursor over the stored events in the revisions {@code from} to {@code to}. Revisions
-   * without events for the
-   * watcher may be skipped. So if a watcher covers few keys and has fallen far behind, only its own
-   * events are read.
+   * without events for the watcher may be skipped. So if a watcher covers few keys and has fallen
+   * far behind, only its own events are read.
    *
    * @param fromSub how many changes of the first revision are skipped. A large revision is read in
    *     many parts, each of which begins where the previous one ended

@@ -51,8 +51,10 @@ final class SharedBatches {
     }
   }
 
-  /** Returns a cached batch that satisfies {@code wanted} and is no larger than {@code
-   * batchBytesMax}, or null if there is none. */
+  /**
+   * Returns a cached batch that satisfies {@code wanted} and is no larger than {@code
+   * batchBytesMax}, or null if there is none.
+   */
   @Nullable WatchBatch find(Reading wanted, long batchBytesMax) {
     for (Entry entry : entries) {
       if (entry.from == wanted.from()

@@ -39,8 +39,9 @@ final class SharedEvents {
     return event == null ? null : Bytes.of(event);
   }
 
-  /** Makes {@code event} available to other watchers. The event must occupy its whole backing
-   * array. */
+  /**
+   * Makes {@code event} available to other watchers. The event must occupy its whole backing array.
+   */
   void add(EventCursor cursor, Bytes event) {
     entries.set(
         slot(cursor), new Encoded(cursor.main(), cursor.sub(), new WeakReference<>(event.array())));

@@ -20,8 +20,10 @@ final class StoredEvents implements EventCursor {
   private final StorageView view;
   private Cursor records;
 
-  /** The revisions to read, if the cursor reads only selected revisions. `begun` counts the
-   * revisions that the cursor has started to read. */
+  /**
+   * The revisions to read, if the cursor reads only selected revisions. `begun` counts the
+   * revisions that the cursor has started to read.
+   */
   private final long[] chosen;
 
   private int begun;

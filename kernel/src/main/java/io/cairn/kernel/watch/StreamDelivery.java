@@ -26,8 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("caller")
 final class StreamDelivery {
-  /** The maximum number of revisions that the stream's own thread searches for a watcher that is
-   * catching up. */
+  /**
+   * The maximum number of revisions that the stream's own thread searches for a watcher that is
+   * catching up.
+   */
   static final int REVISIONS_HERE_MAX = 1024;
 
   /** The maximum number of idle watchers that are visited before the stream yields its thread. */

@@ -71,8 +71,7 @@ final class StreamInbox {
 
   /**
    * Removes and returns the next watcher in the queue, or returns null. If the queue is empty, the
-   * next item that is added wakes the
-   * stream again, unless {@link #isSignalled} is already true.
+   * next item that is added wakes the stream again, unless {@link #isSignalled} is already true.
    */
   @Nullable Watcher poll() {
     synchronized (lock) {
@@ -195,8 +194,10 @@ final class StreamInbox {
     }
   }
 
-  /** Hands the watcher over to the catch-up lane. The stream skips the watcher until the lane has
-   * read the watcher's events. */
+  /**
+   * Hands the watcher over to the catch-up lane. The stream skips the watcher until the lane has
+   * read the watcher's events.
+   */
   void leave(Watcher watcher) {
     synchronized (lock) {
       if (watcher.next >= watcher.liveFrom) {
@@ -224,8 +225,7 @@ final class StreamInbox {
 
   /**
    * Creates the catch-up read for a watcher whose events must be sent before any other message.
-   * This read
-   * does not wait for the stream's other reads.
+   * This read does not wait for the stream's other reads.
    */
   CatchUp.Reading readingFor(Watcher watcher, long limit) {
     synchronized (lock) {

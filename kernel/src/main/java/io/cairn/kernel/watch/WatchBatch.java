@@ -17,7 +17,8 @@ import java.util.List;
 record WatchBatch(
     List<Bytes> runs, long revision, long next, int nextSub, boolean fragment, long compactedAt) {
 
-  /** Returns an empty batch, which reports that there are no events before revision {@code next}.
+  /**
+   * Returns an empty batch, which reports that there are no events before revision {@code next}.
    */
   static WatchBatch nothing(long next) {
     return new WatchBatch(List.of(), 0, next, 0, false, 0);

@@ -138,8 +138,10 @@ final class WatchHub {
     }
   }
 
-  /** Starts the progress timer of {@code stream}. The timer's period is the progress interval plus
-   * up to 10% jitter. */
+  /**
+   * Starts the progress timer of {@code stream}. The timer's period is the progress interval plus
+   * up to 10% jitter.
+   */
   void keepTicking(ClientStream stream) {
     lane.execute(() -> tickLater(stream));
   }

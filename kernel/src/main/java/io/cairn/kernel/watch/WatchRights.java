@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
  * watched keys.
  *
  * <p>The caller keeps the identity with which it created its watchers. The caller keeps its rights
- * even if
- * its token expires or predates a role change. It loses its rights when its user is deleted or the
- * user's password changes.
+ * even if its token expires or predates a role change. It loses its rights when its user is deleted
+ * or the user's password changes.
  */
 @OnLane("caller")
 final class WatchRights {
   private final Callers callers;
   private final Caller caller;
 
-  /** The most recent access control state against which all watchers passed the permission check.
+  /**
+   * The most recent access control state against which all watchers passed the permission check.
    */
   private @Nullable AccessView settled;
 
@@ -119,8 +119,10 @@ final class WatchRights {
         : new Reason.InvalidAuthToken();
   }
 
-  /** Returns the reason why the caller may no longer read {@code range}, or null if reading is
-   * still allowed. */
+  /**
+   * Returns the reason why the caller may no longer read {@code range}, or null if reading is still
+   * allowed.
+   */
   @Nullable Reason rejectionFor(AccessView view, KeyRange range) {
     Identity known = identity;
     return known == null ? null : view.check(known, new Access.Read(range));

@@ -34,8 +34,10 @@ final class Watcher {
 
   static final long[] NOTHING_NOTED = {};
 
-  /** The range and options that determine a watcher's events. Watchers with equal selections get
-   * the same events. */
+  /**
+   * The range and options that determine a watcher's events. Watchers with equal selections get the
+   * same events.
+   */
   record Selection(KeyRange range, boolean noPut, boolean noDelete, boolean prevKv) {}
 
   final ClientStream stream;
@@ -124,7 +126,8 @@ final class Watcher {
     return WATCHER_BYTES + request.key().length() + request.rangeEnd().length();
   }
 
-  /** Copies {@code request}, so that the watcher does not keep the whole message buffer in memory.
+  /**
+   * Copies {@code request}, so that the watcher does not keep the whole message buffer in memory.
    */
   static WatchRequest compact(WatchRequest request) {
     return new WatchRequest(

@@ -31,8 +31,10 @@ record AuditRecord(
     List<Detail> details,
     @Nullable KeyRange keys,
     String result) {
-  /** The maximum length of a string or key. Longer values are truncated, so that queued records
-   * take little memory. */
+  /**
+   * The maximum length of a string or key. Longer values are truncated, so that queued records take
+   * little memory.
+   */
   private static final int TEXT_MAX = 512;
 
   /** The name and value of a request field that is not secret. */
@@ -49,7 +51,8 @@ record AuditRecord(
     keys = keys == null ? null : new KeyRange(cut(keys.key()), cut(keys.end()));
   }
 
-  /** Estimates the record's size in memory. The line written to the audit log is usually shorter.
+  /**
+   * Estimates the record's size in memory. The line written to the audit log is usually shorter.
    */
   int bytes() {
     int bytes = 160 + user.length() + remote.length();
@@ -83,8 +86,10 @@ record AuditRecord(
     out.endObject();
   }
 
-  /** Writes a key as a JSON field. A key that is not valid UTF-8 is written in Base64 under a
-   * different field name, to avoid ambiguity. */
+  /**
+   * Writes a key as a JSON field. A key that is not valid UTF-8 is written in Base64 under a
+   * different field name, to avoid ambiguity.
+   */
   private static void write(JsonWriter out, String name, Bytes key) throws IOException {
     try {
       String text = StandardCharsets.UTF_8.newDecoder().decode(key.asByteBuffer()).toString();

@@ -28,8 +28,10 @@ public final class AuditedStore implements StoreService {
   private final MaintenanceService maintenance;
   private final AuthService auth;
 
-  /** Wraps {@code store} to record the calls made to it. The wrapper identifies callers in the same
-   * way as the store does. */
+  /**
+   * Wraps {@code store} to record the calls made to it. The wrapper identifies callers in the same
+   * way as the store does.
+   */
   public AuditedStore(
       StoreService store,
       AuditOptions options,

@@ -24,8 +24,10 @@ final class AuditedWatch implements WatchStream {
   private final AuditOptions options;
   private final Recorder recorder;
 
-  /** The key ranges of the watch creation requests that await a response. Responses arrive in
-   * request order. */
+  /**
+   * The key ranges of the watch creation requests that await a response. Responses arrive in
+   * request order.
+   */
   private final Queue<KeyRange> asked = new ArrayDeque<>();
 
   AuditedWatch(WatchStream stream, Caller caller, AuditOptions options, Recorder recorder) {

@@ -73,8 +73,10 @@ final class Recorder {
     return result;
   }
 
-  /** Runs a login call for the user {@code name}, and writes an audit record with the description
-   * {@code what}. */
+  /**
+   * Runs a login call for the user {@code name}, and writes an audit record with the description
+   * {@code what}.
+   */
   @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
   <R> CompletionStage<R> login(
       Caller caller, String name, What what, Supplier<CompletionStage<R>> call) {
@@ -95,7 +97,8 @@ final class Recorder {
     return result;
   }
 
-  /** Records a request that arrived on a stream. Call this method as soon as the request completes.
+  /**
+   * Records a request that arrived on a stream. Call this method as soon as the request completes.
    */
   void record(Caller caller, What what, @Nullable Throwable failure) {
     Actor actor = known(identify(caller));

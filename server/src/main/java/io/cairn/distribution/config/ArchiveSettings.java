@@ -62,7 +62,8 @@ public final class ArchiveSettings {
             "How long revisions stay restorable; 0 keeps them forever.");
   }
 
-  /** Returns the archive options. Command-line tools also read these options from the environment.
+  /**
+   * Returns the archive options. Command-line tools also read these options from the environment.
    */
   public static List<Option> options() {
     return section().options();
@@ -113,8 +114,10 @@ public final class ArchiveSettings {
     return TimeUnit.NANOSECONDS.toMillis(values.nanos(RETENTION));
   }
 
-  /** Returns the plugin that handles the archive URL's scheme. An archive in a local directory
-   * needs no plugin. */
+  /**
+   * Returns the plugin that handles the archive URL's scheme. An archive in a local directory needs
+   * no plugin.
+   */
   public Optional<Installed> findPlugin() {
     return values.plugins().all(PluginDescriptor.Kind.ARCHIVE).stream()
         .filter(plugin -> plugin.name().equals(url.getScheme()))

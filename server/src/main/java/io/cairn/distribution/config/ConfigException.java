@@ -15,8 +15,10 @@ public final class ConfigException extends RuntimeException {
     this.exitCode = exitCode;
   }
 
-  /** Returns the error for a command line that cannot be parsed. The exit code is 2, as in Go's
-   * flag package. */
+  /**
+   * Returns the error for a command line that cannot be parsed. The exit code is 2, as in Go's flag
+   * package.
+   */
   static ConfigException syntax(String message) {
     return new ConfigException(SYNTAX, message);
   }

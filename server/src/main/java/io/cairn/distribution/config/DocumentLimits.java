@@ -33,8 +33,10 @@ final class DocumentLimits {
 
   private DocumentLimits() {}
 
-  /** A list or map that is still being parsed. {@code start} is the expanded size of everything
-   * that precedes the list or map. */
+  /**
+   * A list or map that is still being parsed. {@code start} is the expanded size of everything that
+   * precedes the list or map.
+   */
   private record Open(Optional<Anchor> anchor, long start) {}
 
   /**

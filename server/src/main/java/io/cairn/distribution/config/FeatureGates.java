@@ -48,8 +48,10 @@ final class FeatureGates {
         .toList();
   }
 
-  /** Whether the feature gate is enabled, either by name, by a gate for its whole stage (such as
-   * {@code AllAlpha}), or by default. */
+  /**
+   * Whether the feature gate is enabled, either by name, by a gate for its whole stage (such as
+   * {@code AllAlpha}), or by default.
+   */
   boolean isOpen(String name) {
     Feature gate =
         GATES.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();

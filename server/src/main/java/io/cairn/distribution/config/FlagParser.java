@@ -172,8 +172,10 @@ final class FlagParser {
     return TRUE.contains(value) ? Boolean.TRUE : FALSE.contains(value) ? Boolean.FALSE : null;
   }
 
-  /** Converts a number to decimal notation. As in Go, forms such as {@code 0x10}, {@code 010} and
-   * {@code 1_000} are accepted. */
+  /**
+   * Converts a number to decimal notation. As in Go, forms such as {@code 0x10}, {@code 010} and
+   * {@code 1_000} are accepted.
+   */
   private static String number(String value, String where, boolean signed) {
     Matcher parts = NUMBER.matcher(value);
     if (parts.matches() && (signed || parts.group("sign").isEmpty())) {

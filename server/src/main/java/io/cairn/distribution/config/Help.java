@@ -68,8 +68,10 @@ public final class Help {
     return text.toString();
   }
 
-  /** Returns the full help text, which lists every option and its default in etcd's format. Options
-   * that have no effect come last. */
+  /**
+   * Returns the full help text, which lists every option and its default in etcd's format. Options
+   * that have no effect come last.
+   */
   static String complete(OptionTable table) {
     StringBuilder text = new StringBuilder(USAGE).append(EXAMPLES);
     for (OptionSection section : table.sections()) {

@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** The options under one heading of the help text. A section is modified only while the option
- * table is being built. */
+/**
+ * The options under one heading of the help text. A section is modified only while the option table
+ * is being built.
+ */
 final class OptionSection {
   private final String title;
   private final List<Option> options = new ArrayList<>();

@@ -150,8 +150,10 @@ final class UrlList {
     }
   }
 
-  /** Returns the URL's host, port and optional path. User information, the query and the fragment
-   * are dropped. */
+  /**
+   * Returns the URL's host, port and optional path. User information, the query and the fragment
+   * are dropped.
+   */
   private static String authority(String url) {
     String rest = url.substring(url.indexOf("://") + 3).split("[?#]", 2)[0];
     return rest.substring(rest.lastIndexOf('@') + 1);

@@ -12,9 +12,8 @@ import java.util.TreeMap;
 
 /**
  * The list of cluster founders that a new member has obtained through discovery. The member stores
- * the list in its
- * data directory, because the first log entries are derived from that list. A member that restarts
- * before it has a log might otherwise discover different founders.
+ * the list in its data directory, because the first log entries are derived from that list. A
+ * member that restarts before it has a log might otherwise discover different founders.
  *
  * @param self the name that this member has among the founders
  * @param origin the founders

@@ -3,8 +3,10 @@ package io.cairn.distribution.discovery;
 
 import java.util.List;
 
-/** Thrown when discovery cannot find the cluster's founders. The message is one line that names the
- * cause. */
+/**
+ * Thrown when discovery cannot find the cluster's founders. The message is one line that names the
+ * cause.
+ */
 public final class DiscoveryException extends Exception {
   private static final long serialVersionUID = 1L;
 

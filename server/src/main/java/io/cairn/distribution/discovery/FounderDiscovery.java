@@ -18,8 +18,10 @@ import java.util.concurrent.CompletableFuture;
 public record FounderDiscovery(
     MemberNetwork network, TlsProvider tls, CompletableFuture<?> stopRequested, EventLog log) {
 
-  /** Finds the founders of the cluster that member {@code name} belongs to. This may block until
-   * all founders are known. */
+  /**
+   * Finds the founders of the cluster that member {@code name} belongs to. This may block until all
+   * founders are known.
+   */
   public DiscoveredOrigin find(String name, Origin origin) throws DiscoveryException {
     return switch (origin.discovery()) {
       case Discovery.None _ -> new DiscoveredOrigin(name, origin);

@@ -58,8 +58,10 @@ record SearchList(List<String> domains, int dotsMin) {
         dotsMin);
   }
 
-  /** Returns the fully qualified names to try for {@code name}, in order. A name that ends with a
-   * dot is already fully qualified. */
+  /**
+   * Returns the fully qualified names to try for {@code name}, in order. A name that ends with a
+   * dot is already fully qualified.
+   */
   List<String> candidates(String name) {
     if (name.endsWith(".")) {
       return List.of(withoutRoot(name));

@@ -35,8 +35,10 @@ final class SrvDiscovery {
   /** Asks a name server. */
   @FunctionalInterface
   interface Lookup {
-    /** Looks up the SRV records for a fully qualified name. Each record consists of priority,
-     * weight, port and host, separated by spaces. */
+    /**
+     * Looks up the SRV records for a fully qualified name. Each record consists of priority,
+     * weight, port and host, separated by spaces.
+     */
     List<String> records(String name) throws NamingException;
   }
 

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 
-/** A storage view that is included in the count of open views until it is closed. It may be closed
- * more than once. */
+/**
+ * A storage view that is included in the count of open views until it is closed. It may be closed
+ * more than once.
+ */
 final class CountedView implements StorageView {
   private final StorageView view;
   private final LongAdder open;

@@ -26,8 +26,10 @@ final class EngineMetrics implements MetricSource {
   private final LongAdder reclaiming = new LongAdder();
   private final LongAdder openViews = new LongAdder();
 
-  /** The open engines that publish metrics. The first engine serves requests; a second may be
-   * loading a snapshot. */
+  /**
+   * The open engines that publish metrics. The first engine serves requests; a second may be
+   * loading a snapshot.
+   */
   private final List<MetricSource> sources = new CopyOnWriteArrayList<>();
 
   EngineMetrics(TimeSource time) {
@@ -79,8 +81,10 @@ final class EngineMetrics implements MetricSource {
       commits.record(time.nanos() - begun);
     }
 
-    /** The barrier's duration is recorded in the commit metric, because a commit in etcd includes
-     * making the data durable. */
+    /**
+     * The barrier's duration is recorded in the commit metric, because a commit in etcd includes
+     * making the data durable.
+     */
     @Override
     public void barrier() {
       long begun = time.nanos();

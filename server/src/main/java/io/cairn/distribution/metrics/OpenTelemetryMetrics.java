@@ -40,7 +40,8 @@ final class OpenTelemetryMetrics implements MetricSink, AutoCloseable {
   private final Set<Histogram> forwarded = Collections.newSetFromMap(new IdentityHashMap<>());
   private final BatchCallback callback;
 
-  /** Whether the SDK is currently collecting metrics. It accepts values only during a collection.
+  /**
+   * Whether the SDK is currently collecting metrics. It accepts values only during a collection.
    */
   private boolean collecting;
 

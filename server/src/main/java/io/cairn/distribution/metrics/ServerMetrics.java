@@ -27,8 +27,10 @@ public final class ServerMetrics implements AutoCloseable {
   /** Guarded by this. */
   private final List<OpenTelemetryMetrics> published = new ArrayList<>();
 
-  /** Registers metrics for the process and its lanes, and the distribution's additional metric
-   * sources. */
+  /**
+   * Registers metrics for the process and its lanes, and the distribution's additional metric
+   * sources.
+   */
   @Inject
   public ServerMetrics(
       ServerConfig config,

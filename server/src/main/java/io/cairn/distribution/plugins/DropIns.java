@@ -129,8 +129,10 @@ public final class DropIns implements ExtensionPlugin {
     }
   }
 
-  /** A class loader that loads the SPI from the server, and all other classes from the plugin jars
-   * or the JDK. */
+  /**
+   * A class loader that loads the SPI from the server, and all other classes from the plugin jars
+   * or the JDK.
+   */
   private static final class PluginClasses extends URLClassLoader {
     PluginClasses(URL[] jars) {
       super("plugins", jars, ClassLoader.getPlatformClassLoader());

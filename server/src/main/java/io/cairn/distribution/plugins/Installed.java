@@ -86,9 +86,8 @@ public record Installed(
 
   /**
    * Returns the jar that contains a class, or null. The jar is found through a resource lookup, not
-   * through the code
-   * source. For a class from the ahead-of-time cache, the code source names the jar's location at
-   * build time.
+   * through the code source. For a class from the ahead-of-time cache, the code source names the
+   * jar's location at build time.
    */
   static @Nullable Path jarOf(Class<?> type) {
     String url =
@@ -108,8 +107,10 @@ public record Installed(
     return descriptor.kind();
   }
 
-  /** Returns the plugin's description for operators. Directory paths are omitted, because clients
-   * may also read the description. */
+  /**
+   * Returns the plugin's description for operators. Directory paths are omitted, because clients
+   * may also read the description.
+   */
   public PluginRegistry.Entry entry() {
     return new PluginRegistry.Entry(
         descriptor,

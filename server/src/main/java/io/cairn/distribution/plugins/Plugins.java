@@ -126,8 +126,10 @@ public final class Plugins {
     return best.size() == 1 ? Optional.of(best.getFirst()) : Optional.empty();
   }
 
-  /** Returns the plugin named {@code name} among the candidates for {@code choice}, or the default
-   * plugin if {@code name} is empty. */
+  /**
+   * Returns the plugin named {@code name} among the candidates for {@code choice}, or the default
+   * plugin if {@code name} is empty.
+   */
   public Installed choose(Choice choice, String name) {
     List<Installed> candidates = candidates(choice);
     List<String> names = candidates.stream().map(Installed::name).toList();

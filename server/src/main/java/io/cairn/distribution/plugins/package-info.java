@@ -3,8 +3,7 @@
  * The installed plugins: those that a distribution lists, and those in drop-in jars.
  *
  * <p>This package checks plugins and chooses among them. It must not create the components that the
- * plugins provide. Start
- * reading at {@link io.cairn.distribution.plugins.Plugins}.
+ * plugins provide. Start reading at {@link io.cairn.distribution.plugins.Plugins}.
  */
 @NullMarked
 package io.cairn.distribution.plugins;

@@ -20,8 +20,10 @@ public record IndexLimit(long systemBytes, long budgetBytes) {
 
   private static final long BYTES_MIN = 16L << 20;
 
-  /** The highest index limit. A key index can address only 64 GiB, which must also cover temporary
-   * growth. */
+  /**
+   * The highest index limit. A key index can address only 64 GiB, which must also cover temporary
+   * growth.
+   */
   private static final long BYTES_MAX = (64L << 30) / PEAK_FACTOR;
 
   /**

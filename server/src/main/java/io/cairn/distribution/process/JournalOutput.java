@@ -11,8 +11,8 @@ import java.util.List;
 
 /**
  * Writes log lines to systemd's journal with the syslog priority that matches each line's log
- * level, so that {@code journalctl
- * -p warning} works. Lines that the journal rejects go to {@code fallback}.
+ * level, so that {@code journalctl -p warning} works. Lines that the journal rejects go to {@code
+ * fallback}.
  */
 public final class JournalOutput extends OutputStream {
   /** The socket of the journal's native protocol. */

@@ -25,8 +25,7 @@ import java.util.function.Consumer;
 
 /**
  * Sends the OpenTelemetry SDK's messages with the gRPC client that the server already has.
- * Otherwise the SDK
- * would need another HTTP client.
+ * Otherwise the SDK would need another HTTP client.
  */
 final class CollectorConnection implements GrpcSender {
   private static final MethodDescriptor.Marshaller<byte[]> BYTES =

@@ -34,8 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends spans to a collector by OTLP, in batches. Span names and attributes match etcd's, so that
- * queries
- * written for etcd work.
+ * queries written for etcd work.
  */
 @ThreadSafe
 public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {

@@ -64,8 +64,10 @@ final class TracedSpan implements TracedRequest {
     }
   }
 
-  /** Returns a builder for a span that describes the request, or null if the request has no details
-   * to trace. */
+  /**
+   * Returns a builder for a span that describes the request, or null if the request has no details
+   * to trace.
+   */
   private @Nullable SpanBuilder describe(Object question) {
     return switch (question) {
       case RangeRequest range ->

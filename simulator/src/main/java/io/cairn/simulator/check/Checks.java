@@ -20,7 +20,7 @@ public final class Checks {
    *
    * @param violations the violations; empty if the history is correct
    * @param components the search's verdict on each component (an independent group of keys); empty
-   * if there was no search
+   *     if there was no search
    */
   public record Found(List<Violation> violations, List<SearchCheck.Component> components) {}
 

@@ -234,8 +234,10 @@ final class KeyState {
     /** If the revision of this change is unknown, it must be greater than this value. */
     private long above;
 
-    /** The keys as modified by this operation. The map is shared with the previous state, and
-     * copied on the first write. */
+    /**
+     * The keys as modified by this operation. The map is shared with the previous state, and copied
+     * on the first write.
+     */
     private NavigableMap<Bytes, Cell> working;
 
     private long print;
@@ -349,8 +351,10 @@ final class KeyState {
       return this;
     }
 
-    /** Whether the response to this request shows the complete key range, as of the response's
-     * revision. */
+    /**
+     * Whether the response to this request shows the complete key range, as of the response's
+     * revision.
+     */
     private static boolean isPlain(RangeRequest range) {
       return range.revision() <= 0
           && range.limit() <= 0

@@ -51,8 +51,10 @@ final class OrderSearch {
     this.searchPruning = searchPruning;
   }
 
-  /** Creates a search for a valid order of {@code operations}, which all belong to one independent
-   * group of keys. */
+  /**
+   * Creates a search for a valid order of {@code operations}, which all belong to one independent
+   * group of keys.
+   */
   static OrderSearch of(List<Judged> operations, SearchPruning searchPruning) {
     List<Node> nodes = new ArrayList<>();
     int certain = 0;
@@ -243,8 +245,10 @@ final class OrderSearch {
     /** A hash of the operation. The sum of such hashes identifies a set of operations. */
     final long print;
 
-    /** The operation's revision, taken from its response or derived from other responses; 0 if
-     * unknown. */
+    /**
+     * The operation's revision, taken from its response or derived from other responses; 0 if
+     * unknown.
+     */
     final long revision;
 
     /** The exclusive lower bound of the operation's revision, if the operation changes anything. */

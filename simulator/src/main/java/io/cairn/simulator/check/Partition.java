@@ -56,7 +56,8 @@ final class Partition {
     return root;
   }
 
-  /** Returns the component that contains {@code key}. The key must appear in at least one request.
+  /**
+   * Returns the component that contains {@code key}. The key must appear in at least one request.
    */
   int of(Bytes key) {
     return root(at(key));

@@ -164,8 +164,10 @@ final class SearchPruning {
     return pinned.getOrDefault(operation.number(), 0L);
   }
 
-  /** Returns the version that the write at {@code modRevision} must give the key, or 0 if no
-   * response shows that version. */
+  /**
+   * Returns the version that the write at {@code modRevision} must give the key, or 0 if no
+   * response shows that version.
+   */
   long versionAt(Bytes key, long modRevision) {
     return versions.getOrDefault(new Written(key, modRevision), 0L);
   }

@@ -192,8 +192,10 @@ public final class StoreModel {
     return refusal != null ? refusal : rejectionToAttach(operation, identity);
   }
 
-  /** A put that attaches a key to a lease needs permission to write all other keys attached to that
-   * lease. */
+  /**
+   * A put that attaches a key to a lease needs permission to write all other keys attached to that
+   * lease.
+   */
   private @Nullable Reason rejectionToAttach(Operation operation, Identity identity) {
     return switch (operation) {
       case PutRequest put ->
@@ -485,8 +487,10 @@ public final class StoreModel {
     };
   }
 
-  /** Validates the operations in the transaction branches that will execute. As in etcd, they are
-   * validated in order. */
+  /**
+   * Validates the operations in the transaction branches that will execute. As in etcd, they are
+   * validated in order.
+   */
   private void checkChosen(TxnRequest txn) {
     List<Operation> chosen = new ArrayList<>();
     collectChosen(txn, chosen);

@@ -65,8 +65,8 @@ final class StreamCheck {
 
   /**
    * Whether a message may follow a fragment. A cancellation due to compaction is allowed, because
-   * compaction may remove the rest of a revision; clients
-   * then drop the fragments that they have received.
+   * compaction may remove the rest of a revision; clients then drop the fragments that they have
+   * received.
    */
   private static boolean goesOnOrEnds(Said said) {
     return said.kind() == Kind.EVENTS

@@ -72,8 +72,10 @@ public final class ClusterInvariants {
     operations.put(payload, operation);
   }
 
-  /** Checks that a member applies each index exactly once, and that all members apply the same
-   * entry at that index. */
+  /**
+   * Checks that a member applies each index exactly once, and that all members apply the same entry
+   * at that index.
+   */
   void applies(SimulatedMember member, CommittedEntry entry, boolean change) {
     check(
         entry.index() == member.lastApplied() + 1,

@@ -7,8 +7,10 @@ public final class InvariantFailure extends Error {
 
   private final String invariant;
 
-  /** Creates a failure from the invariant's name, such as {@code I1}, and a description of what was
-   * observed. */
+  /**
+   * Creates a failure from the invariant's name, such as {@code I1}, and a description of what was
+   * observed.
+   */
   public InvariantFailure(String invariant, String what) {
     super(invariant + ": " + what);
     this.invariant = invariant;

@@ -18,13 +18,14 @@ import java.util.stream.Stream;
 public final class KernelDecisions {
   private final SimulatedCluster cluster;
 
-  /** Maps each member to the time at which it requested the newest read index that it has received.
+  /**
+   * Maps each member to the time at which it requested the newest read index that it has received.
    */
   private final Map<Long, Long> confirmed = new TreeMap<>();
 
   /**
-   * The time of the newest successful read index request by a lessor. A lessor is a member that
-   * is entitled to renew leases.
+   * The time of the newest successful read index request by a lessor. A lessor is a member that is
+   * entitled to renew leases.
    */
   private long lessorConfirmed;
 

@@ -27,9 +27,8 @@ import java.util.function.Supplier;
 
 /**
  * Checks the invariants I2, I3 and I6, and the obligations O1 to O3 of the code that drives the
- * Raft core. This class observes
- * the effects of all Raft cores, the data that becomes durable, and the messages that are sent.
- * docs/simulator.md defines the names.
+ * Raft core. This class observes the effects of all Raft cores, the data that becomes durable, and
+ * the messages that are sent. docs/simulator.md defines the names.
  */
 @OnLane("simulation")
 public final class LogInvariants {

@@ -10,11 +10,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Tracks the members that rejoin under new ids, and checks rules R1 and R2 in docs/simulator.md.
+/**
+ * Tracks the members that rejoin under new ids, and checks rules R1 and R2 in docs/simulator.md.
  */
 @OnLane("simulation")
 public final class Rejoins {
-  /** The first ID given to a rejoining member. IDs are sequential, so that traces are easy to read.
+  /**
+   * The first ID given to a rejoining member. IDs are sequential, so that traces are easy to read.
    */
   private static final long FIRST_ID = 1_000;
 

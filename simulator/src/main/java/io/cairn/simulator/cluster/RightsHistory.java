@@ -27,8 +27,10 @@ public final class RightsHistory {
     this.invariants = invariants;
   }
 
-  /** Returns every permission state that was in effect between the applied indexes {@code from} and
-   * {@code to}, inclusive. */
+  /**
+   * Returns every permission state that was in effect between the applied indexes {@code from} and
+   * {@code to}, inclusive.
+   */
   public Collection<Rights> between(long from, long to) {
     while (replayed < to) {
       LogEntry entry = invariants.entry(++replayed);

@@ -26,8 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("simulation")
 final class SimulatedDirectory {
-  /** The segment size above which the segment's first records are known to be durable, because
-   * later records follow them. */
+  /**
+   * The segment size above which the segment's first records are known to be durable, because later
+   * records follow them.
+   */
   private static final int COVERED_BYTES = 4_000;
 
   private final String name;
@@ -35,8 +37,10 @@ final class SimulatedDirectory {
   private final Storage storage;
   private final SimulatedDisk disk;
 
-  /** Holds the storage engine for each engine directory. An engine is ignored if its directory does
-   * not exist on the disk. */
+  /**
+   * Holds the storage engine for each engine directory. An engine is ignored if its directory does
+   * not exist on the disk.
+   */
   private Engines engines;
 
   private @Nullable Copy copy;
@@ -123,8 +127,10 @@ final class SimulatedDirectory {
     return engines.processDied(rng);
   }
 
-  /** Returns the engine that the running process has opened in a directory, without the wrappers
-   * that observe it. */
+  /**
+   * Returns the engine that the running process has opened in a directory, without the wrappers
+   * that observe it.
+   */
   StorageEngine openedEngine(String directory) {
     return Objects.requireNonNull(open.get(directory));
   }
@@ -174,7 +180,8 @@ final class SimulatedDirectory {
     }
   }
 
-  /** Returns the restart count stored in the saved copy of the directory, or 0 if there is no copy.
+  /**
+   * Returns the restart count stored in the saved copy of the directory, or 0 if there is no copy.
    */
   long bootOfCopy() {
     return copy == null ? 0 : copy.boot();
@@ -193,8 +200,10 @@ final class SimulatedDirectory {
     engines = older.engines().copy();
   }
 
-  /** Whether the directory was rolled back to an older copy, and only other members can detect the
-   * rollback. */
+  /**
+   * Whether the directory was rolled back to an older copy, and only other members can detect the
+   * rollback.
+   */
   boolean needsWitness() {
     return rolledBack && !remembersRefusal;
   }

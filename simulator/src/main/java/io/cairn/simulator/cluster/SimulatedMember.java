@@ -279,8 +279,10 @@ public final class SimulatedMember {
     return rebuild;
   }
 
-  /** Whether {@code process} is the member's latest process, and the simulator has not cleaned it
-   * up yet. */
+  /**
+   * Whether {@code process} is the member's latest process, and the simulator has not cleaned it up
+   * yet.
+   */
   boolean runs(MemberLife process) {
     return life == process;
   }

@@ -8,8 +8,10 @@ import io.cairn.virtualtime.EventQueue;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The simulated environment of a shared log. Faults are injected into the log and into the members
- * during the same phase of the simulation. */
+/**
+ * The simulated environment of a shared log. Faults are injected into the log and into the members
+ * during the same phase of the simulation.
+ */
 @OnLane("simulation")
 public final class SimulatedOutside implements SharedSurroundings {
   private final EventQueue queue;

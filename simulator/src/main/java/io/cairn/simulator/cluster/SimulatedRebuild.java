@@ -67,8 +67,10 @@ final class SimulatedRebuild {
     this.rng = rng;
   }
 
-  /** Damages the member's engine. If the member is up, this flips a bit in a record; otherwise it
-   * deletes the engine. */
+  /**
+   * Damages the member's engine. If the member is up, this flips a bit in a record; otherwise it
+   * deletes the engine.
+   */
   boolean spoil(int perMille) {
     if (engines == null || !isPossible) {
       return false;
@@ -234,8 +236,7 @@ final class SimulatedRebuild {
 
   /**
    * Wraps the member's engines while a snapshot is fetched. The wrapper often cuts the power while
-   * the new
-   * engine is being activated.
+   * the new engine is being activated.
    */
   @ThreadSafe // A simulation has only one thread.
   private final class Interrupted implements EngineHome {

@@ -140,8 +140,10 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
     };
   }
 
-  /** Chooses a random retention policy. One member in three compacts automatically while it is the
-   * leader. */
+  /**
+   * Chooses a random retention policy. One member in three compacts automatically while it is the
+   * leader.
+   */
   private static KernelOptions.Retention retention(Rng dice) {
     return switch (dice.below(6)) {
       case 0 -> new KernelOptions.Retention.Revisions(RETAINED_REVISIONS);

@@ -64,7 +64,8 @@ final class SmallTables {
     return content.computeIfAbsent(table.name(), _ -> new TreeMap<>());
   }
 
-  /** Returns a canonical string for the tables' content, so that equal content gives equal strings.
+  /**
+   * Returns a canonical string for the tables' content, so that equal content gives equal strings.
    */
   @Override
   public String toString() {

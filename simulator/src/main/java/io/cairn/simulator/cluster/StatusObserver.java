@@ -16,8 +16,10 @@ final class StatusObserver {
   /** The last status that the member's current process reported. */
   private @Nullable ConsensusStatus last;
 
-  /** The highest index up to which a leader has relied on this member's log. The value is kept
-   * across the member's restarts. */
+  /**
+   * The highest index up to which a leader has relied on this member's log. The value is kept
+   * across the member's restarts.
+   */
   private long acknowledged;
 
   StatusObserver(SimulatedCluster cluster, SimulatedMember member) {

@@ -71,8 +71,9 @@ record ChosenParts(List<String> words, Optional<Parts> others) {
     return Optional.of(parts);
   }
 
-  /** Returns the backends that the options name, or all available backends if the options name
-   * none. */
+  /**
+   * Returns the backends that the options name, or all available backends if the options name none.
+   */
   private static StorageBackend[] backends(Options options) throws CannotRunException {
     if (options.list(JAR).isEmpty()) {
       throw new CannotRunException(
@@ -90,8 +91,10 @@ record ChosenParts(List<String> words, Optional<Parts> others) {
     return backends.toArray(StorageBackend[]::new);
   }
 
-  /** Whether members use the default consensus and storage implementations. Some counted situations
-   * occur only with those implementations. */
+  /**
+   * Whether members use the default consensus and storage implementations. Some counted situations
+   * occur only with those implementations.
+   */
   boolean areOfCairn() {
     return others.isEmpty();
   }

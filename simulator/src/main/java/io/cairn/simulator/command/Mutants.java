@@ -176,8 +176,10 @@ final class Mutants {
     return mutants;
   }
 
-  /** Parses the number from the line that starts with {@code beginning}. Returns 0 if there is no
-   * such line. */
+  /**
+   * Parses the number from the line that starts with {@code beginning}. Returns 0 if there is no
+   * such line.
+   */
   private static int number(List<String> lines, String beginning) {
     return lines.stream()
         .filter(line -> line.startsWith(beginning))
@@ -221,7 +223,8 @@ final class Mutants {
     return classes;
   }
 
-  /** Applies the patch in memory. Returns a map from each changed file's path to its new content.
+  /**
+   * Applies the patch in memory. Returns a map from each changed file's path to its new content.
    */
   private Map<String, String> apply(Mutant mutant) throws IOException {
     Map<String, String> texts = new TreeMap<>();

@@ -43,8 +43,7 @@ final class CoreInvariants {
 
   /**
    * The checker of Raft decisions; null in a copied cluster. The checker depends on the order of
-   * earlier
-   * steps, and would therefore keep the explorer from recognizing equal states.
+   * earlier steps, and would therefore keep the explorer from recognizing equal states.
    */
   private @Nullable RaftDecisions decisions;
 

@@ -167,8 +167,10 @@ final class CoreMember {
     return loaded;
   }
 
-  /** Simulates a crash. The member loses everything in memory, and its newest {@code lost} unsynced
-   * log writes. */
+  /**
+   * Simulates a crash. The member loses everything in memory, and its newest {@code lost} unsynced
+   * log writes.
+   */
   void crash(int lost) {
     int kept = pending.size() - Math.min(lost, pending.size());
     for (int i = 0; i < kept; i++) {
@@ -181,8 +183,10 @@ final class CoreMember {
     core = null;
   }
 
-  /** Drops the log entries after {@code lastIndex}, as if the log had been replaced with an older
-   * copy. */
+  /**
+   * Drops the log entries after {@code lastIndex}, as if the log had been replaced with an older
+   * copy.
+   */
   void corrupt(long lastIndex) {
     if (isUp()) {
       throw new IllegalStateException("n" + id + " is up");

@@ -68,8 +68,10 @@ public final class Explorer {
           new Bounds(2, 0, true, Map.of(TIMEOUT, 2, PROPOSAL, 1, CRASH, 1)),
           new Bounds(2, 0, true, Map.of(TIMEOUT, 2, PROPOSAL, 1, LOSS, 1, REPEAT, 1)));
 
-  /** Search bounds for which a search takes minutes. For some of these bounds, the search is not
-   * exhaustive. */
+  /**
+   * Search bounds for which a search takes minutes. For some of these bounds, the search is not
+   * exhaustive.
+   */
   public static final List<Bounds> LARGE =
       List.of(
           new Bounds(2, 1, true, Map.of(TIMEOUT, 1, CHANGE, 1)),

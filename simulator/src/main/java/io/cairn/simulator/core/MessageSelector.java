@@ -9,8 +9,10 @@ import java.util.function.Predicate;
 final class MessageSelector {
   private MessageSelector() {}
 
-  /** Parses {@code [kind...] [n1->n2|n1<->n2|n1->|->n2]}. If {@code words} is empty, all messages
-   * match. */
+  /**
+   * Parses {@code [kind...] [n1->n2|n1<->n2|n1->|->n2]}. If {@code words} is empty, all messages
+   * match.
+   */
   static Predicate<Message> of(List<String> words, CoreCluster cluster) {
     List<String> kinds = words.stream().filter(word -> !word.contains("->")).toList();
     List<Predicate<Message>> links =

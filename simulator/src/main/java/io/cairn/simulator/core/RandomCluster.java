@@ -18,10 +18,9 @@ import java.util.TreeMap;
 
 /**
  * A cluster of standalone Raft cores that is subjected to random faults. Messages are lost,
- * duplicated and reordered; members
- * crash and may lose unsynced data; the network is partitioned; the membership changes. The
- * invariants are checked after every step. When the faults stop, the cluster must converge and
- * accept proposals again.
+ * duplicated and reordered; members crash and may lose unsynced data; the network is partitioned;
+ * the membership changes. The invariants are checked after every step. When the faults stop, the
+ * cluster must converge and accept proposals again.
  *
  * <p>There is no clock and no engine, so this class reaches corner cases of the protocol thousands
  * of times faster than whole members do.

@@ -108,7 +108,8 @@ final class SmallWorld {
     return cluster.network;
   }
 
-  /** Lists all events that can happen next. Each event can be executed on this state or on a copy.
+  /**
+   * Lists all events that can happen next. Each event can be executed on this state or on a copy.
    */
   List<Move> moves() {
     List<Move> moves = new ArrayList<>();

@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wraps a real engine for a simulated process that may exit without closing anything. The operating
- * system would
- * release the engine's resources; this class releases them in the order that storage rule S11
- * requires.
+ * system would release the engine's resources; this class releases them in the order that storage
+ * rule S11 requires.
  */
 @ThreadSafe // A simulation has only one thread.
 final class AbandonableEngine implements ForwardingEngine {
@@ -35,8 +34,10 @@ final class AbandonableEngine implements ForwardingEngine {
   private final Set<View> views = new LinkedHashSet<>();
   private boolean closed;
 
-  /** The cached size of the engine. Each commit resets this field to null, and the size is
-   * recomputed on demand. */
+  /**
+   * The cached size of the engine. Each commit resets this field to null, and the size is
+   * recomputed on demand.
+   */
   private @Nullable StorageSize size;
 
   AbandonableEngine(StorageEngine engine, List<Table> tables, EventQueue queue) {

@@ -49,7 +49,8 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     /** Called after each task of the process, if the process is still alive. */
     void ran();
 
-    /** Called when the process terminates itself. The arguments are the exit message and the cause.
+    /**
+     * Called when the process terminates itself. The arguments are the exit message and the cause.
      */
     void ended(String what, Throwable cause);
   }
@@ -178,8 +179,10 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     return event::cancel;
   }
 
-  /** Runs a task in the process but not on one of its lanes. Network events and client calls enter
-   * the process in this way. */
+  /**
+   * Runs a task in the process but not on one of its lanes. Network events and client calls enter
+   * the process in this way.
+   */
   public void enter(Runnable task) {
     if (!alive) {
       return;

@@ -18,8 +18,7 @@ import java.util.List;
 
 /**
  * An engine that is backed by a sorted map. It gives only the guarantees of the storage contract:
- * commits are atomic, and a crash may
- * undo any number of the commits since the last barrier.
+ * commits are atomic, and a crash may undo any number of the commits since the last barrier.
  */
 @ThreadSafe
 public final class ModelEngine implements ForwardingEngine {
@@ -28,8 +27,10 @@ public final class ModelEngine implements ForwardingEngine {
   private final long barrierNanos;
   private final StorageEngine engine;
 
-  /** The engine's content at the last barrier. Keeping a view is cheap, because views share
-   * unchanged data. */
+  /**
+   * The engine's content at the last barrier. Keeping a view is cheap, because views share
+   * unchanged data.
+   */
   private StorageView durable;
 
   /** The engine's content after each commit since the last barrier. */

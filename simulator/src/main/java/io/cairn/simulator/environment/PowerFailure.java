@@ -7,9 +7,8 @@ import io.cairn.spi.store.Bytes;
 
 /**
  * The effect of one power failure on data that is not durable. One of the following survives:
- * everything,
- * nothing, a random subset of the writes, random sectors of each write, or a prefix of each write.
- * The same choice applies to all files.
+ * everything, nothing, a random subset of the writes, random sectors of each write, or a prefix of
+ * each write. The same choice applies to all files.
  */
 @OnLane("simulation")
 final class PowerFailure {

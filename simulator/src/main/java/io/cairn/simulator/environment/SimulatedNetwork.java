@@ -102,8 +102,8 @@ public final class SimulatedNetwork {
 
   /**
    * Returns the endpoint of a process that has no member ID yet. No other process can reach this
-   * endpoint.
-   * The endpoint uses the network links of {@code formerId}, and has a certificate for {@code url}.
+   * endpoint. The endpoint uses the network links of {@code formerId}, and has a certificate for
+   * {@code url}.
    */
   public PeerNetwork callerOn(long formerId, String url, MemberLife life) {
     NetworkEnd end = new NetworkEnd(this, formerId, 0, 0, life);

@@ -7,8 +7,8 @@ import io.cairn.spi.store.KeyRange;
 import java.util.Locale;
 
 /**
- * A human-readable text format for changes to users and roles. Passwords and tokens are left
- * out: they do not affect the stored state.
+ * A human-readable text format for changes to users and roles. Passwords and tokens are left out:
+ * they do not affect the stored state.
  *
  * <pre>
  * enable                   disable                   login USER

@@ -47,7 +47,7 @@ public record Conversation(int client, long member, List<Said> messages) {
    * @param watcher the watcher's ID on the stream, or {@link #ALL} for a notification to every
    *     watcher
    * @param revision the revision of the message's last event. For a notification, this is the
-   * header revision. For other messages, it is 0
+   *     header revision. For other messages, it is 0
    */
   public record Said(long watcher, Kind kind, long revision) {}
 }

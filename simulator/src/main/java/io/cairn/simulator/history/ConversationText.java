@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The text format for watch stream messages in a history file. See {@link HistoryText} for an
- * example. */
+/**
+ * The text format for watch stream messages in a history file. See {@link HistoryText} for an
+ * example.
+ */
 final class ConversationText {
   static final String LINE = "stream ";
   private static final String EVERY_WATCHER = "all";

@@ -22,8 +22,10 @@ public sealed interface Outcome {
    */
   record Unknown(String why) implements Outcome {}
 
-  /** Converts the reason for a refusal into an outcome. Some reasons, such as a timeout, leave the
-   * outcome unknown. */
+  /**
+   * Converts the reason for a refusal into an outcome. Some reasons, such as a timeout, leave the
+   * outcome unknown.
+   */
   static Outcome ofRefusal(Reason reason) {
     return switch (reason) {
       case Reason.TimedOut _,

@@ -6,8 +6,10 @@ public final class Users {
   /** The user with all permissions. */
   public static final String ROOT = "root";
 
-  /** The lowest client number that is used for probing the cluster. Probing clients have all
-   * permissions. */
+  /**
+   * The lowest client number that is used for probing the cluster. Probing clients have all
+   * permissions.
+   */
   private static final int FIRST_PROBE = 90;
 
   private Users() {}

@@ -151,7 +151,8 @@ public final class Administrator {
     return new AuthRequest.RoleGrantPermission(role, new Permission(kind, range()));
   }
 
-  /** Picks a random key range from a small set, so that revocations often match an earlier grant.
+  /**
+   * Picks a random key range from a small set, so that revocations often match an earlier grant.
    */
   private KeyRange range() {
     return switch (rng.below(10)) {

@@ -67,8 +67,9 @@ public final class Credentials {
             new EndlessCall(executor, room));
   }
 
-  /** The user name under which the next request would run; empty if that request would be
-   * anonymous. */
+  /**
+   * The user name under which the next request would run; empty if that request would be anonymous.
+   */
   String user() {
     return lackToken() ? "" : Objects.requireNonNullElse(user, Users.ROOT);
   }

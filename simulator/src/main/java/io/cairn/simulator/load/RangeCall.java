@@ -28,8 +28,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * One read of a range, in any of the forms that a transport can request. If the result comes in
  * parts, they are requested one at a time, so that writes and compactions can happen in between.
- * The parts are then joined into one
- * result.
+ * The parts are then joined into one result.
  */
 @OnLane("simulation")
 final class RangeCall {

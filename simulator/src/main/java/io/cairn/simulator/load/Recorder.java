@@ -38,12 +38,16 @@ public final class Recorder {
   private final Map<String, Long> outcomes = new TreeMap<>();
   private long newestRevision = 1;
 
-  /** A lookup key for an event. It is not quite unique, but it avoids the cost of hashing large
-   * values. */
+  /**
+   * A lookup key for an event. It is not quite unique, but it avoids the cost of hashing large
+   * values.
+   */
   private record EventId(long revision, Bytes key, boolean hasPrevious) {}
 
-  /** Records a call and returns its number. Its outcome is unknown until {@link #returned} is
-   * called. */
+  /**
+   * Records a call and returns its number. Its outcome is unknown until {@link #returned} is
+   * called.
+   */
   public long called(int client, long member, Call call, long nowNanos) {
     long number = operations.size() + 1L;
     operations.add(
@@ -133,8 +137,10 @@ public final class Recorder {
     return message;
   }
 
-  /** Deduplicates the record of a watch stream message: returns an equal cached instance if there
-   * is one. */
+  /**
+   * Deduplicates the record of a watch stream message: returns an equal cached instance if there is
+   * one.
+   */
   Conversation.Said once(Conversation.Said message) {
     int place =
         placeOf(message.revision() * 31 + message.watcher() * 7 + message.kind().name().hashCode());

@@ -260,8 +260,8 @@ final class WatchConnection {
 
   /**
    * Restores the dropped events of a message after they have been reread from the store. The events
-   * must have the same length as
-   * before, because the client may already have received the beginning of the message.
+   * must have the same length as before, because the client may already have received the beginning
+   * of the message.
    */
   private void takeAgain(WatchMessage.Events events, @Nullable List<Bytes> runs) {
     if (over) {

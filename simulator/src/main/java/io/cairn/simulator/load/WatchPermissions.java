@@ -17,8 +17,8 @@ import java.util.TreeMap;
 
 /**
  * Checks permissions on one watch stream (P3 in docs/simulator.md) whenever the member produces a
- * message. The
- * check uses the permissions as of the last entry that the member has applied at that moment.
+ * message. The check uses the permissions as of the last entry that the member has applied at that
+ * moment.
  */
 @OnLane("simulation")
 final class WatchPermissions {

@@ -145,8 +145,10 @@ public final class WatchingClient {
 
   /** Looks up the key changes that occurred during the run. */
   public interface Events {
-    /** Whether any event between revisions {@code from} and {@code to} matches {@code range} and
-     * {@code flags}. */
+    /**
+     * Whether any event between revisions {@code from} and {@code to} matches {@code range} and
+     * {@code flags}.
+     */
     boolean any(KeyRange range, Watching.Flags flags, long from, long to);
   }
 

@@ -12,7 +12,9 @@ import io.cairn.spi.environment.OnLane;
  */
 @OnLane("simulation")
 public interface CoreInside {
-  /** Registers an observer of the Raft core. This method is called at most once, before {@code
-   * start}. */
+  /**
+   * Registers an observer of the Raft core. This method is called at most once, before {@code
+   * start}.
+   */
   void observe(CoreObserver observer);
 }

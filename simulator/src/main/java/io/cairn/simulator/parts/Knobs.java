@@ -113,8 +113,10 @@ public record Knobs(
         longestValueBytes);
   }
 
-  /** Returns a copy in which clients occasionally write large values, and log segments are large
-   * enough to hold them. */
+  /**
+   * Returns a copy in which clients occasionally write large values, and log segments are large
+   * enough to hold them.
+   */
   public Knobs withLongValues(int bytes, int segment) {
     return new Knobs(
         heartbeatMillis,

@@ -30,8 +30,10 @@ public record Parts(ConsensusPart consensus, List<Storage> storages) {
     return new Parts(SimulatedRaft::fixture, List.of(Storage.model()));
   }
 
-  /** Returns a copy that uses the given consensus engine. That engine does not receive the {@link
-   * Knobs}. */
+  /**
+   * Returns a copy that uses the given consensus engine. That engine does not receive the {@link
+   * Knobs}.
+   */
   public Parts withConsensus(ConsensusFixture fixture) {
     return new Parts(_ -> fixture, storages);
   }
@@ -45,8 +47,10 @@ public record Parts(ConsensusPart consensus, List<Storage> storages) {
     return new Parts(consensus, Arrays.stream(backends).map(Storage::of).toList());
   }
 
-  /** Returns the storage that is assigned to a member. The assignment stays the same across
-   * restarts. */
+  /**
+   * Returns the storage that is assigned to a member. The assignment stays the same across
+   * restarts.
+   */
   public Storage storageOf(long member) {
     return storages.get((int) Math.floorMod(member - 1, (long) storages.size()));
   }

@@ -38,11 +38,15 @@ final class SimulatedDatabase {
   enum Bug {
     /** A delayed request takes effect after a newer request, which violates J4. */
     NO_FENCE,
-    /** A request without a batch runs as a read-only transaction, so a deposed primary can still
-     * respond to it. This violates J2. */
+    /**
+     * A request without a batch runs as a read-only transaction, so a deposed primary can still
+     * respond to it. This violates J2.
+     */
     READS_DO_NOT_WRITE,
-    /** A commit counts as confirmed even if its wait for the standby was cancelled. This violates
-     * J2. */
+    /**
+     * A commit counts as confirmed even if its wait for the standby was cancelled. This violates
+     * J2.
+     */
     WARNINGS_ARE_IGNORED
   }
 

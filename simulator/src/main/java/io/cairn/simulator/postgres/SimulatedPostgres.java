@@ -11,15 +11,19 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** The PostgreSQL consensus engine on a simulated database. Its log segments are short, so that a
- * member needs a snapshot after an outage. */
+/**
+ * The PostgreSQL consensus engine on a simulated database. Its log segments are short, so that a
+ * member needs a snapshot after an outage.
+ */
 public final class SimulatedPostgres implements ConsensusFixture {
   private static final int SEGMENT_BYTES_MIN = 16 << 10;
 
   private final Set<SimulatedDatabase.Bug> bugs;
 
-  /** Creates the fixture without planted bugs. The conformance kit and the simulator call this
-   * constructor. */
+  /**
+   * Creates the fixture without planted bugs. The conformance kit and the simulator call this
+   * constructor.
+   */
   public SimulatedPostgres() {
     this(EnumSet.noneOf(SimulatedDatabase.Bug.class));
   }

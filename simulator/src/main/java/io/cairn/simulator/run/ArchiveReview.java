@@ -24,8 +24,10 @@ import java.util.stream.LongStream;
 final class ArchiveReview {
   private static final long SECOND = 1_000_000_000;
 
-  /** How long the archive may take to catch up. This is longer than the interval at which a leader
-   * lists the archive's objects. */
+  /**
+   * How long the archive may take to catch up. This is longer than the interval at which a leader
+   * lists the archive's objects.
+   */
   private static final int CATCH_UP_SECONDS = 400;
 
   /**

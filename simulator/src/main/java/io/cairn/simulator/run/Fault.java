@@ -11,8 +11,10 @@ public sealed interface Fault {
    */
   long LEADER = 0;
 
-  /** A member's process is killed. If {@code power} is true, the power fails too, and unsynced data
-   * may be lost. */
+  /**
+   * A member's process is killed. If {@code power} is true, the power fails too, and unsynced data
+   * may be lost.
+   */
   record Crash(long member, boolean power) implements Fault {}
 
   /** The disk completes the given number of operations, and the power fails during the next one. */
@@ -70,7 +72,7 @@ public sealed interface Fault {
    * One bit flips in a stopped member's log.
    *
    * @param perMille the bit's relative position, in thousandths. Only the log data that is known to
-   * be durable counts
+   *     be durable counts
    */
   record Rot(long member, int perMille) implements Fault {}
 

@@ -296,8 +296,10 @@ final class Nemesis {
         });
   }
 
-  /** Asks {@code member} to raise or clear a NOSPACE alarm. {@code about} is the ID of the member
-   * that the alarm concerns. */
+  /**
+   * Asks {@code member} to raise or clear a NOSPACE alarm. {@code about} is the ID of the member
+   * that the alarm concerns.
+   */
   private void alarm(SimulatedMember member, long about, boolean raise) {
     alarmed.add(about);
     Alarm.Action action = raise ? Alarm.Action.ACTIVATE : Alarm.Action.DEACTIVATE;

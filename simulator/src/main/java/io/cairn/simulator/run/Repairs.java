@@ -177,8 +177,10 @@ final class Repairs {
         .toList();
   }
 
-  /** Picks a random majority of the voters. The voters come from the newest configuration that any
-   * member has applied. */
+  /**
+   * Picks a random majority of the voters. The voters come from the newest configuration that any
+   * member has applied.
+   */
   private List<SimulatedMember> majority() {
     List<Long> voting = newestConfiguration().voters();
     List<Long> voters = new ArrayList<>(intact(voting));

@@ -30,8 +30,7 @@ final class Review {
 
   /**
    * The linearizability search is skipped for histories with more operations than this. Each search
-   * step examines all calls
-   * without a response, so the search time grows faster than linearly.
+   * step examines all calls without a response, so the search time grows faster than linearly.
    */
   private static final int SEARCHED_OPERATIONS_MAX = 20_000;
 

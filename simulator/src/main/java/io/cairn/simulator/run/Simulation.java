@@ -85,8 +85,7 @@ public final class Simulation {
 
   /**
    * Runs a plan with the default consensus and storage, and also runs the plan's seed on bare Raft
-   * cores. The outcome
-   * lists all violations.
+   * cores. The outcome lists all violations.
    */
   public static Outcome run(Plan plan) {
     Simulation simulation = new Simulation(plan, Parts.ofCairn());
@@ -94,8 +93,10 @@ public final class Simulation {
     return plan.scale().call(simulation::run);
   }
 
-  /** Runs a plan with the given consensus and storage implementations. The outcome lists all
-   * violations. */
+  /**
+   * Runs a plan with the given consensus and storage implementations. The outcome lists all
+   * violations.
+   */
   public static Outcome run(Plan plan, Parts parts) {
     return plan.scale().call(new Simulation(plan, parts)::run);
   }

@@ -25,8 +25,7 @@ public final class Swarm {
 
   /**
    * The duration of a run that tests leases. This is long enough for leases to be checkpointed, and
-   * for some
-   * checkpointed leases to expire.
+   * for some checkpointed leases to expire.
    */
   private static final long LEASES_MILLIS = 1_000_000;
 
@@ -39,8 +38,10 @@ public final class Swarm {
   private static final int LEASE_SECONDS = 700;
   private static final int WATCH_THINK_MICROS = 350_000;
 
-  /** The largest factor by which time intervals are shortened. It turns five minutes into one
-   * second. */
+  /**
+   * The largest factor by which time intervals are shortened. It turns five minutes into one
+   * second.
+   */
   private static final int TIME_DIVISOR_MAX = 300;
 
   /**
@@ -82,7 +83,8 @@ public final class Swarm {
         : plan;
   }
 
-  /** Returns a copy of the plan in which members lose their logs and rejoin, often two at a time.
+  /**
+   * Returns a copy of the plan in which members lose their logs and rejoin, often two at a time.
    */
   public static Plan withLostLogs(Plan plan, Rng dice) {
     List<Fault.Timed> faults = new ArrayList<>(plan.faults());
@@ -121,7 +123,8 @@ public final class Swarm {
         : plan;
   }
 
-  /** Returns a copy of the plan in which storage engines are damaged or deleted, one after another.
+  /**
+   * Returns a copy of the plan in which storage engines are damaged or deleted, one after another.
    */
   public static Plan withSpoiledEngines(Plan plan, Rng dice) {
     List<Fault.Timed> faults = new ArrayList<>(plan.faults());
@@ -172,8 +175,7 @@ public final class Swarm {
 
   /**
    * Generates a plan for a long run with few calls. Half of the calls concern leases that outlive
-   * several
-   * leaders. Each leader is paused repeatedly, so that other members can replace it.
+   * several leaders. Each leader is paused repeatedly, so that other members can replace it.
    */
   public static Plan leases(long seed) {
     Plan drawn = shortPlan(seed, 3);
@@ -195,8 +197,7 @@ public final class Swarm {
 
   /**
    * Generates a plan for a long run with many watching clients, a quarter of which read nothing
-   * until the end. A few
-   * values are a megabyte long.
+   * until the end. A few values are a megabyte long.
    */
   public static Plan watchers(long seed, int minutes, int clients) {
     Rng rng = new SplitMixRng(seed);

@@ -7,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable view of the access control state, in which users and roles can be looked up. The
- * view of every
- * manageable {@link AccessControl} implements this interface (A3).
+ * view of every manageable {@link AccessControl} implements this interface (A3).
  */
 @ThreadSafe
 public interface AccessDirectory extends AccessView {
@@ -25,10 +24,9 @@ public interface AccessDirectory extends AccessView {
 
   /**
    * Returns the earliest auth revision at which a valid token for {@code user} can have been issued
-   * (A9). This revision is
-   * never earlier than the user's creation, the user's last password change, or the last time
-   * access control was disabled. The result may differ between members, so it must not affect how
-   * an entry is applied.
+   * (A9). This revision is never earlier than the user's creation, the user's last password change,
+   * or the last time access control was disabled. The result may differ between members, so it must
+   * not affect how an entry is applied.
    */
   default long credentialsSince(String user) {
     return revision();

@@ -14,7 +14,9 @@ public interface AccessPlugin extends Plugin {
   /** The plugin's two components: one checks permissions, and the other authenticates callers. */
   record Parts(AccessControl control, Authenticator authenticator) {}
 
-  /** Creates the access control and the authenticator. The context offers the {@link PasswordCheck}
-   * of each login plugin. */
+  /**
+   * Creates the access control and the authenticator. The context offers the {@link PasswordCheck}
+   * of each login plugin.
+   */
   Parts create(PluginContext context);
 }

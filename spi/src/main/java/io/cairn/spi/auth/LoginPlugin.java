@@ -9,7 +9,8 @@ import java.util.Optional;
 /** A plugin of the kind {@code LOGIN}. All login plugins of a server are active together. */
 @ThreadSafe
 public interface LoginPlugin extends Plugin {
-  /** Creates the password check. Returns an empty value if this plugin's options disable the check.
+  /**
+   * Creates the password check. Returns an empty value if this plugin's options disable the check.
    */
   Optional<PasswordCheck> create(PluginContext context);
 }

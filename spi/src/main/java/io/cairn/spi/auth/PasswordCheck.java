@@ -32,7 +32,7 @@ public interface PasswordCheck {
    *
    * @param user the name that the log and the audit log show
    * @param roles the names of roles in the store. The account has these roles until its token
-   * expires
+   *     expires
    */
   record Account(String user, List<String> roles) {
     private static final int CHARACTERS_MAX = 16_384;

@@ -21,8 +21,10 @@ public record ConfigurationChange(Kind kind, long member, Bytes context) {
     PROMOTE,
     /** The member leaves permanently. */
     REMOVE,
-    /** The member's metadata in the state machine changes. The sets of voters and learners stay the
-     * same. */
+    /**
+     * The member's metadata in the state machine changes. The sets of voters and learners stay the
+     * same.
+     */
     UPDATE
   }
 }

@@ -13,8 +13,10 @@ public final class ConsensusException extends RuntimeException {
     LEADER_CHANGED,
     /** The request timeout passed. */
     TIMED_OUT,
-    /** A leadership transfer was refused, because the target is not a voter or this member is not
-     * the leader. */
+    /**
+     * A leadership transfer was refused, because the target is not a voter or this member is not
+     * the leader.
+     */
     TRANSFER_REFUSED,
     /** The engine has stopped. */
     STOPPED,
@@ -25,8 +27,9 @@ public final class ConsensusException extends RuntimeException {
   private final Kind kind;
   private final boolean isLogLost;
 
-  /** Creates the exception. The message should say what was expected, what was found and what to
-   * do. */
+  /**
+   * Creates the exception. The message should say what was expected, what was found and what to do.
+   */
   public ConsensusException(Kind kind, String message) {
     super(message);
     this.kind = kind;

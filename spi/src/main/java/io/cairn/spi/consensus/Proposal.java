@@ -24,9 +24,8 @@ public interface Proposal {
 
   /**
    * Reports that the engine has dropped this proposal, and will not pass this object to the state
-   * machine. The engine calls this on one of its
-   * lanes, or within the proposing call if the proposal is refused at once. This method must return
-   * quickly.
+   * machine. The engine calls this on one of its lanes, or within the proposing call if the
+   * proposal is refused at once. This method must return quickly.
    */
   void dropped(DropReason reason);
 }

@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 public interface SnapshotSource extends AutoCloseable {
   /**
    * Returns the next snapshot part, or null after the last part. A part is at most about 1 MiB. The
-   * state
-   * machine continues to apply entries meanwhile; the snapshot's log position is therefore fixed
-   * only by the last parts.
+   * state machine continues to apply entries meanwhile; the snapshot's log position is therefore
+   * fixed only by the last parts.
    */
   @Nullable Bytes next();
 
@@ -34,8 +33,10 @@ public interface SnapshotSource extends AutoCloseable {
    */
   AppliedPoint point();
 
-  /** Releases the source's resources. This method may be called before the whole snapshot has been
-   * read. */
+  /**
+   * Releases the source's resources. This method may be called before the whole snapshot has been
+   * read.
+   */
   @Override
   void close();
 }

@@ -50,8 +50,10 @@ public interface StateMachine {
   @OnLane("snapshot")
   SnapshotSink receiveSnapshot();
 
-  /** The highest log index whose effects the state machine has stored durably. Entries up to this
-   * index need no replay after a power cut (C10). */
+  /**
+   * The highest log index whose effects the state machine has stored durably. Entries up to this
+   * index need no replay after a power cut (C10).
+   */
   @OnLane("any")
   long durableIndex();
 

@@ -21,8 +21,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Queues the clients that contend for a named lock or election. Contenders are served in the order
- * in which their keys were created. */
+/**
+ * Queues the clients that contend for a named lock or election. Contenders are served in the order
+ * in which their keys were created.
+ */
 @ThreadSafe
 final class Contenders {
   /** The TTL of the lease that is granted automatically if the client supplies none. */

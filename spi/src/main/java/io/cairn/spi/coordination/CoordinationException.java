@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.coordination;
 
-/** Thrown when a lock or election request is refused. The message is the one that etcd's clients
- * expect. */
+/**
+ * Thrown when a lock or election request is refused. The message is the one that etcd's clients
+ * expect.
+ */
 public final class CoordinationException extends RuntimeException {
   /** Creates the exception with the given message. */
   public CoordinationException(String message) {

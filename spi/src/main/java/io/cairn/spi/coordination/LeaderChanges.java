@@ -22,8 +22,10 @@ public final class LeaderChanges implements AutoCloseable {
   private final Caller caller;
   private final KeyRange contenders;
 
-  /** The watch on the current leader's key. While there is no leader, it covers all keys of the
-   * election. */
+  /**
+   * The watch on the current leader's key. While there is no leader, it covers all keys of the
+   * election.
+   */
   private @Nullable KeyChanges changes;
 
   private boolean closed;
@@ -34,8 +36,9 @@ public final class LeaderChanges implements AutoCloseable {
     this.contenders = contenders;
   }
 
-  /** Waits for the next leader or the next proclaimed value. Only one call may be pending at a
-   * time. */
+  /**
+   * Waits for the next leader or the next proclaimed value. Only one call may be pending at a time.
+   */
   public CompletionStage<Leader> next() {
     KeyChanges present = changes;
     return present == null ? search() : following(present);

@@ -12,8 +12,9 @@ import io.cairn.spi.store.StoreService;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Distributed locks. A lock is held until it is released, or until its lease expires or is
- * revoked. */
+/**
+ * Distributed locks. A lock is held until it is released, or until its lease expires or is revoked.
+ */
 @ThreadSafe
 public final class Locks {
   private final StoreService store;
@@ -60,7 +61,8 @@ public final class Locks {
                     header -> new Held(header, place.own().key(), place.own().createRevision())));
   }
 
-  /** Releases a lock. If the contender is still waiting for the lock, it is removed from the queue.
+  /**
+   * Releases a lock. If the contender is still waiting for the lock, it is removed from the queue.
    */
   public CompletionStage<DeleteResult> unlock(Caller caller, Bytes key) {
     return store.kv().delete(caller, new DeleteRequest(KeyRange.single(key), false));

@@ -15,8 +15,10 @@ public interface DiskFile extends AutoCloseable {
    */
   int read(long at, ByteBuffer target) throws IOException;
 
-  /** Writes all remaining bytes of {@code source} at file offset {@code at}, growing the file if
-   * necessary. */
+  /**
+   * Writes all remaining bytes of {@code source} at file offset {@code at}, growing the file if
+   * necessary.
+   */
   void write(long at, ByteBuffer source) throws IOException;
 
   /** Truncates or extends the file to {@code size} bytes. */

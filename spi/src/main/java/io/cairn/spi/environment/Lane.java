@@ -13,7 +13,9 @@ public interface Lane {
   /** The lane's name, which appears in metrics and thread names. */
   String name();
 
-  /** Runs {@code task} after all previously submitted tasks. The task is ignored if the lane has
-   * stopped. */
+  /**
+   * Runs {@code task} after all previously submitted tasks. The task is ignored if the lane has
+   * stopped.
+   */
   void execute(Runnable task);
 }

@@ -53,16 +53,20 @@ final class AgedBytes {
     }
   }
 
-  /** Returns the number of held bytes, weighted by age. A byte's weight grows from 1/64 to 1 as it
-   * ages. */
+  /**
+   * Returns the number of held bytes, weighted by age. A byte's weight grows from 1/64 to 1 as it
+   * ages.
+   */
   long weight(long nowNanos) {
     long tick = nowNanos >> TICK_SHIFT;
     var _ = advanceTo(tick);
     return total - current.bytes - previous.bytes + current.weight(tick) + previous.weight(tick);
   }
 
-  /** Advances the current period if {@code tick} lies beyond it. Returns the age of {@code tick} in
-   * periods. */
+  /**
+   * Advances the current period if {@code tick} lies beyond it. Returns the age of {@code tick} in
+   * periods.
+   */
   private long advanceTo(long tick) {
     long own = Math.floorDiv(tick, FULL_WEIGHT_TICKS);
     if (own > period) {

@@ -191,8 +191,10 @@ public final class ClientMemory implements MetricSource {
     return weight > capacity / HEAVY_DIVISOR;
   }
 
-  /** Whether an account may reserve {@code bytes} additional bytes. {@code weight} is the weight
-   * that the account would then have. */
+  /**
+   * Whether an account may reserve {@code bytes} additional bytes. {@code weight} is the weight
+   * that the account would then have.
+   */
   boolean admits(long bytes, long weight) {
     long limit = isHeavy(weight) ? lowWater() : capacity + capacity / 4;
     return usedBytes() + bytes <= limit;
@@ -232,7 +234,8 @@ public final class ClientMemory implements MetricSource {
     warn("refused a request", account);
   }
 
-  /** Enforces the memory limit after reservations have changed, evicting connections if necessary.
+  /**
+   * Enforces the memory limit after reservations have changed, evicting connections if necessary.
    */
   void settle() {
     // Loop, because other threads keep charging memory during an eviction and leave the next

@@ -10,10 +10,9 @@ import java.util.List;
  *
  * <p>A connection's weight (its memory, weighted by age) is not a sufficient criterion. A pause of
  * the member ages all pending requests. One small, old request can then outweigh the large, new
- * buffers of a request flood. Yet closing the small
- * request's connection frees almost nothing. Small connections are therefore exempt, up to a total
- * of 13/16 of the capacity. The oldest are exempted first. All other connections are closed in
- * order of decreasing weight.
+ * buffers of a request flood. Yet closing the small request's connection frees almost nothing.
+ * Small connections are therefore exempt, up to a total of 13/16 of the capacity. The oldest are
+ * exempted first. All other connections are closed in order of decreasing weight.
  */
 final class EvictionChoice {
   /** The state of an account at one moment. */
@@ -21,7 +20,8 @@ final class EvictionChoice {
 
   private EvictionChoice() {}
 
-  /** Chooses the accounts to evict, so that the remaining ones reserve at most {@code targetBytes}.
+  /**
+   * Chooses the accounts to evict, so that the remaining ones reserve at most {@code targetBytes}.
    */
   static List<MemoryAccount> of(List<Candidate> oldestFirst, long capacity, long targetBytes) {
     // The exempt amount is 13/16 of the capacity. That is more than the 3/4 that idle connections

@@ -84,8 +84,10 @@ public final class MemoryAccount implements AutoCloseable {
     return memory != null && memory.isHeavy(weight(memory.nanos()));
   }
 
-  /** Releases all charges except those created by {@link #newLastingCharge}. Closing twice is
-   * harmless. */
+  /**
+   * Releases all charges except those created by {@link #newLastingCharge}. Closing twice is
+   * harmless.
+   */
   @Override
   public void close() {
     if (memory == null) {
@@ -154,8 +156,10 @@ public final class MemoryAccount implements AutoCloseable {
         || memory.admits(missing, weight(memory.nanos()) + change / AgedBytes.FULL_WEIGHT_TICKS);
   }
 
-  /** Adds {@code change} bytes to the charge, and returns whether the account's reservation has
-   * changed. */
+  /**
+   * Adds {@code change} bytes to the charge, and returns whether the account's reservation has
+   * changed.
+   */
   private boolean apply(ClientMemory memory, MemoryCharge charge, long change) {
     if (charge.bytes == 0) {
       lastChargeNanos = memory.nanos();
@@ -196,8 +200,10 @@ public final class MemoryAccount implements AutoCloseable {
                 this, reservedBytes(), weight(nowNanos), held.total() <= SMALL_BYTES));
   }
 
-  /** Returns the time since one of the account's charges last became non-empty. The result is
-   * negative if the account holds memory or has been evicted. */
+  /**
+   * Returns the time since one of the account's charges last became non-empty. The result is
+   * negative if the account holds memory or has been evicted.
+   */
   synchronized long idleNanos(long nowNanos) {
     return held.total() == 0 && !isEvicted ? nowNanos - lastChargeNanos : -1;
   }

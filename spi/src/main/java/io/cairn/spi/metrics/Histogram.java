@@ -122,8 +122,7 @@ public final class Histogram {
 
   /**
    * Registers a consumer for all values recorded from now on. The consumer runs on the recording
-   * thread. Consumers that
-   * were registered earlier still receive each value.
+   * thread. Consumers that were registered earlier still receive each value.
    */
   public void forward(DoubleConsumer further) {
     var _ = listener.updateAndGet(former -> former == null ? further : former.andThen(further));

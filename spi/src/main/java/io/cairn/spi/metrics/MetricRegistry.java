@@ -12,8 +12,7 @@ public final class MetricRegistry {
   private final List<MetricSource> sources = new CopyOnWriteArrayList<>();
 
   /** Registers {@code part} if it is a {@link MetricSource} and is not registered yet. */
-  @SuppressWarnings(
-      "ReferenceEquality") // Equal sources may measure different components.
+  @SuppressWarnings("ReferenceEquality") // Equal sources may measure different components.
   public void add(Object part) {
     if (part instanceof MetricSource source && sources.stream().noneMatch(each -> each == part)) {
       sources.add(source);

@@ -7,8 +7,8 @@ import io.cairn.spi.environment.ThreadSafe;
  * A server component that publishes metrics (M1-M4).
  *
  * <p><b>Threads.</b> {@link #collect} is called on a dedicated lane, concurrently with the
- * component's
- * other work. <b>Failure.</b> An exception is logged, and the other sources are still collected.
+ * component's other work. <b>Failure.</b> An exception is logged, and the other sources are still
+ * collected.
  */
 @ThreadSafe
 @FunctionalInterface

@@ -31,8 +31,7 @@ public interface MemberNetwork extends PeerNetwork {
 
   /**
    * Sets the response to {@link #ask} requests that arrive before {@link #start} is called. Without
-   * this call, or
-   * if the network ignores this call, such requests fail.
+   * this call, or if the network ignores this call, such requests fail.
    */
   default void describeUntilStart(Bytes description) {}
 

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public interface PeerNetwork {
-  /** The kind of traffic that a message belongs to. Each channel has its own connection and limits.
+  /**
+   * The kind of traffic that a message belongs to. Each channel has its own connection and limits.
    */
   enum Channel {
     /** Raft messages. */
@@ -114,8 +115,7 @@ public interface PeerNetwork {
 
     /**
      * Returns the reason to refuse a peer, or null to accept the peer. The peer may have
-     * {@linkplain PeerNetwork#present presented the
-     * history of its data directory}.
+     * {@linkplain PeerNetwork#present presented the history of its data directory}.
      *
      * @param evidence the history that the peer has presented; empty if it presents none
      */
@@ -147,12 +147,16 @@ public interface PeerNetwork {
   /** Sends a request; the stage fails if there is no response within {@code timeoutNanos}. */
   CompletionStage<Bytes> request(long member, Bytes request, long timeoutNanos);
 
-  /** Registers the receiver for a channel, which can have only one. Call this method before any
-   * message can arrive. */
+  /**
+   * Registers the receiver for a channel, which can have only one. Call this method before any
+   * message can arrive.
+   */
   void receive(Channel channel, Receiver receiver);
 
-  /** Registers the responder for peer requests. There can be only one. Call this method before any
-   * request can arrive. */
+  /**
+   * Registers the responder for peer requests. There can be only one. Call this method before any
+   * request can arrive.
+   */
   void respond(Responder responder);
 
   /**

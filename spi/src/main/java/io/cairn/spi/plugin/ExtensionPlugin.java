@@ -7,7 +7,8 @@ import java.util.Optional;
 /** A plugin of the kind {@code EXTENSION}. A server runs all of its extensions. */
 @ThreadSafe
 public interface ExtensionPlugin extends Plugin {
-  /** Creates the extension. Returns an empty value if this plugin's options disable the extension.
+  /**
+   * Creates the extension. Returns an empty value if this plugin's options disable the extension.
    */
   Optional<Extension> create(PluginContext context);
 }

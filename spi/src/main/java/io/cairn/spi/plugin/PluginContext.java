@@ -37,8 +37,10 @@ public interface PluginContext {
   /** The values of all options. */
   Settings settings();
 
-  /** Returns all services of the given type. Call this only while the plugin is creating its
-   * component. */
+  /**
+   * Returns all services of the given type. Call this only while the plugin is creating its
+   * component.
+   */
   <T> List<T> all(Class<T> type);
 
   /** Returns the service of the given type, if there is one. */

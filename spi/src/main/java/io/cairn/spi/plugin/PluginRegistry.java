@@ -39,8 +39,7 @@ public final class PluginRegistry {
 
   /**
    * Runs all checks, and returns the problems grouped by check name. A check that throws is
-   * reported as a
-   * warning.
+   * reported as a warning.
    */
   public Map<String, List<HealthCheck.Problem>> health() {
     Map<String, List<HealthCheck.Problem>> all = new TreeMap<>();

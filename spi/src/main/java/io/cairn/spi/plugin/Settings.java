@@ -44,8 +44,10 @@ public interface Settings {
     return parseNanos(text(name));
   }
 
-  /** Parses a duration in Go's syntax. Use this method if the duration is only part of an option's
-   * value. */
+  /**
+   * Parses a duration in Go's syntax. Use this method if the duration is only part of an option's
+   * value.
+   */
   long parseNanos(String duration);
 
   /** Splits an option's comma-separated value into a list. */

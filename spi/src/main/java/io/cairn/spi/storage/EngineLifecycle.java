@@ -53,8 +53,10 @@ public final class EngineLifecycle {
     }
   }
 
-  /** Pins the engine's resources and opens a view. The view must call {@link #unpin} when it is
-   * closed. */
+  /**
+   * Pins the engine's resources and opens a view. The view must call {@link #unpin} when it is
+   * closed.
+   */
   public <E extends Exception> StorageView view(ViewOpener<E> opener) throws E {
     pin();
     StorageView view = null;
@@ -68,8 +70,10 @@ public final class EngineLifecycle {
     }
   }
 
-  /** Takes the write lock. Unlike with {@link #write}, a failure under this lock leaves the engine
-   * usable. */
+  /**
+   * Takes the write lock. Unlike with {@link #write}, a failure under this lock leaves the engine
+   * usable.
+   */
   public void lock() {
     writing.lock();
     String why = refusal;
@@ -126,8 +130,10 @@ public final class EngineLifecycle {
     }
   }
 
-  /** An operation that modifies the engine. {@code E} is the exception type of the underlying
-   * storage library. */
+  /**
+   * An operation that modifies the engine. {@code E} is the exception type of the underlying
+   * storage library.
+   */
   @FunctionalInterface
   public interface Write<E extends Exception> {
     /** Runs the operation. */

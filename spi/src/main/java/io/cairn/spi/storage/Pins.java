@@ -18,8 +18,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @ThreadSafe
 public final class Pins {
-  /** The reference count. Zero means that the object has been released permanently. Any thread may
-   * update the count atomically. */
+  /**
+   * The reference count. Zero means that the object has been released permanently. Any thread may
+   * update the count atomically.
+   */
   private final AtomicInteger count = new AtomicInteger(1);
 
   /** Whether {@link #close} has been called. If so, {@link #pin} refuses new pins. */
@@ -27,8 +29,10 @@ public final class Pins {
 
   private final Runnable release;
 
-  /** Creates the count with one pin, which the owner holds. {@code release} runs once, when the
-   * last pin is released. */
+  /**
+   * Creates the count with one pin, which the owner holds. {@code release} runs once, when the last
+   * pin is released.
+   */
   public Pins(Runnable release) {
     this.release = release;
   }

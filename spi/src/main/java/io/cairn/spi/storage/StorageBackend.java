@@ -23,7 +23,8 @@ public interface StorageBackend extends Plugin {
   @Override
   PluginDescriptor descriptor();
 
-  /** Returns this backend, configured for one member. A backend that has options reads them here.
+  /**
+   * Returns this backend, configured for one member. A backend that has options reads them here.
    */
   default StorageBackend configure(PluginContext context) {
     return this;

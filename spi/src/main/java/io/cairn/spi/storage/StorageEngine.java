@@ -26,8 +26,7 @@ public interface StorageEngine extends AutoCloseable {
 
   /**
    * Applies the mutations in {@code batch} atomically and in order (S3). Until the next barrier, a
-   * crash may
-   * lose the batch (S4).
+   * crash may lose the batch (S4).
    */
   void commit(List<Mutation> batch);
 

@@ -35,8 +35,10 @@ public abstract sealed class StorageException extends RuntimeException {
       super(message);
     }
 
-    /** Creates the exception. The message should name the file or table, and include the engine's
-     * own error message. */
+    /**
+     * Creates the exception. The message should name the file or table, and include the engine's
+     * own error message.
+     */
     public Damaged(String message, Throwable cause) {
       super(message, cause);
     }
@@ -51,8 +53,10 @@ public abstract sealed class StorageException extends RuntimeException {
       super(message);
     }
 
-    /** Creates the exception. The message should name the directory, and include the engine's own
-     * error message. */
+    /**
+     * Creates the exception. The message should name the directory, and include the engine's own
+     * error message.
+     */
     public InUse(String message, Throwable cause) {
       super(message, cause);
     }

@@ -33,8 +33,7 @@ public interface StorageView extends AutoCloseable {
 
   /**
    * Opens a cursor over the keys from {@code from} (inclusive) to {@code to} (exclusive) in order
-   * (S5).
-   * An empty {@code to} means that there is no upper bound.
+   * (S5). An empty {@code to} means that there is no upper bound.
    */
   Cursor scan(Table table, Bytes from, Bytes to);
 

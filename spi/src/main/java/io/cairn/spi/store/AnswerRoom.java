@@ -51,8 +51,8 @@ public interface AnswerRoom {
 
   /**
    * Reserves additional memory without waiting. Use this method for data that cannot be read again
-   * later, such as
-   * the result of a write. The call may exceed the shared bound if no other call has a reservation.
+   * later, such as the result of a write. The call may exceed the shared bound if no other call has
+   * a reservation.
    *
    * @return false if there is not enough memory, or the call has ended; nothing is reserved then
    */
@@ -60,8 +60,7 @@ public interface AnswerRoom {
 
   /**
    * Reserves additional memory without waiting. Use this method for data that can be read again
-   * later. Calls that
-   * {@link #await} memory have priority, and the shared limit is never exceeded.
+   * later. Calls that {@link #await} memory have priority, and the shared limit is never exceeded.
    *
    * @return false if there is not enough memory; nothing is reserved then
    */
@@ -83,8 +82,7 @@ public interface AnswerRoom {
    * Releases the whole reservation and waits until the call may return its result in parts. The
    * call may then hold two parts at a time without a reservation. The stage completes on any
    * thread. It fails with {@link Reason.ResponsesExhausted} if too many calls are already waiting,
-   * and with {@link
-   * Reason.CallCanceled} if the call ends first.
+   * and with {@link Reason.CallCanceled} if the call ends first.
    */
   CompletionStage<Void> awaitTurn();
 }

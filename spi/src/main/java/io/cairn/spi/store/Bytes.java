@@ -122,8 +122,10 @@ public final class Bytes implements Comparable<Bytes> {
     return Arrays.copyOfRange(array, offset, offset + length);
   }
 
-  /** Returns an equal slice whose backing array holds no other bytes. The bytes are copied if
-   * necessary. */
+  /**
+   * Returns an equal slice whose backing array holds no other bytes. The bytes are copied if
+   * necessary.
+   */
   public Bytes compact() {
     return array.length == length ? this : of(toByteArray());
   }

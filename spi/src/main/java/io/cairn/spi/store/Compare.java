@@ -41,9 +41,7 @@ public record Compare(Result result, Target target, KeyRange range, Operand oper
     UNKNOWN
   }
 
-  /**
-   * The right-hand side of a comparison. Its type shows which field the client has set.
-   */
+  /** The right-hand side of a comparison. Its type shows which field the client has set. */
   public sealed interface Operand {
     /** No field was set. */
     record None() implements Operand {
@@ -62,7 +60,8 @@ public record Compare(Result result, Target target, KeyRange range, Operand oper
     record Value(Bytes value) implements Operand {}
   }
 
-  /** Returns the numeric operand, or 0 if the client did not set the field that matches the target.
+  /**
+   * Returns the numeric operand, or 0 if the client did not set the field that matches the target.
    */
   public long number() {
     return operand instanceof Operand.Numeric(Target kind, long value) && kind == target

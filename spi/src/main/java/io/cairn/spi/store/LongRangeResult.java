@@ -25,9 +25,8 @@ public non-sealed interface LongRangeResult extends RangeAnswer, AutoCloseable {
 
   /**
    * Returns the next part of the result. Each part has at least one key-value. Call this method
-   * until the parts add
-   * up to {@link #fieldBytes}. The stage fails for the same reasons as a range request, in
-   * particular if a compaction removes the revision meanwhile.
+   * until the parts add up to {@link #fieldBytes}. The stage fails for the same reasons as a range
+   * request, in particular if a compaction removes the revision meanwhile.
    */
   CompletionStage<List<Bytes>> next();
 

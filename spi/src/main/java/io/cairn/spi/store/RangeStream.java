@@ -23,8 +23,7 @@ public interface RangeStream extends AutoCloseable {
 
   /**
    * Returns the next part of the result. The stage fails for the same reasons as a range request,
-   * in particular
-   * if a compaction removes the revision meanwhile.
+   * in particular if a compaction removes the revision meanwhile.
    */
   CompletionStage<Part> next();
 

@@ -49,8 +49,8 @@ public interface TlsProvider {
 
   /**
    * Creates a TLS context for connections to a service outside the cluster, such as a token issuer.
-   * It presents
-   * no certificate. The caller enables host name verification, as HTTPS clients do by default.
+   * It presents no certificate. The caller enables host name verification, as HTTPS clients do by
+   * default.
    *
    * <p>By default the JDK verifies the server's certificate. A provider with its own rules for
    * certificates applies them here too.

@@ -42,8 +42,10 @@ final class ArgumentOrder {
     return ordered;
   }
 
-  /** Returns whether {@code flag} takes the next argument as its value in any command under {@code
-   * group}. */
+  /**
+   * Returns whether {@code flag} takes the next argument as its value in any command under {@code
+   * group}.
+   */
   private static boolean takesValue(CommandSpec group, String flag) {
     OptionSpec option = group.optionsMap().get(flag);
     return option != null

@@ -38,8 +38,10 @@ final class CertCommand implements Command {
   /** The pattern for member and client names, which must be usable as file names. */
   private static final String NAME = "[A-Za-z0-9_][A-Za-z0-9_.-]*";
 
-  /** The pattern for host names. The last label must contain a letter, which distinguishes a host
-   * name from an address. */
+  /**
+   * The pattern for host names. The last label must contain a letter, which distinguishes a host
+   * name from an address.
+   */
   private static final String HOST_NAME = "(\\*\\.)?([\\w-]+\\.)*[\\w-]*[A-Za-z][\\w-]*";
 
   private static final String ADDRESS = "\\d+(\\.\\d+){3}|[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*";

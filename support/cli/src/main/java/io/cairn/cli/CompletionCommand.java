@@ -12,8 +12,10 @@ import picocli.CommandLine.ParseResult;
 
 /** {@code cairnutl completion}: prints a shell completion script. */
 final class CompletionCommand implements Command {
-  /** The supported shells. The script is written for bash, and loads zsh's bash compatibility layer
-   * when run under zsh. */
+  /**
+   * The supported shells. The script is written for bash, and loads zsh's bash compatibility layer
+   * when run under zsh.
+   */
   private static final List<String> SHELLS = List.of("bash", "zsh");
 
   private CompletionCommand() {}

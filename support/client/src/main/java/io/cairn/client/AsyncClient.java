@@ -54,8 +54,10 @@ public final class AsyncClient {
     return call(_ -> transaction.commit());
   }
 
-  /** Runs {@link CairnClient#lock(String)}. Cancelling the future removes the caller from the
-   * lock's wait queue. */
+  /**
+   * Runs {@link CairnClient#lock(String)}. Cancelling the future removes the caller from the lock's
+   * wait queue.
+   */
   public CompletableFuture<Lock> lock(String name) {
     return call(cairn -> cairn.lock(name));
   }

@@ -5,13 +5,17 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Computes randomized exponential backoff delays, so that competing clients do not retry at the
- * same time. */
+/**
+ * Computes randomized exponential backoff delays, so that competing clients do not retry at the
+ * same time.
+ */
 final class Backoff {
   private static final long FIRST_NANOS = 1_000_000;
 
-  /** The maximum number of times that the delay doubles. This caps the delay at about a quarter of
-   * a second. */
+  /**
+   * The maximum number of times that the delay doubles. This caps the delay at about a quarter of a
+   * second.
+   */
   private static final int DOUBLINGS_MAX = 8;
 
   private Backoff() {}

@@ -89,8 +89,10 @@ public final class CairnClient implements AutoCloseable {
     return put(Op.put(key, value));
   }
 
-  /** Sets a key that is deleted when {@code lease} expires or is revoked. Returns the revision of
-   * the write. */
+  /**
+   * Sets a key that is deleted when {@code lease} expires or is revoked. Returns the revision of
+   * the write.
+   */
   public long put(String key, String value, Lease lease) {
     return put(Op.put(key, value).attachedTo(lease));
   }

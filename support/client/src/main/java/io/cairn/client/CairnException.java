@@ -30,8 +30,10 @@ public final class CairnException extends RuntimeException {
     this.isRetryable = isRetryable;
   }
 
-  /** Converts the failure of a future into a {@code CairnException} that has the caller's stack
-   * trace. */
+  /**
+   * Converts the failure of a future into a {@code CairnException} that has the caller's stack
+   * trace.
+   */
   static CairnException of(String action, Throwable failure, boolean isWrite) {
     return switch (unwrap(failure)) {
       case StoreException refusal -> refused(action, refusal, isWrite);

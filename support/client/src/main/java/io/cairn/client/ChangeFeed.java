@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the changes to a set of keys from a watch stream. After a failure, the next read opens a
- * new
- * stream at the first revision that has not been returned.
+ * new stream at the first revision that has not been returned.
  *
  * <p><b>Threads.</b> One at a time, except for {@link #cancel} and {@link #requestProgress}.
  */
@@ -59,7 +58,8 @@ final class ChangeFeed {
     return nextRevision - 1;
   }
 
-  /** Waits for the next batch, which may have no changes. Returns null once the feed is cancelled.
+  /**
+   * Waits for the next batch, which may have no changes. Returns null once the feed is cancelled.
    */
   Watch.@Nullable Batch next() {
     try {

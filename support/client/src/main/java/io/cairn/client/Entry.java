@@ -14,8 +14,10 @@ public final class Entry {
     this.kv = kv;
   }
 
-  /** Decodes an entry from a copy of the record. A slice would keep the store's large backing array
-   * in memory. */
+  /**
+   * Decodes an entry from a copy of the record. A slice would keep the store's large backing array
+   * in memory.
+   */
   static Entry decode(Bytes encoded) {
     return new Entry(KeyValueFormat.decode(encoded.compact()));
   }
@@ -69,8 +71,10 @@ public final class Entry {
     return kv.key();
   }
 
-  /** Returns the value as a string. Throws if the value is not valid UTF-8, because the string
-   * could not be written back without loss. */
+  /**
+   * Returns the value as a string. Throws if the value is not valid UTF-8, because the string could
+   * not be written back without loss.
+   */
   String exactValue() {
     String text = value();
     if (!Bytes.utf8(text).equals(kv.value())) {

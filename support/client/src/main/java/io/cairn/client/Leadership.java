@@ -5,8 +5,10 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A candidate's term as the leader of an {@link Election}. A leadership gives the same guarantees
- * as a {@link Lock}. */
+/**
+ * A candidate's term as the leader of an {@link Election}. A leadership gives the same guarantees
+ * as a {@link Lock}.
+ */
 @ThreadSafe
 public final class Leadership implements AutoCloseable {
   private final Session session;
@@ -43,8 +45,10 @@ public final class Leadership implements AutoCloseable {
     return lock.isStillHeld();
   }
 
-  /** Returns a future that completes when the leadership is lost. The future fails if the leader
-   * resigns first. */
+  /**
+   * Returns a future that completes when the leadership is lost. The future fails if the leader
+   * resigns first.
+   */
   public CompletableFuture<Void> lost() {
     return lock.lost();
   }

@@ -100,9 +100,8 @@ public final class Lease implements AutoCloseable {
 
   /**
    * Returns a future that completes when the lease is lost or its client is closed. The future
-   * fails if the lease is
-   * closed first. Dependent actions run on a virtual thread and may block. Each call creates a new
-   * future, so use {@link #isAlive} for polling.
+   * fails if the lease is closed first. Dependent actions run on a virtual thread and may block.
+   * Each call creates a new future, so use {@link #isAlive} for polling.
    */
   public CompletableFuture<Void> lost() {
     return lost.copy();
@@ -196,8 +195,10 @@ public final class Lease implements AutoCloseable {
     }
   }
 
-  /** Makes one attempt to revoke the lease. Returns false if the attempt failed but a retry may
-   * succeed. */
+  /**
+   * Makes one attempt to revoke the lease. Returns false if the attempt failed but a retry may
+   * succeed.
+   */
   private boolean tryRevoke() {
     return session
         .send(store -> store.lease().revoke(Caller.LOCAL, id))

@@ -24,8 +24,10 @@ import java.util.stream.StreamSupport;
  */
 @ThreadSafe
 public final class Listing implements Iterable<Entry> {
-  /** The number of keys in the first page. It is small, because the size of the values is not yet
-   * known. */
+  /**
+   * The number of keys in the first page. It is small, because the size of the values is not yet
+   * known.
+   */
   private static final int FIRST_PAGE_KEYS = 32;
 
   private static final int PAGE_KEYS_MAX = 4096;
@@ -102,8 +104,7 @@ public final class Listing implements Iterable<Entry> {
 
     /**
      * Returns the range that remains to be read. It begins at the successor of the last key read,
-     * which is
-     * that key plus a zero byte.
+     * which is that key plus a zero byte.
      */
     private KeyRange rest() {
       Bytes last = KeyValueFormat.key(page.kvs().getLast());
@@ -114,8 +115,7 @@ public final class Listing implements Iterable<Entry> {
 
     /**
      * Computes the maximum number of keys for the next page, assuming that the next records are as
-     * large as the previous
-     * ones. The limit at most doubles from page to page.
+     * large as the previous ones. The limit at most doubles from page to page.
      */
     private int nextLimit() {
       int count = page.kvs().size();

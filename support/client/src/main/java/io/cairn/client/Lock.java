@@ -67,8 +67,7 @@ public final class Lock implements AutoCloseable {
 
   /**
    * Returns a future that completes when the lock is lost. That happens if its {@link Lease} is
-   * lost or its key is deleted. The future
-   * fails if the lock is closed first.
+   * lost or its key is deleted. The future fails if the lock is closed first.
    */
   public CompletableFuture<Void> lost() {
     return lease.lost();

@@ -90,8 +90,7 @@ public final class Mirror implements AutoCloseable {
 
   /**
    * Returns a future that completes when the mirror stops receiving updates. The future completes
-   * exceptionally if the
-   * mirror has failed.
+   * exceptionally if the mirror has failed.
    */
   public CompletableFuture<Void> ended() {
     return watch.ended();

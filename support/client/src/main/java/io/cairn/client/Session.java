@@ -29,8 +29,7 @@ final class Session {
 
   /**
    * The maximum number of attempts per read. Reads are retried, because those in flight fail when
-   * the leader changes. The next attempt waits
-   * for the new leader.
+   * the leader changes. The next attempt waits for the new leader.
    */
   private static final int READ_ATTEMPTS = 3;
 
@@ -75,8 +74,10 @@ final class Session {
     return read(keys, request(keys.range(), 0, 0, true));
   }
 
-  /** Reads up to {@code limit} keys from the range {@code rest}, which is a subrange of {@code
-   * keys}. */
+  /**
+   * Reads up to {@code limit} keys from the range {@code rest}, which is a subrange of {@code
+   * keys}.
+   */
   RangeResult page(Keys keys, KeyRange rest, int limit, long revision) {
     return read(keys, request(rest, limit, revision, false));
   }

@@ -22,8 +22,10 @@ public final class Watch implements AutoCloseable {
   /** The watch whose listener runs on the current thread. */
   private static final ScopedValue<Watch> CURRENT = ScopedValue.newInstance();
 
-  /** The interval at which progress requests are repeated. The store drops such requests while the
-   * watch is catching up. */
+  /**
+   * The interval at which progress requests are repeated. The store drops such requests while the
+   * watch is catching up.
+   */
   private static final long PROGRESS_RETRY_MILLIS = 20;
 
   private final Session session;
@@ -83,8 +85,10 @@ public final class Watch implements AutoCloseable {
     return watch;
   }
 
-  /** Passes each change to {@code listener}. Stops early if the watch that runs on this thread is
-   * closed. */
+  /**
+   * Passes each change to {@code listener}. Stops early if the watch that runs on this thread is
+   * closed.
+   */
   static void forEach(List<Change> changes, Consumer<Change> listener) {
     for (Change change : changes) {
       if (CURRENT.isBound() && CURRENT.get().feed.isCancelled()) {
@@ -121,8 +125,7 @@ public final class Watch implements AutoCloseable {
 
   /**
    * Returns a future that completes after the last call to the listener. The future completes
-   * exceptionally if the watch
-   * has failed.
+   * exceptionally if the watch has failed.
    */
   public CompletableFuture<Void> ended() {
     return ended.copy();
@@ -176,8 +179,10 @@ public final class Watch implements AutoCloseable {
     }
   }
 
-  /** Waits for the next batch, and resumes after temporary failures. Returns null once the watch is
-   * closed. */
+  /**
+   * Waits for the next batch, and resumes after temporary failures. Returns null once the watch is
+   * closed.
+   */
   private @Nullable Batch next() {
     for (int attempt = 0; !feed.isCancelled(); attempt++) {
       try {

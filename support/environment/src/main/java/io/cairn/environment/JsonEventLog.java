@@ -57,8 +57,7 @@ public final class JsonEventLog implements AdjustableLog {
 
   /**
    * Creates a log that writes events of level {@code least} and above to all of {@code outputs}.
-   * The caller
-   * closes the outputs.
+   * The caller closes the outputs.
    */
   public JsonEventLog(List<OutputStream> outputs, Level least, Form form) {
     this.outputs = List.copyOf(outputs);

@@ -82,8 +82,7 @@ public final class RotatingFile extends OutputStream {
 
   /**
    * Opens {@code file} for appending. For a symbolic link, the target is rotated in its own
-   * directory. A
-   * special file, such as {@code /dev/stdout}, is never rotated.
+   * directory. A special file, such as {@code /dev/stdout}, is never rotated.
    *
    * @param background runs slow work, such as compression
    */
@@ -101,8 +100,10 @@ public final class RotatingFile extends OutputStream {
     this.bytes = Files.size(this.file);
   }
 
-  /** Opens {@code file} for appending. As in etcd, a new file is readable only by its owner,
-   * because logs contain user names and keys. */
+  /**
+   * Opens {@code file} for appending. As in etcd, a new file is readable only by its owner, because
+   * logs contain user names and keys.
+   */
   private static OutputStream append(Path file) throws IOException {
     if (Files.notExists(file) && !Files.isSymbolicLink(file)) {
       var _ = Files.createFile(file, PosixFilePermissions.asFileAttribute(OWNER));
@@ -147,9 +148,8 @@ public final class RotatingFile extends OutputStream {
 
   /**
    * Renames the log file to {@code backup} and starts a new file. The old file may be missing,
-   * because it was removed or the last rotation stopped
-   * halfway. A new file is needed in that case too, because writes to a removed file are lost but
-   * still take up disk space.
+   * because it was removed or the last rotation stopped halfway. A new file is needed in that case
+   * too, because writes to a removed file are lost but still take up disk space.
    */
   private OutputStream renameToBackup(Path backup) throws IOException {
     if (Files.exists(file)) {
@@ -242,8 +242,10 @@ public final class RotatingFile extends OutputStream {
     return found;
   }
 
-  /** Compresses a backup. The output is written under a temporary name, because the process may
-   * exit halfway. */
+  /**
+   * Compresses a backup. The output is written under a temporary name, because the process may exit
+   * halfway.
+   */
   private static void compress(Path backup) throws IOException {
     Path unfinished = backup.resolveSibling(backup.getFileName() + UNFINISHED);
     Files.deleteIfExists(unfinished);

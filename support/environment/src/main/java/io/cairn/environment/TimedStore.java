@@ -101,8 +101,10 @@ public final class TimedStore implements ObjectStore {
     store.close();
   }
 
-  /** Runs {@code work} with a timeout. The timeout restarts as long as {@code advances} reports
-   * progress. */
+  /**
+   * Runs {@code work} with a timeout. The timeout restarts as long as {@code advances} reports
+   * progress.
+   */
   private <T> T call(Callable<T> work, BooleanSupplier advances) throws IOException {
     if (!calls.tryAcquire()) {
       throw new IOException("the object store has not responded to earlier requests");

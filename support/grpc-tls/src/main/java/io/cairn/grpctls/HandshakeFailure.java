@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class HandshakeFailure {
   /**
    * The reason given when the remote side disconnects without sending anything, as port scanners
-   * and health checks
-   * do.
+   * and health checks do.
    */
   static final String DISCONNECTED = "EOF";
 

@@ -33,8 +33,10 @@ final class HandshakeThreads {
   private final HandshakeQueue queue = new HandshakeQueue(Ticker.systemTicker());
   private final Executor threads;
 
-  /** Creates a pool of threads named {@code tls-<kind>}. The pool has half as many threads as there
-   * are processors, but at least two. */
+  /**
+   * Creates a pool of threads named {@code tls-<kind>}. The pool has half as many threads as there
+   * are processors, but at least two.
+   */
   HandshakeThreads(String kind) {
     this(kind, Math.max(THREADS_MIN, Runtime.getRuntime().availableProcessors() / 2));
   }

@@ -18,8 +18,10 @@ final class PausableTimeout {
   private long resumedNanos;
   private @Nullable Future<?> timer;
 
-  /** Creates a timeout that runs {@code action} after {@code nanos}, not counting the time spent
-   * paused. */
+  /**
+   * Creates a timeout that runs {@code action} after {@code nanos}, not counting the time spent
+   * paused.
+   */
   PausableTimeout(EventExecutor loop, long nanos, Runnable action) {
     this.loop = loop;
     this.remainingNanos = nanos;

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * closes the connection and logs the reason.
  */
 public final class TlsGate {
-  /** The client's TLS identity. The handshake sets this attribute before the next handler is added.
+  /**
+   * The client's TLS identity. The handshake sets this attribute before the next handler is added.
    */
   static final AttributeKey<TlsIdentity> IDENTITY = AttributeKey.valueOf(TlsGate.class, "identity");
 
@@ -75,8 +76,10 @@ public final class TlsGate {
     return before(next, security, MemoryAccount.UNLIMITED);
   }
 
-  /** Returns a handler for one accepted connection. The memory for the handshake is charged to
-   * {@code account}. */
+  /**
+   * Returns a handler for one accepted connection. The memory for the handshake is charged to
+   * {@code account}.
+   */
   public ChannelHandler before(ChannelHandler next, Security security, MemoryAccount account) {
     if (security.offersTls() && engines == null) {
       throw new IllegalArgumentException("a TLS listener requires TLS engines");

@@ -26,8 +26,7 @@ public final class ConnectionMemory {
 
   /**
    * Prepares {@code channel} for a memory account that may be opened later. This must be called
-   * before
-   * the first read. After that read, Netty ignores changes to how the channel is read.
+   * before the first read. After that read, Netty ignores changes to how the channel is read.
    */
   public static void prepare(Channel channel) {
     if (!(channel.config().getRecvByteBufAllocator() instanceof PacedReads)) {
@@ -37,8 +36,7 @@ public final class ConnectionMemory {
 
   /**
    * Opens the memory account of {@code channel}. This must be called before the first read, unless
-   * the
-   * channel has been {@linkplain #prepare prepared}.
+   * the channel has been {@linkplain #prepare prepared}.
    *
    * @param fixedBytes the memory that the channel uses while it is idle
    */
@@ -57,8 +55,10 @@ public final class ConnectionMemory {
     var _ = channel.closeFuture().addListener(_ -> onLoop(channel, closeLater));
   }
 
-  /** Returns the memory account of {@code channel}, or {@link MemoryAccount#UNLIMITED} if none was
-   * opened. */
+  /**
+   * Returns the memory account of {@code channel}, or {@link MemoryAccount#UNLIMITED} if none was
+   * opened.
+   */
   public static MemoryAccount of(Channel channel) {
     return Objects.requireNonNullElse(channel.attr(ACCOUNT).get(), MemoryAccount.UNLIMITED);
   }
@@ -93,8 +93,10 @@ public final class ConnectionMemory {
    * ended.
    */
   private static final class PacedReads extends AdaptiveRecvByteBufAllocator {
-    /** The client memory from which the channel's account is drawn. It is null until the account is
-     * opened. */
+    /**
+     * The client memory from which the channel's account is drawn. It is null until the account is
+     * opened.
+     */
     private @Nullable ClientMemory memory;
 
     private boolean isReclaiming() {
@@ -110,8 +112,10 @@ public final class ConnectionMemory {
     private final class PacedHandle extends DelegatingHandle implements ExtendedHandle {
       private final ExtendedHandle adaptive;
 
-      /** The number of reads made during memory reclamation in the current iteration of the event
-       * loop. */
+      /**
+       * The number of reads made during memory reclamation in the current iteration of the event
+       * loop.
+       */
       private int pacedReads;
 
       PacedHandle(ExtendedHandle adaptive) {

@@ -18,8 +18,10 @@ public sealed interface Endpoint {
 
   /** The server side of a connection, which serves requests. */
   non-sealed interface Server extends Endpoint {
-    /** Called when a request begins. The server must either set a listener on {@code stream} or end
-     * the stream immediately. */
+    /**
+     * Called when a request begins. The server must either set a listener on {@code stream} or end
+     * the stream immediately.
+     */
     void open(Http2Stream stream, List<HeaderField> headers);
 
     /**
@@ -35,13 +37,14 @@ public sealed interface Endpoint {
   non-sealed interface Client extends Endpoint {
     /**
      * Called when the stream is open. The client then sets a listener on {@code stream} and writes
-     * the
-     * headers of its request.
+     * the headers of its request.
      */
     void connected(Http2Stream stream);
 
-    /** Called when the response headers or trailers have arrived. {@code isLast} is true for
-     * trailers. */
+    /**
+     * Called when the response headers or trailers have arrived. {@code isLast} is true for
+     * trailers.
+     */
     void responded(List<HeaderField> fields, boolean isLast);
   }
 }

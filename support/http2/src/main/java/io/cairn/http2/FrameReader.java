@@ -23,8 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("event loop of the connection")
 final class FrameReader {
-  /** Receives well-formed frames. An array passed to a callback is valid only until that callback
-   * returns. */
+  /**
+   * Receives well-formed frames. An array passed to a callback is valid only until that callback
+   * returns.
+   */
   interface Listener {
     /** Called when a header block is complete; {@code fields} is null if the block is too large. */
     void headers(int stream, @Nullable List<HeaderField> fields, boolean isLast)

@@ -16,13 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the frames of a connection in sequence. All responses written in one iteration of the
- * event loop share
- * one buffer and one system call.
+ * event loop share one buffer and one system call.
  *
  * <p><b>Bound.</b> Data is written only while {@link #hasRoom}. All other frames are responses to
  * frames from the peer. To bound them, reading pauses while more than {@link #UNSENT_BYTES_MAX}
- * bytes
- * are unsent. All buffers are charged to the connection.
+ * bytes are unsent. All buffers are charged to the connection.
  */
 @OnLane("event loop of the connection")
 final class FrameWriter {
@@ -31,7 +29,8 @@ final class FrameWriter {
   private static final int BUFFER_BYTES_MIN = 2 << 10;
   private static final int BUFFER_BYTES_MAX = 64 << 10;
 
-  /** The HPACK instruction that sets the size of the peer's dynamic table to zero (RFC 7541, 6.3).
+  /**
+   * The HPACK instruction that sets the size of the peer's dynamic table to zero (RFC 7541, 6.3).
    */
   private static final int EMPTY_TABLE = 0x20;
 
@@ -49,8 +48,10 @@ final class FrameWriter {
   private boolean owesTableSize;
   private long contentFrames;
 
-  /** Creates a writer that calls {@code flushSoon} when there are frames to flush, or when data can
-   * be written again. */
+  /**
+   * Creates a writer that calls {@code flushSoon} when there are frames to flush, or when data can
+   * be written again.
+   */
   FrameWriter(ChannelHandlerContext context, MemoryCharge charge, Runnable flushSoon) {
     this.charge = charge;
     this.context = context;
@@ -87,7 +88,8 @@ final class FrameWriter {
     contentFrames++;
   }
 
-  /** Begins a DATA frame. The caller appends exactly {@code length} bytes to the returned buffer.
+  /**
+   * Begins a DATA frame. The caller appends exactly {@code length} bytes to the returned buffer.
    */
   ByteBuf data(int stream, int length) {
     contentFrames++;

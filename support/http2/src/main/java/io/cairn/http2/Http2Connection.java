@@ -207,8 +207,10 @@ final class Http2Connection {
     abort(ErrorCode.INTERNAL_ERROR, "an internal error");
   }
 
-  /** Sends GOAWAY and closes all streams immediately. The peer has {@link #LINGER_SECONDS} to read
-   * the reason. */
+  /**
+   * Sends GOAWAY and closes all streams immediately. The peer has {@link #LINGER_SECONDS} to read
+   * the reason.
+   */
   private void abort(ErrorCode code, String reason) {
     if (state == State.CLOSED) {
       return;

@@ -9,7 +9,7 @@ package io.cairn.http2;
  *     least the protocol's default, because the peer may use that default until it has read the
  *     settings
  * @param clientPingMillisMin the minimum interval at which a client may ping while it gets no
- * responses, 0 to accept any ping
+ *     responses, 0 to accept any ping
  * @param idleMillis the idle time after which this side pings, 0 for never
  * @param pingTimeoutMillis the further idle time after which this side closes the connection, 0 for
  *     never

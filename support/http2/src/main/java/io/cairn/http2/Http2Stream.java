@@ -51,8 +51,10 @@ public final class Http2Stream {
 
   private static final int WRITABLE_BYTES_MAX = 32 << 10;
 
-  /** The memory charged for the Java objects that represent a stream and its call, excluding
-   * headers and messages. */
+  /**
+   * The memory charged for the Java objects that represent a stream and its call, excluding headers
+   * and messages.
+   */
   private static final int STREAM_BYTES = 512;
 
   /**
@@ -218,8 +220,10 @@ public final class Http2Stream {
     }
   }
 
-  /** Starts serving the request. {@code headers} is null if the request headers exceeded the size
-   * limit. */
+  /**
+   * Starts serving the request. {@code headers} is null if the request headers exceeded the size
+   * limit.
+   */
   void open(boolean isLast, @Nullable List<HeaderField> headers, Endpoint.Server server) {
     isInputEnded = isLast;
     if (headers == null) {

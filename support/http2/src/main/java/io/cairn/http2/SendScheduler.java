@@ -49,8 +49,10 @@ final class SendScheduler {
     flushSoon.run();
   }
 
-  /** Whether a frame of {@code length} bytes can be written at once without overtaking another
-   * stream. */
+  /**
+   * Whether a frame of {@code length} bytes can be written at once without overtaking another
+   * stream.
+   */
   boolean isFreeFor(int length) {
     return length <= window && waiting.isEmpty() && writer.hasRoom();
   }

@@ -3,8 +3,10 @@ package io.cairn.http2;
 
 import java.util.Arrays;
 
-/** The HPACK static table: predefined header fields that have the same index on every connection
- * (RFC 7541, appendix A). */
+/**
+ * The HPACK static table: predefined header fields that have the same index on every connection
+ * (RFC 7541, appendix A).
+ */
 final class StaticTable {
   private static final String NAMES_AND_VALUES =
       """

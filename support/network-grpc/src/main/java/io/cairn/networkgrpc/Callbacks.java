@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The callbacks registered with the network: receivers, responder, watcher and gate. The member's
  * startup threads register them before the network starts. After that, only the network's loop
- * reads them. By default, events
- * are ignored.
+ * reads them. By default, events are ignored.
  */
 @ThreadSafe
 final class Callbacks {

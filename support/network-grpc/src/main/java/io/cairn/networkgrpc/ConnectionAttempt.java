@@ -15,9 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One attempt by a {@link Link} to open its gRPC call. The attempt passes its events to the link,
- * which ignores events from earlier
- * attempts. An attempt that is not yet {@link #established} fails if the deadline passes or the
- * host's address changes.
+ * which ignores events from earlier attempts. An attempt that is not yet {@link #established} fails
+ * if the deadline passes or the host's address changes.
  */
 @OnLane("peer-network")
 final class ConnectionAttempt implements OutgoingCall.Listener {
@@ -83,8 +82,10 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
     deadline.cancel();
   }
 
-  /** Aborts the attempt, or closes the stream if it is already established. The link is not
-   * notified. */
+  /**
+   * Aborts the attempt, or closes the stream if it is already established. The link is not
+   * notified.
+   */
   void close() {
     isPending = false;
     deadline.cancel();

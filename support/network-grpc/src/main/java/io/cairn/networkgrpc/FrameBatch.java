@@ -16,8 +16,9 @@ import java.util.List;
  */
 final class FrameBatch {
 
-  /** The size limit for batching frames. A batch of this size is efficient, but still quick to
-   * send. */
+  /**
+   * The size limit for batching frames. A batch of this size is efficient, but still quick to send.
+   */
   static final int BYTES_MAX = 256 * 1024;
 
   private FrameBatch() {}

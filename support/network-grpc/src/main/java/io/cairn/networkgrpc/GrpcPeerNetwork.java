@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Lifecycle.</b> Construction starts nothing. {@link #bind} opens the listening sockets while
  * the rest of the server starts. At that stage, remote callers are told that the member is
- * starting. {@link #ask} works from
- * the beginning, because a joining member calls that method to learn its own id. Call {@link
- * #start} once the id is known, the state is recovered, and the receivers, responder, watcher, gate
- * and description are registered. The network then accepts members and connects to those named by
- * {@link #reach}, which may be called before or after the start. {@link #stop} sends what can be
- * sent at once and closes everything; the network cannot be started again.
+ * starting. {@link #ask} works from the beginning, because a joining member calls that method to
+ * learn its own id. Call {@link #start} once the id is known, the state is recovered, and the
+ * receivers, responder, watcher, gate and description are registered. The network then accepts
+ * members and connects to those named by {@link #reach}, which may be called before or after the
+ * start. {@link #stop} sends what can be sent at once and closes everything; the network cannot be
+ * started again.
  *
  * <p><b>Threads.</b> All methods may be called by any thread; callbacks and the completions of
  * returned stages run on the network's own lane and must return quickly. Only {@code bind} and

@@ -16,8 +16,10 @@ final class HandshakeValidator {
     this.callbacks = callbacks;
   }
 
-  /** Returns the reason to reject the sender of {@code handshake}, or null if the sender is
-   * accepted. */
+  /**
+   * Returns the reason to reject the sender of {@code handshake}, or null if the sender is
+   * accepted.
+   */
   @Nullable Rejection judge(Handshake handshake) {
     if (handshake.clusterId() != self.clusterId()) {
       return new Rejection(

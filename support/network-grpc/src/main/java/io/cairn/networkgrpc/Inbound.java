@@ -198,8 +198,10 @@ final class Inbound implements BatchStream.Receiver {
     end(Status.UNAVAILABLE.withDescription(reason));
   }
 
-  /** Ends the stream with the rejection {@code why}. If {@code why} is null, the stream is closed
-   * with {@code reason} instead. */
+  /**
+   * Ends the stream with the rejection {@code why}. If {@code why} is null, the stream is closed
+   * with {@code reason} instead.
+   */
   void refuse(@Nullable Rejection why, String reason) {
     if (why == null) {
       close(reason);

@@ -63,8 +63,10 @@ final class JoinCall {
     stream.writeTrailers(GrpcHeaders.trailersOnly(status));
   }
 
-  /** Returns whether a subject alternative name in the caller's certificate matches the host in
-   * {@code peerUrl}. A wildcard matches only the first label. */
+  /**
+   * Returns whether a subject alternative name in the caller's certificate matches the host in
+   * {@code peerUrl}. A wildcard matches only the first label.
+   */
   static boolean isValidFor(TlsIdentity caller, String peerUrl) {
     PeerUrl url;
     try {

@@ -57,8 +57,10 @@ final class Link {
   /** Counts look-ups, so that the results of earlier ones can be ignored. */
   private int lookUps;
 
-  /** The timer that ends the pause between connection attempts. It is null unless the link is
-   * pausing. */
+  /**
+   * The timer that ends the pause between connection attempts. It is null unless the link is
+   * pausing.
+   */
   private Scheduler.@Nullable Cancellable pauseTimer;
 
   /** Pings the other member. It is null unless this is the consensus link and the link is up. */

@@ -21,8 +21,7 @@ import java.util.function.Consumer;
  * <p>If a name server does not respond, a look-up blocks its thread for up to a minute. Concurrent
  * callers therefore share one look-up per host, and each host has a separate thread, so a slow
  * look-up does not delay other hosts. If a look-up is too slow, callers get the last known
- * addresses. A
- * member whose address has not changed can thus be reached without a name server.
+ * addresses. A member whose address has not changed can thus be reached without a name server.
  */
 @OnLane("peer-network")
 final class NameLookup {

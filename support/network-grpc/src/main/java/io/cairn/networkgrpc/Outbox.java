@@ -91,8 +91,10 @@ final class Outbox {
     return frames.isEmpty();
   }
 
-  /** Closes the queue and drops its frames. Frames that are added while it is closed are dropped
-   * too. */
+  /**
+   * Closes the queue and drops its frames. Frames that are added while it is closed are dropped
+   * too.
+   */
   synchronized void close() {
     open = false;
     dropped += frames.size();

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 /** A call to another member, on a dedicated connection that closes when the call ends. */
 @OnLane("peer-network")
 final class OutgoingCall {
-  /** Receives the events of a call. No event is delivered before {@link Dialer#call} has returned.
+  /**
+   * Receives the events of a call. No event is delivered before {@link Dialer#call} has returned.
    */
   interface Listener {
     /** Called when the headers of the response have arrived. */

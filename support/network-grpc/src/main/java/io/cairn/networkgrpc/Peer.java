@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Represents another member, and holds the outgoing links and incoming streams for that member.
  *
  * <p>This class is confined to the network's event loop, except for {@link #send}, {@link #request}
- * and {@link #connectedNanos},
- * which any thread may call.
+ * and {@link #connectedNanos}, which any thread may call.
  */
 @OnLane("peer-network")
 final class Peer {
@@ -93,8 +92,10 @@ final class Peer {
     return pendingRequests;
   }
 
-  /** Queues a message for sending, or drops it if the link cannot accept it. Any thread may call
-   * this. */
+  /**
+   * Queues a message for sending, or drops it if the link cannot accept it. Any thread may call
+   * this.
+   */
   void send(Channel channel, Bytes message) {
     var _ = link(channel).offer(Frame.message(message));
   }
@@ -225,8 +226,7 @@ final class Peer {
    * Removes a disconnected caller that is not a known member. The caller is kept while this member
    * is still connecting back to it. If this member has lost its own data directory, it finds out
    * through that connection. Only the other members can detect the loss. They close their
-   * connections,
-   * and report the reason when this member connects back.
+   * connections, and report the reason when this member connects back.
    */
   private void forgetIfUnheard() {
     if (inbounds.isEmpty() && !isAccepting && !link(Channel.CONSENSUS).isConnecting()) {

@@ -31,8 +31,10 @@ record PeerEnvironment(
     return Handshake.of(self, remote, options.advertisedUrls(), callbacks.evidence.get());
   }
 
-  /** Returns the log fields that identify the local and remote members, followed by {@code more}.
-   * The field names are the same as in etcd. */
+  /**
+   * Returns the log fields that identify the local and remote members, followed by {@code more}.
+   * The field names are the same as in etcd.
+   */
   Field[] between(long remote, Field... more) {
     Field[] fields = new Field[2 + more.length];
     fields[0] = field("local-member-id", Long.toHexString(self.memberId()));

@@ -74,7 +74,7 @@ final class PeerListener {
    *
    * @return the bound addresses, with the assigned ports where 0 was requested
    * @throws IOException naming the address that cannot be bound, or the file that TLS cannot use.
-   * In that case no address is bound
+   *     In that case no address is bound
    */
   synchronized List<InetSocketAddress> bind(List<ListenAddress> addresses) throws IOException {
     if (isStopped) {

@@ -9,13 +9,15 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Defines the gRPC methods that members call on each other, and the settings for those
- * connections. */
+/**
+ * Defines the gRPC methods that members call on each other, and the settings for those connections.
+ */
 final class PeerMethods {
   /** The gRPC method that returns the cluster description. Any client may call it. */
   static final String DESCRIBE = "/cairn.Peer/Describe";
 
-  /** The gRPC method for joining the cluster. The request is in the header {@link #JOIN_REQUEST}.
+  /**
+   * The gRPC method for joining the cluster. The request is in the header {@link #JOIN_REQUEST}.
    */
   static final String JOIN = "/cairn.Peer/Join";
 
@@ -27,8 +29,7 @@ final class PeerMethods {
 
   /**
    * The HTTP/2 settings for peer connections. A member needs only one stream per connection. The
-   * HTTP/2 pings are a fallback for idle connections;
-   * links send their own pings sooner.
+   * HTTP/2 pings are a fallback for idle connections; links send their own pings sooner.
    */
   static final Http2Options HTTP2 =
       new Http2Options(8, BatchStream.WINDOW_BYTES, 5_000, 10_000, 5_000);

@@ -25,8 +25,10 @@ final class PeerMetrics {
     sentBytes.add(bytes);
   }
 
-  /** Reports the metrics that member {@code self} has collected for {@code peers}, using etcd's
-   * metric names. */
+  /**
+   * Reports the metrics that member {@code self} has collected for {@code peers}, using etcd's
+   * metric names.
+   */
   static void collect(MetricSink sink, long self, Peer[] peers) {
     MetricSink.Values sent =
         sink.counter("etcd_network_peer_sent_bytes_total", "Bytes sent to each peer.");

@@ -34,8 +34,7 @@ public record PeerNetworkOptions(
 
   /**
    * The default connection limit. It allows three connections per member in the largest practical
-   * cluster, doubled for
-   * reconnects.
+   * cluster, doubled for reconnects.
    */
   private static final int CONNECTIONS_MAX = 256;
 

@@ -30,8 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the number of connections to the peer port, and passes those that speak HTTP/2 to gRPC.
- * HTTP/1.1
- * clients get {@link PeerHttpEndpoints}; other connections are closed and logged.
+ * HTTP/1.1 clients get {@link PeerHttpEndpoints}; other connections are closed and logged.
  *
  * <p><b>Bound.</b> The port does not require authentication. A connection counts as a stranger
  * unless it carries the stream of a member in the member list. Every connection is a stranger
@@ -59,8 +58,10 @@ final class PeerPort {
   private final @Nullable PeerHttpEndpoints pages;
   private final RejectionLog log;
 
-  /** Maps each open connection, oldest first, to a check of whether it carries a stream from a
-   * member. */
+  /**
+   * Maps each open connection, oldest first, to a check of whether it carries a stream from a
+   * member.
+   */
   private final Map<Channel, BooleanSupplier> connections = new LinkedHashMap<>();
 
   /**

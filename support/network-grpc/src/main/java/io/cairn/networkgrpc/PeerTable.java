@@ -10,8 +10,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the other members. These include listed members, removed members, and accepted callers
- * that are not yet in the member list. */
+/**
+ * Tracks the other members. These include listed members, removed members, and accepted callers
+ * that are not yet in the member list.
+ */
 @ThreadSafe
 final class PeerTable {
   static final int UNKNOWN_MAX = 16;
@@ -55,8 +57,7 @@ final class PeerTable {
 
   /**
    * Returns the peer for a member that has just connected, and adds the peer if it is new. If there
-   * are then too many
-   * unknown members, the oldest is disconnected. Must be called on the loop.
+   * are then too many unknown members, the oldest is disconnected. Must be called on the loop.
    */
   Peer meet(long id, PeerEnvironment environment) {
     Peer met;

@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The TLS configuration for peer connections. It is loaded when a connection or listen address
- * first needs it. */
+/**
+ * The TLS configuration for peer connections. It is loaded when a connection or listen address
+ * first needs it.
+ */
 @ThreadSafe
 final class PeerTls {
   private final TlsProvider provider;
@@ -29,8 +31,10 @@ final class PeerTls {
     this.provider = provider;
   }
 
-  /** Creates the TLS gate that handles connections to {@code addresses} before gRPC does. This may
-   * read files. */
+  /**
+   * Creates the TLS gate that handles connections to {@code addresses} before gRPC does. This may
+   * read files.
+   */
   TlsGate gate(List<ListenAddress> addresses, EventLog log) throws IOException {
     if (addresses.stream().noneMatch(each -> each.security().offersTls())) {
       return new TlsGate("peer", null, log);
@@ -47,8 +51,9 @@ final class PeerTls {
     expectedName = name;
   }
 
-  /** Returns the host name that the certificate must match when this member connects to {@code
-   * url}. */
+  /**
+   * Returns the host name that the certificate must match when this member connects to {@code url}.
+   */
   String nameOf(PeerUrl url) {
     String expected = expectedName;
     return expected == null ? url.host() : expected;

@@ -22,7 +22,8 @@ record Rejection(Refusal refusal, String text) {
     return Status.FAILED_PRECONDITION.withDescription(text);
   }
 
-  /** Returns the trailer that names the kind of rejection. It is sent along with {@link #status}.
+  /**
+   * Returns the trailer that names the kind of rejection. It is sent along with {@link #status}.
    */
   HeaderField trailer() {
     return new HeaderField(KIND, refusal.name());

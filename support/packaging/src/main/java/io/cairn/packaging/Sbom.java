@@ -30,7 +30,8 @@ final class Sbom {
 
   private Sbom() {}
 
-  /** Writes the bill of materials for the Java runtime and for the jars as packaged in {@code lib}.
+  /**
+   * Writes the bill of materials for the Java runtime and for the jars as packaged in {@code lib}.
    */
   static void write(Recipe recipe, RuntimeImage runtime, Path lib, Path file) throws IOException {
     List<Object> components = new ArrayList<>();

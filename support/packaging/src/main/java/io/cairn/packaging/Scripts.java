@@ -10,8 +10,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
-/** Writes the files that are the same in every distribution. They are copied from the resource
- * directory {@code home}. */
+/**
+ * Writes the files that are the same in every distribution. They are copied from the resource
+ * directory {@code home}.
+ */
 final class Scripts {
   private static final List<String> FILES =
       List.of(

@@ -10,8 +10,7 @@ import java.util.List;
 
 /**
  * Imitates the HTTP requests of health probes, dashboards and curl. A member receives traffic only
- * after its first probe
- * has succeeded. Probes speak HTTP/1.1, unlike all other clients.
+ * after its first probe has succeeded. Probes speak HTTP/1.1, unlike all other clients.
  */
 final class HttpLoad {
   private static final int ROUNDS = 50;

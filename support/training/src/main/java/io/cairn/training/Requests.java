@@ -16,8 +16,7 @@ final class Requests {
 
   /**
    * Maps {@code number} to an eight-digit key. There are {@code keys} distinct results. Consecutive
-   * values of {@code number} give keys
-   * that are far apart.
+   * values of {@code number} give keys that are far apart.
    */
   static ByteString key(int number, int keys) {
     return ByteString.copyFromUtf8(Long.toString(100_000_000 + number * 7919L % keys).substring(1));

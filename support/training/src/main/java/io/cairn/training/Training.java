@@ -27,9 +27,8 @@ import java.util.stream.Stream;
 
 /**
  * Starts members and sends them the most common requests while the JVM records classes and method
- * profiles
- * (JEP 514, JEP 515). It runs a cluster of three, then a single member, and then restarts that
- * member. Steps for which the distribution has no plugin are left out.
+ * profiles (JEP 514, JEP 515). It runs a cluster of three, then a single member, and then restarts
+ * that member. Steps for which the distribution has no plugin are left out.
  */
 @SuppressWarnings({"SystemOut", "CatchAndPrintStackTrace"}) // The build shows the output.
 public final class Training {
@@ -121,8 +120,10 @@ public final class Training {
     }
   }
 
-  /** Runs a cluster to exercise replication, read index requests and forwarding. It uses mutual
-   * TLS, as most real clusters do. */
+  /**
+   * Runs a cluster to exercise replication, read index requests and forwarding. It uses mutual TLS,
+   * as most real clusters do.
+   */
   private void runCluster(ClientProcess client) throws Exception {
     boolean tls = has(Kind.TLS, "tls");
     if (tls) {

@@ -11,8 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLException;
 
-/** The TLS setup for the training run. All members and clients share one certificate, which is
- * stored in the working directory. */
+/**
+ * The TLS setup for the training run. All members and clients share one certificate, which is
+ * stored in the working directory.
+ */
 final class TrainingTls {
   private static final Path CA = Path.of("ca.crt");
   private static final Path CERTIFICATE = Path.of("all.crt");

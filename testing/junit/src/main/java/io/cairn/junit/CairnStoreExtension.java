@@ -129,8 +129,10 @@ final class CairnStoreExtension
     }
   }
 
-  /** Returns the value to inject into a field or parameter. If the value is a client, it is closed
-   * when the JUnit context ends. */
+  /**
+   * Returns the value to inject into a field or parameter. If the value is a client, it is closed
+   * when the JUnit context ends.
+   */
   private static Object provide(ExtensionContext context, Request request, Class<?> type) {
     TestStore store = require(context, request);
     Object given = StoreInjection.of(store, type);
@@ -219,8 +221,10 @@ final class CairnStoreExtension
     return storesOf(holder).require(request.element(), request.wanted());
   }
 
-  /** Returns the JUnit context for the class {@code owner}. This is either {@code context} or one
-   * of its ancestors. */
+  /**
+   * Returns the JUnit context for the class {@code owner}. This is either {@code context} or one of
+   * its ancestors.
+   */
   private static ExtensionContext contextOf(ExtensionContext context, Class<?> owner) {
     ExtensionContext found = context;
     for (ExtensionContext each = context;

@@ -94,8 +94,10 @@ final class Journal {
         : line.substring(0, LINE_LENGTH_MAX) + " ... (" + line.length() + " characters)";
   }
 
-  /** Returns the journal's lines, oldest first. Each shows the time in seconds since the store
-   * started. */
+  /**
+   * Returns the journal's lines, oldest first. Each shows the time in seconds since the store
+   * started.
+   */
   synchronized List<String> lines() {
     List<String> text = new ArrayList<>();
     if (omitted > 0) {

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A disk that keeps its files on the heap. Pages that are unwritten or all zeros take no memory.
- * This matters because the WAL
- * preallocates its segments. The test controls how long a sync takes.
+ * This matters because the WAL preallocates its segments. The test controls how long a sync takes.
  */
 @ThreadSafe
 final class MemoryDisk implements Disk {

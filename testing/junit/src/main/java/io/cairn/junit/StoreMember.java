@@ -45,8 +45,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One member of a test's store. It runs the real server's kernel, consensus and transport. The
- * member keeps
- * its files and its port while it is stopped.
+ * member keeps its files and its port while it is stopped.
  *
  * <p><b>Threads.</b> Starting and stopping hold the member's lock. All other methods may be called
  * by any thread.
@@ -82,7 +81,8 @@ final class StoreMember {
       new KernelOptions.Flush(10_000, 2 << 20, FLUSH_MILLIS, 32 << 20, 8 << 20);
   private static final GrpcSettings GRPC = new GrpcSettings(1, 16 << 20, 16 << 20, 10_000);
 
-  /** The login options. They use the lowest bcrypt cost, because test passwords need no protection.
+  /**
+   * The login options. They use the lowest bcrypt cost, because test passwords need no protection.
    */
   private static final LoginOptions LOGINS =
       new LoginOptions(
@@ -197,8 +197,7 @@ final class StoreMember {
 
   /**
    * Returns a stage that completes when the member has published its attributes to the store. The
-   * member serves requests
-   * from then on.
+   * member serves requests from then on.
    */
   CompletionStage<Void> announced() {
     Running now = running;

@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class TestClock implements TimeSource, AutoCloseable {
-  /** The executor that fires the timers for all clocks in this JVM. It only submits tasks to lanes,
-   * and never runs them. */
+  /**
+   * The executor that fires the timers for all clocks in this JVM. It only submits tasks to lanes,
+   * and never runs them.
+   */
   private static final ScheduledThreadPoolExecutor ALARMS = newAlarms();
 
   // All mutable fields are guarded by this; advancedNanos is also read without the lock.
@@ -79,8 +81,10 @@ final class TestClock implements TimeSource, AutoCloseable {
     };
   }
 
-  /** Submits {@code task} to {@code lane} when the delay has passed. Both real time and calls to
-   * {@link #advance} count towards the delay. */
+  /**
+   * Submits {@code task} to {@code lane} when the delay has passed. Both real time and calls to
+   * {@link #advance} count towards the delay.
+   */
   Cancellable after(long delayNanos, Lane lane, Runnable task) {
     synchronized (this) {
       Timer timer = new Timer(nanos() + Math.max(0, delayNanos), numbers++, lane, task);

@@ -167,8 +167,10 @@ public final class TestStore implements AutoCloseable {
     return newClient(service);
   }
 
-  /** Creates a client that sends all requests to one member, like an application that embeds that
-   * member. */
+  /**
+   * Creates a client that sends all requests to one member, like an application that embeds that
+   * member.
+   */
   public CairnClient newClient(int member) {
     return newClient(service(member));
   }
@@ -181,8 +183,7 @@ public final class TestStore implements AutoCloseable {
 
   /**
    * Returns the store service, which is the interface that transports use. If there is a leader, it
-   * serves the calls. {@link
-   * Caller#LOCAL} has all permissions.
+   * serves the calls. {@link Caller#LOCAL} has all permissions.
    */
   public StoreService service() {
     return service;
@@ -302,8 +303,7 @@ public final class TestStore implements AutoCloseable {
 
   /**
    * Stops the leader as if its process had been killed, and returns when another member has become
-   * the leader.
-   * {@link #heal} restarts the stopped member.
+   * the leader. {@link #heal} restarts the stopped member.
    *
    * @return the number of the former leader
    * @throws IllegalStateException if the others would not form a majority
@@ -431,8 +431,10 @@ public final class TestStore implements AutoCloseable {
     return members.get(number - 1);
   }
 
-  /** Returns the kernel that serves Java API calls. It belongs to the leader, or to any running
-   * member if there is no leader. */
+  /**
+   * Returns the kernel that serves Java API calls. It belongs to the leader, or to any running
+   * member if there is no leader.
+   */
   private StoreService serving() {
     StoreMember leader = findLeader();
     return leader != null

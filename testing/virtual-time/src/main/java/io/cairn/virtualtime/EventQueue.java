@@ -237,8 +237,10 @@ public final class EventQueue {
     return first;
   }
 
-  /** Sifts {@code event} down the heap, starting at index {@code from}. The slot at that index is
-   * overwritten. */
+  /**
+   * Sifts {@code event} down the heap, starting at index {@code from}. The slot at that index is
+   * overwritten.
+   */
   private void sink(int from, Event event) {
     int at = from;
     while (true) {

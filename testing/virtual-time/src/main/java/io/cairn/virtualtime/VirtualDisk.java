@@ -255,8 +255,10 @@ public final class VirtualDisk implements Disk {
     return name.startsWith(prefix) && name.indexOf('/', prefix.length()) < 0;
   }
 
-  /** Returns the path prefix for the files in {@code directory}. The prefix is empty for the root
-   * directory. */
+  /**
+   * Returns the path prefix for the files in {@code directory}. The prefix is empty for the root
+   * directory.
+   */
   private static String prefixOf(String directory) {
     return directory.isEmpty() || directory.endsWith("/") ? directory : directory + "/";
   }

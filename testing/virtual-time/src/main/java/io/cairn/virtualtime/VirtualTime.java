@@ -45,7 +45,8 @@ public final class VirtualTime implements Scheduler, TimeSource {
     this.inOrder = true;
   }
 
-  /** Creates a clock in which {@code seed} determines the task order and all other random choices.
+  /**
+   * Creates a clock in which {@code seed} determines the task order and all other random choices.
    */
   public VirtualTime(long seed) {
     this.random = new Random(seed);

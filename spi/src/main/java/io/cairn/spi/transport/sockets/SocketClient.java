@@ -20,8 +20,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** One client connection to a {@link SocketTransport}. A protocol implementation uses it to read
- * requests and send responses. */
+/**
+ * One client connection to a {@link SocketTransport}. A protocol implementation uses it to read
+ * requests and send responses.
+ */
 @OnLane("thread of the connection")
 public final class SocketClient {
   /** The memory of an idle connection: its input buffer, its socket and its thread. */
@@ -66,9 +68,8 @@ public final class SocketClient {
 
   /**
    * Returns the stream from which the request is read. A read fails if the request exceeds the size
-   * limit or the client's
-   * memory limit. If the client supplied the length, read with {@link InputStream#readNBytes(int)}.
-   * That method allocates memory only as bytes arrive.
+   * limit or the client's memory limit. If the client supplied the length, read with {@link
+   * InputStream#readNBytes(int)}. That method allocates memory only as bytes arrive.
    */
   public InputStream input() {
     return input;
@@ -120,8 +121,10 @@ public final class SocketClient {
     socket.getOutputStream().write(all);
   }
 
-  /** Releases the previous request's memory, and waits for the next request. Returns false at the
-   * end of the input. */
+  /**
+   * Releases the previous request's memory, and waits for the next request. Returns false at the
+   * end of the input.
+   */
   boolean awaitRequest() throws IOException {
     charge.close();
     requestBytes = 0;

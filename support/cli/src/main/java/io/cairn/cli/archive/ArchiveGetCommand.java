@@ -58,8 +58,10 @@ final class ArchiveGetCommand implements Command {
     return get;
   }
 
-  /** Creates a boolean flag that never consumes the next argument, because that argument may be the
-   * key. */
+  /**
+   * Creates a boolean flag that never consumes the next argument, because that argument may be the
+   * key.
+   */
   private static OptionSpec toggle(String name, String description) {
     return OptionSpec.builder(name).type(boolean.class).description(description).build();
   }

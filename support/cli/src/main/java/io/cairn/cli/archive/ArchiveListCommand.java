@@ -17,8 +17,10 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code cairnutl archive list}: prints the revisions that can be restored, and any gaps between
- * them. */
+/**
+ * {@code cairnutl archive list}: prints the revisions that can be restored, and any gaps between
+ * them.
+ */
 final class ArchiveListCommand implements Command {
   private final BackendSource backends;
 

@@ -105,8 +105,10 @@ final class OpenArchive implements AutoCloseable {
         .addOption(SharedOptions.pluginsDir());
   }
 
-  /** Opens the archive and runs {@code work}. Failures are converted into error messages for the
-   * user. */
+  /**
+   * Opens the archive and runs {@code work}. Failures are converted into error messages for the
+   * user.
+   */
   static void with(ParseResult arguments, BackendSource source, Terminal terminal, Work work)
       throws ToolException {
     List<String> flags =
@@ -156,8 +158,7 @@ final class OpenArchive implements AutoCloseable {
 
   /**
    * Returns the only timeline, and fails if there are several. The newest timeline would not be a
-   * safe
-   * default, because it may come from a recovery drill.
+   * safe default, because it may come from a recovery drill.
    */
   Timeline timeline() throws IOException, ToolException {
     List<Timeline> all = timelines();
@@ -169,8 +170,10 @@ final class OpenArchive implements AutoCloseable {
     return all.getFirst();
   }
 
-  /** Creates a reader for {@code timeline}, and warns about objects that do not belong to the
-   * archive. */
+  /**
+   * Creates a reader for {@code timeline}, and warns about objects that do not belong to the
+   * archive.
+   */
   ArchiveReader reader(Timeline timeline) throws IOException {
     ArchiveReader reader = new ArchiveReader(timeline, downloads, this::advance);
     for (String name : reader.catalog().foreign()) {

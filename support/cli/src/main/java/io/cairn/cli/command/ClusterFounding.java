@@ -52,8 +52,7 @@ public interface ClusterFounding {
 
   /**
    * Creates the log of a member whose engine has applied all entries up to {@code point}. The log
-   * is durable when this
-   * returns.
+   * is durable when this returns.
    *
    * @param disk the data directory
    * @throws ToolException if the log cannot be written

@@ -29,8 +29,10 @@ public final class ProgressLine {
     this.dueNanos = time.nanos() + SECOND_NANOS;
   }
 
-  /** Prints the number of rows counted so far. Rows are counted before the first step, and nothing
-   * is printed unless the counting is slow. */
+  /**
+   * Prints the number of rows counted so far. Rows are counted before the first step, and nothing
+   * is printed unless the counting is slow.
+   */
   public void counted(long rows) {
     if (isDue()) {
       out.println("counting: " + rows + " rows so far");

@@ -26,8 +26,9 @@ public final class SharedOptions {
         .build();
   }
 
-  /** Parses an option as a non-negative integer. Returns {@code absent} if the option was not
-   * given. */
+  /**
+   * Parses an option as a non-negative integer. Returns {@code absent} if the option was not given.
+   */
   public static long number(ParseResult arguments, String name, long absent) throws ToolException {
     if (!arguments.hasMatchedOption(name)) {
       return absent;
@@ -55,8 +56,9 @@ public final class SharedOptions {
     return text(PLUGINS_DIR, "DIR", "The directory of plugin jars.");
   }
 
-  /** Creates a string option. The help text shows {@code value} as the placeholder for its
-   * argument. */
+  /**
+   * Creates a string option. The help text shows {@code value} as the placeholder for its argument.
+   */
   public static OptionSpec text(String name, String value, String description) {
     return OptionSpec.builder(name)
         .type(String.class)
@@ -77,8 +79,10 @@ public final class SharedOptions {
     }
   }
 
-  /** Returns an option's value as a path. The result is empty if the option is missing or is the
-   * empty string. */
+  /**
+   * Returns an option's value as a path. The result is empty if the option is missing or is the
+   * empty string.
+   */
   public static Optional<Path> path(ParseResult arguments, String name) {
     String given = arguments.matchedOptionValue(name, "");
     return given.isEmpty() ? Optional.empty() : Optional.of(Path.of(given));

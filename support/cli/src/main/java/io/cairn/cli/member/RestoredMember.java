@@ -151,8 +151,10 @@ public final class RestoredMember {
         .toList();
   }
 
-  /** Creates the data directory, and returns the content that {@code filling} has written to the
-   * engine. */
+  /**
+   * Creates the data directory, and returns the content that {@code filling} has written to the
+   * engine.
+   */
   public Restoration.Content create(Filling filling) throws IOException, ToolException {
     boolean existed = disk.exists("");
     boolean makesWalDir = walDir.isPresent() && !Files.exists(walDir.get());

@@ -11,8 +11,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Generates the project files for a new distribution. The POM lists the chosen plugins as
- * dependencies. */
+/**
+ * Generates the project files for a new distribution. The POM lists the chosen plugins as
+ * dependencies.
+ */
 final class DistributionProject {
   private static final String BACKEND = "cairn-backend-";
   private static final String CONSENSUS = "cairn-consensus-";

@@ -25,8 +25,10 @@ public final class NewCommand implements Command {
   private static final String WITH = "--with";
   private static final String DIR = "--dir";
 
-  /** The pattern for project names. The name is used in the artifact ID, the package name, class
-   * names and option names. */
+  /**
+   * The pattern for project names. The name is used in the artifact ID, the package name, class
+   * names and option names.
+   */
   private static final String NAME = "(?=.{1,40}$)[a-z][a-z0-9]*(-[a-z0-9]+)*";
 
   private NewCommand() {}

@@ -12,8 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * Generates the project files for a new plugin by copying and renaming an example. The build copies
- * the examples
- * into the templates, so users start from tested code.
+ * the examples into the templates, so users start from tested code.
  */
 final class PluginProject {
   /** An example project, described by its class name prefix and its plugin name. */

@@ -18,8 +18,7 @@ public final class SnapshotArguments {
 
   /**
    * Declares the file argument. The number of arguments is checked later, so that errors have
-   * etcd's
-   * wording.
+   * etcd's wording.
    */
   static PositionalParamSpec file() {
     return PositionalParamSpec.builder()

@@ -80,8 +80,10 @@ public final class SnapshotStatusCommand implements Command {
     return new Result(columns, json, fields);
   }
 
-  /** Formats a size in decimal units (kB, MB and so on). Values below 10 get one decimal place,
-   * unless the unit is bytes. */
+  /**
+   * Formats a size in decimal units (kB, MB and so on). Values below 10 get one decimal place,
+   * unless the unit is bytes.
+   */
   static String size(long bytes) {
     double value = bytes;
     int unit = 0;

@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Encodes gRPC headers and trailers. The blocks for a successful call are encoded once and reused.
+/**
+ * Encodes gRPC headers and trailers. The blocks for a successful call are encoded once and reused.
  */
 public final class GrpcHeaders {
   /** The content type of requests and responses. */
@@ -64,8 +65,10 @@ public final class GrpcHeaders {
     return block(head(HTTP_OK), tail(status, metadata));
   }
 
-  /** Encodes a complete error response with an HTTP status, for a client that may not understand
-   * gRPC. */
+  /**
+   * Encodes a complete error response with an HTTP status, for a client that may not understand
+   * gRPC.
+   */
   public static HeaderBlock httpError(int httpStatus, Status status) {
     return block(head(httpStatus), tail(status));
   }

@@ -106,8 +106,10 @@ public final class MessageBuffer {
     return size() < PREFIX_BYTES ? 0 : held().getUnsignedInt(held().readerIndex() + 1);
   }
 
-  /** Returns how many more bytes the first message needs. The result is only a lower bound while
-   * the length prefix is incomplete. */
+  /**
+   * Returns how many more bytes the first message needs. The result is only a lower bound while the
+   * length prefix is incomplete.
+   */
   public long missing() {
     return Math.max(0, PREFIX_BYTES + length() - size());
   }
