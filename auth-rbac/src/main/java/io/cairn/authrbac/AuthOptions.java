@@ -126,7 +126,7 @@ final class AuthOptions {
       }
     }
     if (!unknown.isEmpty()) {
-      throw refused("jwt has no " + unknown + "; there are " + JWT_OPTIONS);
+      throw refused("unknown jwt options " + unknown + "; the choices are " + JWT_OPTIONS);
     }
     try {
       return new TokenKind.Jwt(

@@ -89,7 +89,7 @@ final class LmdbEnvironment implements AutoCloseable {
       boolean created = lock.isCreated();
       if (created && !Files.exists(data)) {
         throw new StorageException.Damaged(
-            "'" + directory + "' has lost its file '" + DATA + "'; restore the directory");
+            "'" + directory + "' is missing the file '" + DATA + "'; restore the directory");
       }
       if (!Files.exists(data)) {
         create(directory, tables.size());

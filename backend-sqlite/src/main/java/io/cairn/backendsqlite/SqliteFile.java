@@ -58,7 +58,7 @@ final class SqliteFile implements AutoCloseable {
     boolean created = lock.isCreated();
     if (created && !Files.exists(directory.resolve(DATA))) {
       throw new StorageException.Damaged(
-          "'" + directory + "' has lost its file '" + DATA + "'; restore the directory");
+          "'" + directory + "' is missing the file '" + DATA + "'; restore the directory");
     }
     Session session = connect();
     boolean complete = false;

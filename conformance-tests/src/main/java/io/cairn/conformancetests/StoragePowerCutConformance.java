@@ -53,7 +53,7 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
       throw notTried("turned off");
     }
     if (!PowerCuts.areAvailable()) {
-      throw notTried("strace is not installed or may not trace");
+      throw notTried("strace is not installed or lacks permission to trace");
     }
     int commits = Level.ofThisRun().pick(150, 400);
     PowerCuts.Report report;

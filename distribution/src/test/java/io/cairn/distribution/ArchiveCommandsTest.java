@@ -255,7 +255,7 @@ final class ArchiveCommandsTest {
     assertThat(error("archive", "get", "k", "--at=2020-01-01 00:00"))
         .contains("it begins with revision 1");
     assertThat(error("archive", "get", "k", "--at=14:05")).contains("it has no date");
-    assertThat(error("archive", "get", "k", "--at=now", "--rev=1")).contains("exclude each other");
+    assertThat(error("archive", "get", "k", "--at=now", "--rev=1")).contains("mutually exclusive");
     assertThat(error("archive", "list", "--archive-url=file://backups"))
         .contains("needs an absolute path");
     assertThat(error("archive", "list", "--archive-url=gs://bucket"))

@@ -186,9 +186,9 @@ final class PluginModelTest {
   @Test
   void choiceMustBeMadeAmongSeveralPluginsWithoutADefault() {
     assertThatThrownBy(() -> start(smallest().with(new SqliteBackend())))
-        .hasMessage("--backend must name a storage backend; there are [memory, sqlite]");
+        .hasMessage("--backend must name a storage backend; the choices are [memory, sqlite]");
     assertThatThrownBy(() -> start(smallest(), "--consensus=paxos"))
-        .hasMessage("no consensus engine 'paxos'; there are [raft]");
+        .hasMessage("no consensus engine 'paxos'; the choices are [raft]");
     assertThat(data.resolve("member")).doesNotExist();
   }
 

@@ -251,7 +251,7 @@ final class DataDirectory implements AutoCloseable {
       throws IOException {
     if (found.boot() == 0) {
       log.warn(
-          "the first start of this member failed; starting again with the current options",
+          "the first start of this member failed; retrying with the current options",
           field("data-dir", config.dataDir().toString()));
       return true;
     }

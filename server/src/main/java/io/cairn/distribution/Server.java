@@ -154,11 +154,11 @@ public final class Server {
       log.info(failure.getMessage());
     } else if (repair.repairsAtNextStart(failure)) {
       log.error(
-          "the storage engine is damaged; starting again to rebuild it",
+          "the storage engine is damaged; restarting to rebuild it",
           field("error", failure.getMessage()));
     } else if (startsAgainAfter(failure)) {
       log.warn(
-          "this member has lost its log, and starts again to rejoin its cluster",
+          "this member has lost its log; restarting to rejoin its cluster",
           field("error", failure.finding()));
     } else {
       failure.hints().forEach(log::warn);
@@ -345,7 +345,7 @@ public final class Server {
     try {
       CompletableFuture<?> ended = CompletableFuture.anyOf(stopRequested, departed);
       if (repair.fetch(opening.rebuildParts(engines), network, self, started, ended)) {
-        throw new StartException("the storage engine has been replaced; starting again to use it");
+        throw new StartException("the storage engine has been replaced; restarting to use it");
       }
     } finally {
       removed.cancel(false);

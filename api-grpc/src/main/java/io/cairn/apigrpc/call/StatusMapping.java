@@ -56,10 +56,10 @@ public final class StatusMapping {
           Status.UNAVAILABLE.withDescription(
               "cairn: this member has no memory for more requests or watchers of this connection");
       case Reason.ResponsesExhausted _ ->
-          Status.RESOURCE_EXHAUSTED.withDescription("cairn: too many large answers under way");
+          Status.RESOURCE_EXHAUSTED.withDescription("cairn: too many large responses in flight");
       case Reason.AnswerTooLarge _ ->
           Status.RESOURCE_EXHAUSTED.withDescription(
-              "cairn: the request was carried out, but its answer is too large");
+              "cairn: the request was executed, but its response is too large");
 
       case Reason.IndexFull _ ->
           Status.RESOURCE_EXHAUSTED.withDescription(
@@ -139,7 +139,7 @@ public final class StatusMapping {
               "cairn: a user or role is limited to 8 MiB; spread the grants over several roles");
       case Reason.AuthNotKnownToAll _ ->
           Status.FAILED_PRECONDITION.withDescription(
-              "cairn: users and roles need a release that knows them on every member; start or"
+              "cairn: not all members are known to support users and roles; start or"
                   + " upgrade all members first");
 
       case Reason.MemberExists _ ->

@@ -72,11 +72,11 @@ final class StatusMappingTest {
           new Row(
               new Reason.ResponsesExhausted(),
               Code.RESOURCE_EXHAUSTED,
-              "cairn: too many large answers under way"),
+              "cairn: too many large responses in flight"),
           new Row(
               new Reason.AnswerTooLarge(),
               Code.RESOURCE_EXHAUSTED,
-              "cairn: the request was carried out, but its answer is too large"),
+              "cairn: the request was executed, but its response is too large"),
           new Row(
               new Reason.IndexFull(),
               Code.RESOURCE_EXHAUSTED,
@@ -182,7 +182,7 @@ final class StatusMappingTest {
           new Row(
               new Reason.AuthNotKnownToAll(),
               Code.FAILED_PRECONDITION,
-              "cairn: users and roles need a release that knows them on every member; start or"
+              "cairn: not all members are known to support users and roles; start or"
                   + " upgrade all members first"),
           new Row(
               new Reason.AuthStoreFull(),

@@ -41,7 +41,7 @@ public record ApiError(Status.Code code, String message) {
   static final ApiError FOREIGN_ORIGIN =
       new ApiError(
           Status.Code.PERMISSION_DENIED,
-          "cairn: the request comes from a page of another origin; add the origin to --cors to"
+          "cairn: the request comes from a different origin; add the origin to --cors to"
               + " allow it");
 
   static final ApiError INTERNAL =

@@ -174,7 +174,7 @@ final class HistoryRules {
       List<NaiveStore.Answer> expected = model.apply(request);
       Client through = i % 3 == 0 ? client.elsewhere() : client;
       List<NaiveStore.Answer> actual = send(through, request, model);
-      assertThat(actual).as("answer %d, to %s", i, request).isEqualTo(expected);
+      assertThat(actual).as("response %d, to %s", i, request).isEqualTo(expected);
       if (i % 50 == 0) {
         received.addAll(watchers.events(model.events().size() - events));
         events = model.events().size();

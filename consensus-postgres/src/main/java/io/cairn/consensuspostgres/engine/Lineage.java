@@ -75,7 +75,7 @@ final class Lineage {
   String lost() {
     record(new EpochFile(epoch, seen));
     return ("the journal in %s lacks entries that this member has seen, up to index %d: the"
-            + " database has lost commits in a fail-over or a restore, or it holds another"
+            + " database has lost commits in a fail-over or a restore, or it holds a different"
             + " history. Stop all members. To keep this member's data, start it once with"
             + " --force-new-cluster on a new schema. To accept the loss, keep the schema. Start"
             + " all other members with empty data directories, and restart clients that watch")

@@ -60,7 +60,7 @@ final class Outage {
       log.info(
           wrote
               ? "the database is available again"
-              : "the database confirms reads again, and no write is waiting",
+              : "the database is available for reads again, and no write is waiting",
           field("journal", location));
       logged.clear();
     }

@@ -35,7 +35,7 @@ final class Schema {
     long version = number(connection, "SELECT " + database.qualify("cairn_schema_version()"));
     if (version != VERSION) {
       throw new JournalException(
-          "the journal has version %d, and this release knows version %d; start a newer release"
+          "the journal has version %d, but this release supports version %d; start a newer release"
               .formatted(version, VERSION));
     }
     return true;

@@ -183,7 +183,7 @@ public final class IncarnationGuard {
         && heartbeat.commit() > core.lastIndex()
         && core.configuration().find(heartbeat.header().from()) != null) {
       end(
-          "member %x holds an acknowledgement of entry %d, but the log ends at entry %d"
+          "member %x says that this member acknowledged entry %d, but the local log ends at %d"
               .formatted(heartbeat.header().from(), heartbeat.commit(), core.lastIndex()));
     }
   }

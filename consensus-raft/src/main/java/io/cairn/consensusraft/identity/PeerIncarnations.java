@@ -182,7 +182,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     long bound = boundTo(member);
     String found = null;
     if (bound != 0 && bound != incarnation) {
-      found = "is not the one that the cluster knows";
+      found = "differs from the one that the cluster has recorded";
     } else {
       synchronized (this) {
         Seen known = seen.get(member);

@@ -156,7 +156,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
         && heartbeat.commit() > log.lastIndex()
         && !fetched.isDone()) {
       disown(
-          "member %x holds an acknowledgement of entry %d, but the log ends at entry %d"
+          "member %x says that this member acknowledged entry %d, but the local log ends at %d"
               .formatted(header.from(), heartbeat.commit(), log.lastIndex()));
     }
     if (leader == null || header.term() >= leader.term()) {

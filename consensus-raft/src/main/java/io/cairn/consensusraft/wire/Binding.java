@@ -19,7 +19,8 @@ public record Binding(long member, long incarnation) {
 
   public static Binding decode(Bytes payload) {
     if (payload.length() != 16) {
-      throw new IllegalArgumentException("a binding cannot have " + payload.length() + " bytes");
+      throw new IllegalArgumentException(
+          "expected a binding of 16 bytes, but found " + payload.length() + " bytes");
     }
     ByteBuffer in = payload.asByteBuffer();
     return new Binding(in.getLong(), in.getLong());

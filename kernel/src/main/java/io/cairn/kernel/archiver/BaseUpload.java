@@ -64,7 +64,7 @@ final class BaseUpload implements AutoCloseable {
     try {
       this.snapshot = sources.snapshots().send(Bytes.EMPTY);
     } catch (IllegalStateException e) {
-      throw new IOException("cannot begin a base, because " + e.getMessage(), e);
+      throw new IOException("cannot start a base snapshot, because " + e.getMessage(), e);
     }
     this.progressNanos = sources.context().time().nanos();
     out.begin(sources.wallMillis());

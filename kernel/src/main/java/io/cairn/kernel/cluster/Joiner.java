@@ -214,7 +214,7 @@ public final class Joiner {
     }
     if (clusters.size() > 1) {
       retry(
-          "this member and its contacts belong to different clusters, %s; check --initial-cluster"
+          "this member and its peers belong to different clusters, %s; check --initial-cluster"
                   .formatted(clusters)
               + " and the data directory",
           survey);
@@ -312,7 +312,8 @@ public final class Joiner {
       result.complete(founder);
     } else {
       retry(
-          "a new cluster is founded only when all initial members respond; start the members at "
+          "a new cluster is bootstrapped only when all initial members respond; start the"
+              + " members at "
               + silent,
           survey);
     }

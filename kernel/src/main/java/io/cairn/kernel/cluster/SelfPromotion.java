@@ -97,7 +97,7 @@ final class SelfPromotion {
       context
           .log()
           .warn(
-              "this learner does not ask for its promotion, because other members run without"
+              "this learner does not request promotion, because other members run without"
                   + " --auto-rejoin; set that option on all members, or use 'etcdctl member"
                   + " promote'",
               field("members", manual));

@@ -218,7 +218,7 @@ public final class EngineRebuild {
       }
     } catch (IOException e) {
       log.warn(
-          "cannot record that the repair has finished; the next start records that",
+          "cannot record that the repair has finished; the member will record it at its next start",
           field("error", e.toString()));
     }
   }

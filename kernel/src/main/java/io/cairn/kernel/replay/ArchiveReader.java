@@ -221,7 +221,7 @@ public final class ArchiveReader {
   private static ArchiveException notArchived(
       long millis, @Nullable Segment before, Segment after) {
     return new ArchiveException(
-        "the archive does not have the state at %s: %s revision %d at %s"
+        "the archive does not cover the time %s: %s revision %d at %s"
             .formatted(
                 Instant.ofEpochMilli(millis),
                 before == null

@@ -63,7 +63,7 @@ public record Installed(
     } catch (RuntimeException | LinkageError e) {
       // A plugin compiled against another version of the SPI can fail here with any error.
       throw new PluginException(
-          "the plugin '%s' in '%s' cannot describe itself"
+          "the plugin '%s' in '%s' failed to return its descriptor"
               .formatted(plugin.getClass().getName(), source),
           e);
     }

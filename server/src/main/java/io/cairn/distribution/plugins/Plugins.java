@@ -134,7 +134,8 @@ public final class Plugins {
     List<Installed> candidates = candidates(choice);
     List<String> names = candidates.stream().map(Installed::name).toList();
     if (!name.isEmpty() && !names.contains(name)) {
-      throw new PluginException("no %s '%s'; there are %s".formatted(choice.noun(), name, names));
+      throw new PluginException(
+          "no %s '%s'; the choices are %s".formatted(choice.noun(), name, names));
     }
     if (names.isEmpty()) {
       throw new PluginException("this distribution has no " + choice.noun());
@@ -143,7 +144,7 @@ public final class Plugins {
         ? standard(choice)
             .orElseThrow(() ->
                 new PluginException(
-                    "--%s must name a %s; there are %s"
+                    "--%s must name a %s; the choices are %s"
                         .formatted(choice.option(), choice.noun(), names)))
         : candidates.get(names.indexOf(name));
   }

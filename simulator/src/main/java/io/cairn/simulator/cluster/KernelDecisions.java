@@ -60,7 +60,8 @@ public final class KernelDecisions {
   public void answers(SimulatedMember member, Call call, long calledAt, Object response) {
     if (needsReadIndex(call) && confirmed.getOrDefault(member.id(), 0L) < calledAt) {
       cluster.found(
-          new InvariantFailure("D6", member + " answers " + call + " without a new read index"));
+          new InvariantFailure(
+              "D6", member + " responds to " + call + " without a new read index"));
     }
     if (response instanceof LeaseService.KeptAlive kept
         && kept.ttlSeconds() > 0
@@ -69,9 +70,9 @@ public final class KernelDecisions {
           new InvariantFailure(
               "D7",
               member
-                  + " answers "
+                  + " responds to "
                   + kept
-                  + ", but no leader that keeps the deadlines has been confirmed since the call"));
+                  + ", but no leader that tracks lease deadlines was confirmed after the call"));
     }
   }
 

@@ -189,13 +189,13 @@ public final class LogInvariants {
       check(
           found.term() >= durableState.term(),
           "I4",
-          () -> member + " has forgotten term " + durableState.term() + ", it found " + found);
+          () -> member + " has forgotten term " + durableState.term() + "; it recovered " + found);
       check(
           found.term() > durableState.term()
               || durableState.vote() == 0
               || found.vote() == durableState.vote(),
           "I14",
-          () -> member + " has forgotten its vote in " + durableState + ", it found " + found);
+          () -> member + " has forgotten its vote in " + durableState + "; it recovered " + found);
       // If an entry conflicts with a committed entry, the entries after it can never be committed,
       // so they need not be recovered.
       long upTo = conflictsWith(recovered) ? recovered.applied() : durable.last();
@@ -250,7 +250,7 @@ public final class LogInvariants {
         check(
             entry.index() <= role.commit() && committedTerm(entry.index()) == entry.term(),
             "O3",
-            () -> member + " hands out an uncommitted entry: " + entry.index());
+            () -> member + " applies an uncommitted entry: " + entry.index());
       }
     }
 

@@ -110,7 +110,7 @@ public final class Rejoins {
   void succeed(SimulatedMember former, Joiner.Ids ids) {
     if (cluster.members().containsKey(ids.memberId())) {
       cluster.found(
-          new InvariantFailure("R1", former + " returns under the used id " + ids.memberId()));
+          new InvariantFailure("R1", former + " rejoins with the reused ID " + ids.memberId()));
       return;
     }
     cluster.reached().count("members that rejoined");

@@ -197,7 +197,7 @@ final class CoreInvariants {
       if (!member.holdsDurably(entry)) {
         check(
             entry.index() > core.loggedIndex() && entry.kind() == EntryKind.COMMAND,
-            () -> "O3 " + name + " takes an entry for durable that is not");
+            () -> "O3 " + name + " treats an unsynced entry as durable");
         reach("applied before it is logged");
       }
     }
@@ -213,7 +213,8 @@ final class CoreInvariants {
   void applied(CoreMember member, Entry entry) {
     Entry known = committed.get(entry.index());
     check(
-        entry.equals(known), () -> "n" + member.id + " applies another entry at " + entry.index());
+        entry.equals(known),
+        () -> "n" + member.id + " applies a different entry at " + entry.index());
     if (entry.kind() == EntryKind.CONFIGURATION) {
       reach("change applied");
     }

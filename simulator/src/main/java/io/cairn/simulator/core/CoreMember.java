@@ -204,7 +204,7 @@ final class CoreMember {
   void cutLog(long index) {
     Entry last = diskLog.get(index);
     if (last == null || index > engine.index()) {
-      throw new IllegalArgumentException("n" + id + " cannot cut at " + index);
+      throw new IllegalArgumentException("n" + id + " cannot compact its log at " + index);
     }
     diskCut = index;
     diskCutTerm = last.term();

@@ -387,7 +387,7 @@ public final class SimulatedDisk implements Disk {
 
     private void checkOpen() throws IOException {
       if (openedIn != epoch) {
-        throw new IOException("file '" + path + "' was opened by a process that has ended");
+        throw new IOException("file '" + path + "' was opened by a process that has exited");
       }
     }
 

@@ -256,7 +256,7 @@ public final class Simulation {
     cluster.network().usual(SimulatedNetwork.Wire.GOOD);
     repairs.repairMajority();
     int broken = cluster.members().size() - repairs.core().size();
-    await("L1", "no leader; " + broken + " others stay broken", 40, () -> cluster.leader() != null);
+    await("L1", "no leader; " + broken + " still faulty", 40, () -> cluster.leader() != null);
     LoadClient probe =
         new LoadClient(
             cluster,

@@ -123,7 +123,7 @@ final class SimulatedDiskTest {
 
     disk.powerFailed();
 
-    assertThatThrownBy(file::sync).hasMessageContaining("has ended");
+    assertThatThrownBy(file::sync).hasMessageContaining("has exited");
   }
 
   /** The log must not treat data as durable if the data is only in the page cache. */

@@ -64,7 +64,7 @@ public final class CairnException extends RuntimeException {
 
   static CairnException leaseLost(String action) {
     return new CairnException(
-        action, "its lease has ended", new Reason.LeaseNotFound(), false, false);
+        action, "its lease has expired or was revoked", new Reason.LeaseNotFound(), false, false);
   }
 
   static CairnException closed(String action, boolean isOutcomeUnknown) {

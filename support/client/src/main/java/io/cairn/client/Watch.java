@@ -111,7 +111,7 @@ public final class Watch implements AutoCloseable {
     synchronized (feed) {
       while (delivered < wanted) {
         if (ended.isDone()) {
-          throw new IllegalStateException("the watch of " + keys + " has ended", failure());
+          throw new IllegalStateException("the watch of " + keys + " has stopped", failure());
         }
         feed.requestProgress();
         try {

@@ -129,7 +129,7 @@ public final class TimedStore implements ObjectStore {
           : new IOException("the object store has failed: " + e.getCause(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("the call of the object store was interrupted", e);
+      throw new IOException("the request to the object store was interrupted", e);
     } finally {
       waiting.remove(task);
     }

@@ -130,7 +130,7 @@ final class Inbound implements BatchStream.Receiver {
         }
       }
       case RESPONSE, FAILURE, PONG ->
-          throw new MalformedInput("a " + frame.kind() + " without a request");
+          throw new MalformedInput("a " + frame.kind() + " frame arrived without a request");
     }
   }
 

@@ -108,7 +108,7 @@ public final class PackageMojo extends AbstractMojo {
       case "none" -> Format.NONE;
       default ->
           throw new IllegalArgumentException(
-              "no archive format '" + archive + "'; there are [gz, xz, directory, none]");
+              "no archive format '" + archive + "'; the choices are [gz, xz, directory, none]");
     };
   }
 

@@ -205,7 +205,7 @@ public final class SocketTransport implements Transport {
   private void logClosed(IOException cause) {
     log.log(
         EventLog.Level.DEBUG,
-        "a client connection has ended",
+        "a client connection was closed",
         field("transport", descriptor.name()),
         field("error", cause.toString()));
   }

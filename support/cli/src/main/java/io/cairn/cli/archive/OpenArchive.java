@@ -193,7 +193,7 @@ final class OpenArchive implements AutoCloseable {
   Selection select(ArchiveReader reader, Selectors names) throws IOException, ToolException {
     if (arguments.hasMatchedOption(names.time()) && arguments.hasMatchedOption(names.revision())) {
       throw new ToolException(
-          names.time() + " and " + names.revision() + " exclude each other",
+          names.time() + " and " + names.revision() + " are mutually exclusive",
           ToolException.ARGUMENTS);
     }
     if (arguments.hasMatchedOption(names.time())) {

@@ -78,7 +78,7 @@ final class DistributionProject {
         foreign.add(plugin);
       } else {
         throw NewCommand.invalid(
-            "no plugin '%s'; there are %s, and GROUP:ARTIFACT:VERSION for others"
+            "no plugin '%s'; the choices are %s, and GROUP:ARTIFACT:VERSION for others"
                 .formatted(plugin, PLUGINS.keySet()));
       }
     }

@@ -79,7 +79,7 @@ public final class NewCommand implements Command {
     List<String> plugins = arguments.matchedOptionValue(WITH, List.of());
     Path directory = Path.of(arguments.matchedOptionValue(DIR, name));
     if (!KINDS.contains(kind)) {
-      throw invalid("no kind of project '%s'; there are %s".formatted(kind, KINDS));
+      throw invalid("no kind of project '%s'; the choices are %s".formatted(kind, KINDS));
     }
     if (!name.matches(NAME)) {
       throw invalid(
