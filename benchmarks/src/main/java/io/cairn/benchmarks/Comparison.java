@@ -21,6 +21,7 @@ public final class Comparison {
           new ServingTrial(),
           new ManyKeysTrial(),
           new SlowDiskTrial(),
+          new HandshakeTrial(),
           new UsersTrial(),
           new JoinTrial());
 

@@ -122,7 +122,7 @@ final class ComparisonCommand implements Callable<Integer> {
   int manyKeys = 1_000_000;
 
   @Option(
-      names = "--folder",
+      names = {"--directory", "--folder"},
       paramLabel = "PATH",
       description = "The directory for data (the temporary directory).")
   Path folder = Path.of(System.getProperty("java.io.tmpdir"));

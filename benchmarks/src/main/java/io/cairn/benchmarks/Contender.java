@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A server that accepts etcd's flags.
@@ -30,6 +31,12 @@ record Contender(String name, Path program, List<String> arguments) {
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns this server with more flags. */
+  Contender with(String... flags) {
+    return new Contender(
+        name, program, Stream.concat(arguments.stream(), Stream.of(flags)).toList());
   }
 
   /** The version that the server reports. */

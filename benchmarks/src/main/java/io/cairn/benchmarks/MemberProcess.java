@@ -29,6 +29,7 @@ final class MemberProcess {
   private final String schema;
   private final @Nullable SlowDisk disk;
   private final InetSocketAddress endpoint;
+  private final int tlsPort;
   private final int peerPort;
   private final @Nullable DelayingRelay relay;
   private volatile @Nullable Process process; // The shutdown hook also reads this field.
@@ -48,8 +49,10 @@ final class MemberProcess {
     this.schema = PostgresLog.schemaOf(parent);
     this.disk = syncDelay.isZero() ? null : new SlowDisk(syncDelay);
     try (ServerSocket client = new ServerSocket(0, 1, LOOPBACK);
+        ServerSocket tls = new ServerSocket(0, 1, LOOPBACK);
         ServerSocket peer = new ServerSocket(0, 1, LOOPBACK)) {
       this.endpoint = new InetSocketAddress(LOOPBACK, client.getLocalPort());
+      this.tlsPort = tls.getLocalPort();
       this.peerPort = peer.getLocalPort();
       this.relay =
           roundTrip.isZero()
@@ -61,6 +64,11 @@ final class MemberProcess {
 
   InetSocketAddress endpoint() {
     return endpoint;
+  }
+
+  /** A second client address, which is served only if the member's flags name a certificate. */
+  InetSocketAddress tlsEndpoint() {
+    return new InetSocketAddress(LOOPBACK, tlsPort);
   }
 
   /** The URL at which other members reach this one. */
@@ -154,10 +162,13 @@ final class MemberProcess {
 
   private List<String> command(String cluster, boolean existing) {
     String client = "http://127.0.0.1:" + endpoint.getPort();
+    String tls =
+        contender.arguments().contains("--cert-file") ? ",https://127.0.0.1:" + tlsPort : "";
     List<String> command = new ArrayList<>();
     command.add(contender.program().toString());
     command.addAll(List.of("--name", name, "--data-dir", data().toString()));
-    command.addAll(List.of("--listen-client-urls", client, "--advertise-client-urls", client));
+    command.addAll(
+        List.of("--listen-client-urls", client + tls, "--advertise-client-urls", client));
     command.addAll(List.of("--listen-peer-urls", "http://127.0.0.1:" + peerPort));
     command.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
     command.addAll(List.of("--initial-cluster", cluster));

@@ -2,8 +2,6 @@
 package io.cairn.benchmarks;
 
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,9 +30,7 @@ record PostgresLog(String url) {
 
   /** Returns the contender, configured to keep its log in this database. */
   Contender under(Contender cairn) {
-    List<String> arguments = new ArrayList<>(cairn.arguments());
-    arguments.addAll(List.of("--consensus", "postgres", URL_FLAG, url));
-    return new Contender(cairn.name(), cairn.program(), List.copyOf(arguments));
+    return cairn.with("--consensus", "postgres", URL_FLAG, url);
   }
 
   /**
@@ -61,7 +57,7 @@ record PostgresLog(String url) {
       List<String> rates = new ArrayList<>();
       for (int clients : List.of(1, 64)) {
         String output =
-            run(
+            Subprocess.run(
                 insert,
                 "pgbench",
                 "-n",
@@ -83,18 +79,6 @@ record PostgresLog(String url) {
   }
 
   private void execute(String statement) throws IOException {
-    var _ = run("", "psql", "-X", "-w", "-c", statement, url);
-  }
-
-  private static String run(String input, String... command) throws IOException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    try (OutputStream in = process.getOutputStream()) {
-      in.write(input.getBytes(StandardCharsets.UTF_8));
-    }
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    if (process.onExit().join().exitValue() != 0) {
-      throw new IOException(command[0] + " failed: " + output.strip());
-    }
-    return output;
+    var _ = Subprocess.run("", "psql", "-X", "-w", "-c", statement, url);
   }
 }

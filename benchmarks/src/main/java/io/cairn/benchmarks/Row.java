@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
  * One measurement in the comparison. Its name, such as {@code range1000:16}, consists of the kind,
  * the size and the number of requests in flight.
  *
- * @param size the number of keys, watchers or puts; 0 if the kind has no size
+ * @param size the number of keys, watchers, puts, bytes or connections; 0 if the kind has no size
  * @param inFlight the number of requests in flight; 0 if the kind has no load
  */
 record Row(Kind kind, int size, int inFlight) {
@@ -46,6 +46,7 @@ record Row(Kind kind, int size, int inFlight) {
     ALLPUT(Unit.PER_SECOND, false, true, "put, through all members"),
     TXN(Unit.PER_SECOND, false, true, "txn with one put"),
     CAS(Unit.PER_SECOND, false, true, "compare and swap"),
+    TAIL(Unit.MILLISECONDS, true, true, "p99.9 of txn with a value of this size"),
     WATCH(Unit.EVENTS_PER_SECOND, true, true, "watch, events"),
     COMPACTING(Unit.SHARE, false, true, "put while compacting / put alone"),
     COMPACTINGTAIL(Unit.SHARE, false, true, "its p99 / p99 alone"),
@@ -61,7 +62,9 @@ record Row(Kind kind, int size, int inFlight) {
     COLD(Unit.PER_SECOND, true, true, "range after restart, each key once"),
     PAGE(Unit.PER_SECOND, true, true, "page of many keys"),
     SLOWDISK(Unit.PER_SECOND, false, true, "put, disk with 5 ms sync"),
+    SYNCS(Unit.SHARE, false, true, "median put / duration of a sync"),
     BADDISK(Unit.SHARE, false, true, "median put if the leader's disk takes 50 ms / 5 ms"),
+    HANDSHAKES(Unit.MILLISECONDS, true, false, "CPU time of the first TLS connections"),
     USERPUT(Unit.SHARE, false, true, "put with users / put without"),
     USERGET(Unit.SHARE, false, true, "get with users / get without"),
     LOGINS(Unit.SHARE, true, true, "p99 of put while this many clients log in / alone"),
@@ -90,7 +93,7 @@ record Row(Kind kind, int size, int inFlight) {
 
     /** Whether this kind is measured together with another kind, and cannot be requested alone. */
     private boolean isByproduct() {
-      return this == COMPACTINGTAIL || this == JOINTIME;
+      return this == COMPACTINGTAIL || this == JOINTIME || this == SYNCS;
     }
 
     private String label() {
@@ -162,6 +165,11 @@ record Row(Kind kind, int size, int inFlight) {
   /** The companion row that reports this row's duration. */
   Row time() {
     return new Row(Kind.JOINTIME, size, 0);
+  }
+
+  /** The companion row that reports this row's median latency, counted in disk syncs. */
+  Row syncs() {
+    return new Row(Kind.SYNCS, 0, inFlight);
   }
 
   /** The companion row that reports this row's tail latency. */

@@ -18,7 +18,14 @@ import java.util.function.BiConsumer;
 final class ServingTrial implements Trial {
   private static final Set<Kind> WRITES =
       EnumSet.of(
-          Kind.PUT, Kind.ALLPUT, Kind.TXN, Kind.CAS, Kind.WATCH, Kind.COMPACTING, Kind.JSONPUT);
+          Kind.PUT,
+          Kind.ALLPUT,
+          Kind.TXN,
+          Kind.CAS,
+          Kind.TAIL,
+          Kind.WATCH,
+          Kind.COMPACTING,
+          Kind.JSONPUT);
   private static final Set<Kind> READS =
       EnumSet.of(Kind.GET, Kind.ALLGET, Kind.SGET, Kind.RANGE, Kind.JSONGET);
   private static final int WATCH_CONNECTIONS = 4;
@@ -52,7 +59,12 @@ final class ServingTrial implements Trial {
         // In a cluster, linearizable reads cost more than serializable ones, because they involve
         // the other members.
         Operation read = settings.members() > 1 ? Operation.GET : Operation.SGET;
-        warm(server, Workload.of(read, 64, keys), settings);
+        // The warm-up includes the followers if a row reads from them.
+        if (reads.stream().anyMatch(row -> row.kind() == Kind.ALLGET)) {
+          server.loadAll(Workload.of(read, 64, keys), 0, settings.warmSeconds());
+        } else {
+          warm(server, Workload.of(read, 64, keys), settings);
+        }
       }
       for (Row row : reads) {
         measure(server, row, settings, results);
@@ -92,6 +104,11 @@ final class ServingTrial implements Trial {
         // Warm up again, because the earlier warm-up does not exercise the JSON gateway.
         results.accept(
             row, Sample.requests(server.load(calls, settings.warmSeconds(), settings.seconds())));
+      }
+      case TAIL -> {
+        Workload large = Workload.of(Operation.TXN, inFlight, keys).withValues(row.size());
+        LoadResult result = server.load(large, SETTLE_SECONDS, settings.seconds());
+        results.accept(row, Sample.of(result.p999Micros() / 1_000, result));
       }
       case RANGE -> {
         Workload range = Workload.of(Operation.RANGE, inFlight, keys).withRange(row.size());
@@ -135,7 +152,9 @@ final class ServingTrial implements Trial {
           COLD,
           PAGE,
           SLOWDISK,
+          SYNCS,
           BADDISK,
+          HANDSHAKES,
           USERPUT,
           USERGET,
           LOGINS,

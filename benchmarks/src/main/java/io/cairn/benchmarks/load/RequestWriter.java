@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.benchmarks.load;
 
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
@@ -14,11 +15,9 @@ final class RequestWriter {
   static final int KEY_BYTES = 8;
 
   private static final int GRPC_PREFIX = 5;
-  private static final int KINDS_OF_VALUES = 4096;
 
   private final Workload workload;
   private final SplittableRandom random;
-  private final byte[] values;
   private final byte[] buffer;
   private int at;
   private long next;
@@ -26,8 +25,6 @@ final class RequestWriter {
   RequestWriter(Workload workload, long seed) {
     this.workload = workload;
     this.random = new SplittableRandom(seed);
-    this.values = new byte[workload.valueBytes() + KINDS_OF_VALUES];
-    random.nextBytes(values);
     this.buffer = new byte[2 * workload.valueBytes() + 256];
   }
 
@@ -86,11 +83,10 @@ final class RequestWriter {
     ascii("{\"key\":\"");
     bytes(key);
     if (workload.operation() == Workload.Operation.JSONPUT) {
-      int from = valueAt(number);
+      byte[] value = new byte[workload.valueBytes()];
+      random.nextBytes(value);
       ascii("\",\"value\":\"");
-      bytes(
-          Base64.getEncoder()
-              .encode(Arrays.copyOfRange(values, from, from + workload.valueBytes())));
+      bytes(Base64.getEncoder().encode(value));
     }
     ascii("\"}");
     return at;
@@ -155,13 +151,17 @@ final class RequestWriter {
   private void put(long key) {
     key(0x0a, key);
     length(0x12, workload.valueBytes());
-    System.arraycopy(values, valueAt(key), buffer, at, workload.valueBytes());
-    at += workload.valueBytes();
+    value();
   }
 
-  /** Returns the offset in {@code values} at which the value for {@code key} begins. */
-  private static int valueAt(long key) {
-    return (int) (key * 7919 % KINDS_OF_VALUES);
+  /** Writes a value of random bytes, so that compression gives no server an advantage. */
+  private void value() {
+    int end = at + workload.valueBytes();
+    ByteBuffer target = ByteBuffer.wrap(buffer);
+    for (; at < end; at += Long.BYTES) {
+      target.putLong(at, random.nextLong());
+    }
+    at = end;
   }
 
   private void success(long key) {

@@ -13,9 +13,12 @@ import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.TxnRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchRequest;
 import io.cairn.benchmarks.load.Workload.Operation;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.DeflaterOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -40,6 +43,20 @@ final class RequestWriterTest {
                 .setValue(put.getValue())
                 .build()
                 .getSerializedSize());
+  }
+
+  @Test
+  void valuesDoNotCompress() throws IOException {
+    RequestWriter writer = writer(workload(Operation.PUT, 250));
+    ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+
+    try (DeflaterOutputStream out = new DeflaterOutputStream(compressed)) {
+      for (int i = 0; i < 1_000; i++) {
+        parse(writer, writer.next(), PutRequest.parser()).getValue().writeTo(out);
+      }
+    }
+
+    assertThat(compressed.size()).isGreaterThanOrEqualTo(250_000);
   }
 
   @Test
