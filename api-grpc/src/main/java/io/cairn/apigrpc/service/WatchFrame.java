@@ -48,18 +48,19 @@ final class WatchFrame {
     return head.length + eventBytes - written;
   }
 
-  /** Continues writing until {@code piece} has {@code limit} bytes or the message is complete. */
-  void writeTo(ByteBuf piece, int limit, List<Bytes> events) {
+  /** Appends the next {@code bytes} bytes of the message to {@code target}. */
+  void writeTo(ByteBuf target, int bytes, List<Bytes> events) {
+    int end = target.writerIndex() + bytes;
     if (written < head.length) {
-      int count = Math.min(head.length - (int) written, limit - piece.readableBytes());
-      piece.writeBytes(head, (int) written, count);
+      int count = Math.min(head.length - (int) written, end - target.writerIndex());
+      target.writeBytes(head, (int) written, count);
       written += count;
     }
     long before = head.length;
     for (Bytes run : events) {
       int from = Math.clamp(written - before, 0, run.length());
-      int count = Math.min(run.length() - from, limit - piece.readableBytes());
-      piece.writeBytes(run.array(), run.offset() + from, count);
+      int count = Math.min(run.length() - from, end - target.writerIndex());
+      target.writeBytes(run.array(), run.offset() + from, count);
       written += count;
       before += run.length();
     }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the messages of one watch stream. The output is written in size-limited buffers, called
+ * Sends the messages of one watch stream. The output is written in size-limited portions, called
  * pieces, one at a time.
  *
  * <p>For a client that does not read, only one small piece is buffered, together with its position
@@ -44,15 +44,16 @@ final class WatchOutput {
   private final WatchMemoryLimiter limiter;
   private final EventExecutor loop;
 
-  /** The output buffer that is being filled. {@code pieceBytesMax} is its size limit. */
-  private @Nullable ByteBuf piece;
+  /** Holds the bytes of the current piece that the connection could not take at once, if any. */
+  private @Nullable ByteBuf overflow;
 
+  private int pieceBytes;
   private int pieceBytesMax;
 
   /** Whether the previous write is still waiting for the operating system to accept it. */
   private boolean writing;
 
-  /** The partly written message that did not fit into the previous output buffer, or null. */
+  /** The partly written message that did not fit into the previous piece, or null. */
   private @Nullable WatchFrame rest;
 
   private WatchMemoryLimiter.@Nullable Events events;
@@ -77,8 +78,8 @@ final class WatchOutput {
   }
 
   /**
-   * Starts a new output buffer, and continues any partly written message in it. The caller must
-   * send the buffer with {@link #flush}.
+   * Starts a new piece, and continues any partly written message in it. The caller must send the
+   * piece with {@link #flush}.
    *
    * @return false if nothing can be written now; {@link Source#resume} is called once writing is
    *     possible again
@@ -108,9 +109,9 @@ final class WatchOutput {
     return true;
   }
 
-  /** Whether the output buffer has space for at least the beginning of another message. */
+  /** Whether the current piece has space for at least the beginning of another message. */
   boolean hasRoom() {
-    return rest == null && (piece == null || piece.readableBytes() < pieceBytesMax);
+    return rest == null && pieceBytes < pieceBytesMax;
   }
 
   /**
@@ -134,26 +135,34 @@ final class WatchOutput {
   }
 
   private void write(WatchFrame frame, List<Bytes> runs) {
-    ByteBuf target = piece;
+    int bytes = (int) Math.min(frame.left(), pieceBytesMax - pieceBytes);
+    // Write into the connection's buffer if possible, which saves an allocation and a copy.
+    ByteBuf target = overflow != null ? overflow : stream.tryWrite(bytes);
     if (target == null) {
-      int expected = (int) Math.min(frame.left(), pieceBytesMax);
-      target = stream.allocator().directBuffer(expected, pieceBytesMax);
-      piece = target;
+      target = stream.allocator().directBuffer(bytes, pieceBytesMax);
+      overflow = target;
     }
-    frame.writeTo(target, pieceBytesMax, runs);
+    frame.writeTo(target, bytes, runs);
+    pieceBytes += bytes;
   }
 
-  /** Writes the current output buffer to the network. */
+  /** Writes the current piece to the network. */
   void flush() {
-    ByteBuf filled = piece;
-    if (filled == null) {
+    int bytes = pieceBytes;
+    if (bytes == 0) {
       return;
     }
-    piece = null;
-    int bytes = filled.readableBytes();
+    ByteBuf queued = overflow;
+    overflow = null;
+    pieceBytes = 0;
     writing = true;
     limiter.addPiece(bytes);
-    stream.write(filled, taken -> written(bytes, taken));
+    Http2Stream.WriteListener listener = taken -> written(bytes, taken);
+    if (queued == null) {
+      stream.whenWritten(listener);
+    } else {
+      stream.write(queued, listener);
+    }
   }
 
   private void written(int bytes, boolean taken) {

@@ -168,6 +168,18 @@ public final class Http2Stream {
         : null;
   }
 
+  /**
+   * Reports the outcome of the latest successful {@link #tryWrite}. Both calls must be made in the
+   * same task of the event loop.
+   */
+  public void whenWritten(WriteListener outcome) {
+    if (isClosed) {
+      outcome.written(false);
+    } else {
+      writer.whenSent(outcome);
+    }
+  }
+
   /** Takes ownership of {@code data}, and sends it as flow control allows. */
   public void write(ByteBuf data, @Nullable WriteListener whenWritten) {
     Queued queued = new Queued(data, whenWritten);
