@@ -87,6 +87,16 @@ final class CacheSlots {
     return (long) WORD.getAcquire(words, (long) i * Long.BYTES);
   }
 
+  /** Returns the first entry whose hash bits match {@code hash}, or 0 if there is none. */
+  long firstCandidate(long hash) {
+    for (int i = home(hash); ; i = next(i)) {
+      long entry = get(i);
+      if (entry == 0 || mayBe(entry, hash)) {
+        return entry;
+      }
+    }
+  }
+
   /** Whether the hash bits in the entry match {@code hash}. */
   static boolean mayBe(long entry, long hash) {
     return (entry & HASH_BITS) == (MARK | (hash & HASH_BITS));

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  * overwrite them, and a table that becomes too full is rebuilt. A reader that races with a change
  * may miss a cached record, and then reads it from the engine.
  *
- * <p><b>Threads.</b> {@link #find} takes no lock; the other methods hold a lock while one record is
- * copied or the records of one array are visited. <b>Ownership.</b> {@link #close} must follow the
- * last use.
+ * <p><b>Threads.</b> Lookups take no lock; the other methods hold a lock while one record is copied
+ * or the records of one array are visited. <b>Ownership.</b> {@link #close} must follow the last
+ * use.
  */
 @ThreadSafe
 public final class ValueCache implements AutoCloseable {
@@ -129,22 +129,52 @@ public final class ValueCache implements AutoCloseable {
     long hash = CacheSlots.hash(main, sub);
     int i = table.home(hash);
     for (long entry = table.get(i); entry != 0; entry = table.get(i)) {
-      if (CacheSlots.mayBe(entry, hash)) {
-        Chunk chunk = chunk(CacheSlots.chunk(entry));
-        byte[] data = chunk == null ? DROPPED : chunk.data;
-        int at = CacheSlots.offset(entry);
-        if (isAt(data, at, main, sub)) {
-          if (data[at + AT_READ] == 0) {
-            // A plain write is enough. If the evicting lane does not see the flag, one record is
-            // evicted early.
-            data[at + AT_READ] = 1;
-          }
-          return Bytes.of(data, at + HEADER, (int) INT.get(data, at + AT_LENGTH));
-        }
+      Bytes record = CacheSlots.mayBe(entry, hash) ? recordAt(entry, main, sub) : null;
+      if (record != null) {
+        return record;
       }
       i = table.next(i);
     }
     return null;
+  }
+
+  /**
+   * Looks up each of the first {@code count} revisions whose element of {@code into} is null.
+   *
+   * <p>A lookup usually misses the CPU cache twice: in the table, and at the record. Each step
+   * therefore has its own short loop, in which the processor can overlap the misses of several
+   * lookups.
+   */
+  public void findAll(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
+    CacheSlots table = slots;
+    long[] candidates = new long[count];
+    for (int i = 0; i < count; i++) {
+      if (into[i] == null) {
+        candidates[i] = table.firstCandidate(CacheSlots.hash(mains[i], subs[i]));
+      }
+    }
+    for (int i = 0; i < count; i++) {
+      if (candidates[i] != 0) {
+        Bytes record = recordAt(candidates[i], mains[i], subs[i]);
+        into[i] = record != null ? record : find(mains[i], subs[i]);
+      }
+    }
+  }
+
+  /** Returns the record that {@code entry} points to, or null unless it has the given revision. */
+  private @Nullable Bytes recordAt(long entry, long main, int sub) {
+    Chunk chunk = chunk(CacheSlots.chunk(entry));
+    byte[] data = chunk == null ? DROPPED : chunk.data;
+    int at = CacheSlots.offset(entry);
+    if (!isAt(data, at, main, sub)) {
+      return null;
+    }
+    if (data[at + AT_READ] == 0) {
+      // A plain write is enough. If the evicting lane does not see the flag, one record is
+      // evicted early.
+      data[at + AT_READ] = 1;
+    }
+    return Bytes.of(data, at + HEADER, (int) INT.get(data, at + AT_LENGTH));
   }
 
   private @Nullable Chunk chunk(int number) {

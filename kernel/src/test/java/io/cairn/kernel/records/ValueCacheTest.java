@@ -14,6 +14,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -75,6 +77,30 @@ final class ValueCacheTest {
       }
 
       assertThat(found).as("hits").isGreaterThan(300);
+    }
+  }
+
+  @Test
+  void batchFindsTheSameRecordsAsSingleLookups() {
+    try (ValueCache cache = new ValueCache(1 << 20)) {
+      // The cache is too small, so the second pass inserts evicted records again.
+      long[] mains = LongStream.range(0, 3000).toArray();
+      for (int i = 0; i < 2 * mains.length; i++) {
+        long main = mains[i % mains.length];
+        cache.insert(main, 0, record(main, 0, 1000));
+      }
+      @Nullable Bytes[] found = new Bytes[mains.length];
+      int last = mains.length - 1;
+      found[last] = Bytes.utf8("already found");
+
+      cache.findAll(mains, new int[mains.length], mains.length, found);
+
+      assertThat(found[0]).as("evicted").isNull();
+      assertThat(found[last - 1]).isEqualTo(record(last - 1, 0, 1000));
+      assertThat(found[last]).isEqualTo(Bytes.utf8("already found"));
+      for (int i = 0; i < last; i++) {
+        assertThat(found[i]).isEqualTo(cache.find(i, 0));
+      }
     }
   }
 
