@@ -194,8 +194,8 @@ public final class RequestReader {
   }
 
   /**
-   * Decompresses the first buffered message. If the message turns out to be large, it is
-   * decompressed again once memory has been reserved for it.
+   * Decompresses the first buffered message. If the result exceeds the limit for small messages,
+   * the attempt is abandoned. It is repeated after memory has been reserved.
    */
   private @Nullable Bytes inflate() {
     int limit = place == null ? RequestMemoryLimiter.SMALL_BYTES : bytesMax();

@@ -88,9 +88,11 @@ public final class Recovery {
 
   /**
    * Reads the next batch of records while later records are still being written to the engine, so
-   * that {@link #run} has less to do. The recovery must have no lanes. Records must be written in
-   * order and never removed. When writing ends, no record may be newer than the engine's stored
-   * revision.
+   * that {@link #run} has less to do.
+   *
+   * <p>Reading ahead requires a recovery that was created without additional lanes. Records must be
+   * written in order and never removed. When writing ends, no record may be newer than the engine's
+   * stored revision.
    *
    * @param bytesMax the size limit of the batch; at least one record is read
    * @param witness the callback that is later passed to {@link #run(BiConsumer)}

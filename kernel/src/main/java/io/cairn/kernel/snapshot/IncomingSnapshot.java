@@ -223,8 +223,7 @@ final class IncomingSnapshot implements SnapshotSink {
               progress.revision(),
               progress.last());
     } else {
-      throw new IllegalArgumentException(
-          "the sender resumed after a record that is not the last one received");
+      throw new IllegalArgumentException("the sender resumed the transfer at the wrong record");
     }
   }
 

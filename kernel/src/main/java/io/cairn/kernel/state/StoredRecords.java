@@ -65,31 +65,31 @@ public final class StoredRecords implements RecordReader {
 
   @Override
   public @Nullable Bytes tryRead(long main, int sub) {
-    Bytes onHeap = findOnHeap(main, sub);
-    return onHeap != null ? onHeap : secondary.find(main, sub);
-  }
-
-  private @Nullable Bytes findOnHeap(long main, int sub) {
     Bytes young = statePublisher.state().recent().find(main, sub);
-    return young != null ? young : cache.find(main, sub);
+    Bytes onHeap = young != null ? young : cache.find(main, sub);
+    return onHeap != null ? onHeap : secondary.find(main, sub);
   }
 
   @Override
   public boolean readWithin(
       long bytesMax, long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
+    var recent = statePublisher.state().recent();
+    for (int i = 0; i < count; i++) {
+      into[i] = recent.find(mains[i], subs[i]);
+    }
+    cache.findAll(mains, subs, count, into);
     List<Miss> misses = new ArrayList<>();
     long bytesLeft = bytesMax;
     for (int i = 0; i < count && bytesLeft >= 0; i++) {
-      Bytes record = findOnHeap(mains[i], subs[i]);
-      if (record == null) {
-        record = secondary.find(mains[i], subs[i]);
+      if (into[i] == null) {
+        Bytes record = secondary.find(mains[i], subs[i]);
         if (record == null) {
           misses.add(new Miss(mains[i], subs[i], i));
         } else {
           bytesLeft -= record.length();
         }
+        into[i] = record;
       }
-      into[i] = record;
     }
     return bytesLeft >= 0 && (misses.isEmpty() || fetch(misses, count, bytesLeft, into));
   }

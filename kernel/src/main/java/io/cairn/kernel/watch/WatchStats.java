@@ -10,7 +10,7 @@ package io.cairn.kernel.watch;
  *     their streams
  * @param slowWatchers the watchers that are catching up on history
  * @param pendingRevisions the revisions with unsent events for live watchers. A watcher of the
- *     whole key space counts as one revision, because no revisions are queued for it
+ *     whole key space has no queue, so it adds at most 1
  */
 public record WatchStats(
     int streams, int watchers, long heldBytes, int slowWatchers, long pendingRevisions) {}

@@ -84,8 +84,8 @@ final class SrvDiscovery {
           "cannot find local etcd member \"%s\" in SRV records: --initial-advertise-peer-urls=%s is none of %s"
               .formatted(name, String.join(",", configured.advertisedPeerUrls()), urls));
     }
-    // By default, derive the cluster and member IDs from the domain. Release 0.1.0 always does so,
-    // and another founder may run that release.
+    // All founders must derive the same IDs, and older builds derive them from the domain.
+    // The domain therefore replaces the default token.
     String token = configured.token().equals(DEFAULT_TOKEN) ? dns.domain() : configured.token();
     return new DiscoveredOrigin(
         self, new Origin(founders, configured.joins(), token, configured.advertisedPeerUrls()));

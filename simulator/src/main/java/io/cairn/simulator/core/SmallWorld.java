@@ -243,10 +243,7 @@ final class SmallWorld {
     return left.getOrDefault(what, 0) > 0;
   }
 
-  /**
-   * Uses up one event of a bounded kind, and returns how many such events were left before the
-   * call.
-   */
+  /** Decrements the budget for one kind of event, and returns the previous budget. */
   private int spend(Scarce what) {
     int before = left.getOrDefault(what, 0);
     left.put(what, before - 1);

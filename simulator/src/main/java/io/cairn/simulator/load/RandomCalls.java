@@ -250,8 +250,7 @@ public final class RandomCalls {
       case 0, 1 -> new Call.Grant(leaseId(), 1L + rng.below(mix.leaseSeconds()));
       case 2 -> new Call.Revoke(busyLeaseId());
       case 3, 4 -> {
-        // The keys that are reserved for wide ranges are rarely overwritten, so they stay attached
-        // to their lease.
+        // Choose a key that is rarely overwritten, so that it stays attached to its lease.
         long quiet = 1L + BUSY_LEASES + rng.below(LEASES - BUSY_LEASES);
         yield new Call.Put(new PutRequest(wideKey(), value(), quiet, false, false, false));
       }

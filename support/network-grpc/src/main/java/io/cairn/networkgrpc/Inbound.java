@@ -198,10 +198,7 @@ final class Inbound implements BatchStream.Receiver {
     end(Status.UNAVAILABLE.withDescription(reason));
   }
 
-  /**
-   * Ends the stream with the rejection {@code why}. If {@code why} is null, the stream is closed
-   * with {@code reason} instead.
-   */
+  /** Closes the stream. If a rejection is given, it is reported to the peer. */
   void refuse(@Nullable Rejection why, String reason) {
     if (why == null) {
       close(reason);

@@ -92,7 +92,7 @@ final class ArchiveRestoreCommand implements Command {
             archive
                 .log()
                 .info(
-                    "restore the other members to the same state",
+                    "use this option to restore the other members to the same state",
                     field("option", selected.option()));
           }
         });
