@@ -44,11 +44,6 @@ final class FrameWriter {
   /** The number of written bytes that the operating system has not accepted yet. */
   private int unsentBytes;
 
-  /** The bytes of frames written since the last flush. */
-  private int unflushedBytes;
-
-  private int lastFlushBytes;
-
   private boolean isReadingPaused;
   private boolean owesTableSize;
   private long contentFrames;
@@ -154,8 +149,6 @@ final class FrameWriter {
 
   /** Passes all frames to the network. */
   void flush() {
-    lastFlushBytes = unflushedBytes;
-    unflushedBytes = 0;
     passOn();
     context.flush();
     if (unsentBytes > UNSENT_BYTES_MAX) {
@@ -176,18 +169,14 @@ final class FrameWriter {
       chunk = nextChunk(size);
     }
     unsentBytes += size;
-    unflushedBytes += size;
     chunk.bytes += size;
     return chunk.buffer;
   }
 
-  /**
-   * Starts a new buffer. Its size follows the previous flush, so that a steady load needs one
-   * buffer per flush.
-   */
+  /** Starts a new buffer. The buffer size grows if one flush needs several buffers. */
   private Chunk nextChunk(int frameBytes) {
-    long wanted = Math.max(lastFlushBytes, 2L * (unflushedBytes + frameBytes));
-    int capacity = Math.clamp(wanted, BUFFER_BYTES_MIN, BUFFER_BYTES_MAX);
+    int before = current == null ? 0 : current.bytes;
+    int capacity = Math.clamp(2L * (before + frameBytes), BUFFER_BYTES_MIN, BUFFER_BYTES_MAX);
     passOn();
     Chunk next = new Chunk(allocate(capacity));
     current = next;

@@ -163,14 +163,18 @@ public final class Http2Stream {
    */
   public @Nullable ByteBuf tryWrite(int length) {
     boolean fits = length <= Frames.PAYLOAD_BYTES_MAX && length <= ownWindow();
-    return fits && queue == null && !isEnding() && scheduler.isFreeFor(length)
+    return fits
+            && queue == null
+            && !isEnding()
+            && !connection.isEvicted()
+            && scheduler.isFreeFor(length)
         ? frame(length)
         : null;
   }
 
   /**
    * Reports the outcome of the latest successful {@link #tryWrite}. Both calls must be made in the
-   * same task of the event loop.
+   * same task of the event loop, with no flush of the connection between them.
    */
   public void whenWritten(WriteListener outcome) {
     if (isClosed) {

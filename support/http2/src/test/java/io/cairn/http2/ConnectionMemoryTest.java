@@ -11,7 +11,10 @@ import io.cairn.spi.store.Bytes;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,6 +79,22 @@ final class ConnectionMemoryTest {
     assertThat(memory.usedBytes()).isLessThanOrEqualTo(2 * MemoryAccount.SPARE_BYTES);
     client.send(Frame.headers(1001, "token", token));
     assertThat(client.read()).isEmpty();
+  }
+
+  @Test
+  void directWriteIsReportedOnceSentAndRefusedAfterEviction() {
+    client.send(Frame.headers(1));
+    Http2Stream stream = server.requests.getFirst().stream;
+    List<Boolean> outcomes = new ArrayList<>();
+
+    Objects.requireNonNull(stream.tryWrite(1)).writeByte(7);
+    stream.whenWritten(outcomes::add);
+    assertThat(outcomes).isEmpty();
+    assertThat(client.read()).hasSize(1);
+    assertThat(outcomes).containsExactly(true);
+
+    ConnectionMemory.of(client.channel()).newCharge().add(2 * CAPACITY);
+    assertThat(stream.tryWrite(1)).isNull();
   }
 
   @Test
