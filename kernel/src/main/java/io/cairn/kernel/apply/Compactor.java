@@ -44,13 +44,13 @@ public final class Compactor {
   private static final long PAUSE_NANOS = 2_000_000;
 
   /**
-   * The minimum number of records that may be freed after each throttling pause, even without
+   * The minimum number of records that each throttling pause adds to the allowance, even without
    * writes. This equals 25 000 records per second.
    */
   private static final long FREED_PER_PAUSE_MIN = 50;
 
   /**
-   * The minimum number of records that may be freed after each throttling pause while a client
+   * The minimum number of records that each throttling pause adds to the allowance while a client
    * waits for the compaction. This equals 100 000 records per second, etcd's default rate.
    */
   private static final long FREED_PER_PAUSE_MIN_AWAITED = 200;
@@ -102,8 +102,8 @@ public final class Compactor {
   private AppliedCompaction.Witness witness = applied -> CompletableFuture.completedFuture(null);
 
   /**
-   * The latest compact revision that has been reported to the {@code witness} callback. Records may
-   * be freed only up to this revision.
+   * Records may be freed only up to this compact revision. If this process applied that compaction,
+   * the witness has been notified.
    */
   private long witnessed = -1;
 

@@ -156,7 +156,10 @@ final class BatchBuilder {
     return cursor.isOn() && cursor.main() == main;
   }
 
-  /** Returns the cursor's current event, encoded as {@code target} requested. May block. */
+  /**
+   * Returns the cursor's current event, encoded as {@code target} requested. Call this only on a
+   * builder that may block.
+   */
   Bytes eventFor(Watcher target, EventCursor cursor) {
     return Objects.requireNonNull(event(target, cursor));
   }

@@ -18,7 +18,7 @@ record EventSpan(
     Watcher watcher, long[] noted, long from, int fromSub, long next, int nextSub, long bytes) {
 
   /**
-   * Returns the span of revisions covered by {@code batch}, which is about to be sent to {@code
+   * Returns the position of the events of {@code batch}, which is about to be sent to {@code
    * watcher}.
    */
   static EventSpan of(Watcher watcher, long[] noted, WatchBatch batch) {

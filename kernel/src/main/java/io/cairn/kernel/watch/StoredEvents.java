@@ -21,7 +21,7 @@ final class StoredEvents implements EventCursor {
   private Cursor records;
 
   /**
-   * The revisions to read, if the cursor reads only selected revisions. `begun` counts the
+   * The revisions to read, if the cursor reads only selected revisions. {@code begun} counts the
    * revisions that the cursor has started to read.
    */
   private final long[] chosen;

@@ -14,8 +14,8 @@ public final class ConsensusException extends RuntimeException {
     /** The request timeout passed. */
     TIMED_OUT,
     /**
-     * A leadership transfer was refused, because the target is not a voter or this member is not
-     * the leader.
+     * A leadership transfer was refused, because the target is not a voter, this member is not the
+     * leader, or another transfer is running.
      */
     TRANSFER_REFUSED,
     /** The engine has stopped. */
