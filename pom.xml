@@ -95,7 +95,8 @@
     <!-- Ten times that limit for a whole JVM, which covers constructors, extensions and argument sources. -->
     <surefire.timeout>${cairn.timeout.seconds}0</surefire.timeout>
     <failsafe.timeout>${surefire.timeout}</failsafe.timeout>
-    <!-- A toolchain also if Maven runs on JDK 25: without one, plugins start the "java" of PATH. -->
+    <!-- Plugins find this program in the toolchain. The profile same-jdk has no toolchain, and gives a path. -->
+    <javac.program>javac</javac.program>
     <toolchain.useJdk>Never</toolchain.useJdk>
     <!-- Modules that are only for this build set it to true. -->
     <maven.deploy.skip>false</maven.deploy.skip>
@@ -735,35 +736,17 @@
 
   <profiles>
     <profile>
-      <!-- For "./build server" and "./build install": no tests and no checks. -->
-      <id>quick</id>
-      <properties>
-        <enforcer.skip>true</enforcer.skip>
-        <maven.test.skip>true</maven.test.skip>
-        <!-- A toolchain would make the compiler fork. -->
-        <toolchain.useJdk>IfMatch</toolchain.useJdk>
-      </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <!-- One compiler for all modules, which gets faster from one to the next. -->
-                <fork>false</fork>
-                <failOnWarning>false</failOnWarning>
-                <showWarnings>false</showWarnings>
-                <compilerArgs combine.self="override"/>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <profile>
-      <!-- Compiles in Maven's own JVM, which saves two JVM starts per module. JAVA_HOME and PATH must name a JDK 25. -->
+      <!-- If Maven runs on JDK 25, it compiles in its own JVM, which saves two JVM starts per module. -->
       <id>same-jdk</id>
+      <activation>
+        <jdk>25</jdk>
+        <file>
+          <exists>${java.home}/bin/javac</exists>
+        </file>
+      </activation>
       <properties>
+        <javac.program>${java.home}/bin/javac</javac.program>
+        <!-- A toolchain would make the compiler fork. -->
         <toolchain.useJdk>IfMatch</toolchain.useJdk>
       </properties>
       <build>
@@ -776,6 +759,28 @@
                 <compilerArgs combine.self="override">
                   <arg>${compiler.lint}</arg>
                 </compilerArgs>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <profile>
+      <!-- For "./build server" and "./build install": no tests and no checks. -->
+      <id>quick</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <failOnWarning>false</failOnWarning>
+                <showWarnings>false</showWarnings>
+                <compilerArgs combine.self="override"/>
               </configuration>
             </plugin>
           </plugins>

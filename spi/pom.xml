@@ -45,7 +45,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>javac</executable>
+              <executable>${javac.program}</executable>
               <arguments>
                 <argument>--release=17</argument>
                 <argument>-proc:none</argument>

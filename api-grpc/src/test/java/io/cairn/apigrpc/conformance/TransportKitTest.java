@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the kit detects a faulty transport, and reports the broken rule. */
+@Tag("slow")
 final class TransportKitTest {
   /** A short timeout, because some results are expected never to arrive. */
   private static final Duration SHORT = Duration.ofSeconds(2);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -137,6 +138,7 @@ final class SimulationTest {
 
   /** Dependence on hash map order or memory addresses shows only across processes. */
   @Test
+  @Tag("slow")
   void seedRepeatsRunInAnotherProcess() throws IOException, InterruptedException {
     List<String> seeds = List.of("3", "5", "9");
     List<String> here = new ArrayList<>();
@@ -166,6 +168,7 @@ final class SimulationTest {
 
   /** Password salts and tokens are random, but derived from the seed. */
   @Test
+  @Tag("slow")
   void seedRepeatsRunWithUsers() {
     Plan plan = Swarm.shortPlan(4, 3).withUsers(true);
 

@@ -31,10 +31,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the clock and the fault injection of a test store. */
 @CairnStore
+@Tag("slow")
 final class TestStoreTest {
   private static final long SECONDS_MAX = 60;
   private static final Bytes KEY = Bytes.utf8("key");
