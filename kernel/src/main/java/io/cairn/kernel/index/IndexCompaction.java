@@ -135,7 +135,7 @@ public final class IndexCompaction {
   }
 
   /**
-   * Finds the first long history chain in the leaf that has a record to drop, and starts compacting
+   * Finds the last long history chain in the leaf that has a record to drop, and starts compacting
    * that chain. Returns null if there is no such chain.
    */
   private @Nullable LongChain findLongChain(int leaf) {

@@ -52,7 +52,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   private final Lane lane;
   private final EventLog log;
 
-  // The first damage that was found. Any lane may set it, and later findings are ignored.
+  // The first damage that was found. Any lane may set it, and later findings do not replace it.
   private final AtomicReference<StorageException.@Nullable Damaged> found = new AtomicReference<>();
 
   // The action to run when the engine has to be rebuilt, or null if rebuilding is disabled. It is
@@ -172,7 +172,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
 
   /**
    * Reports whether this member's engine is free of known damage. Another member asks after it has
-   * found damage in its own engine.
+   * found damage in its own engine, or before it proposes a membership change.
    */
   public PeerResponse soundness() {
     return found.get() == null ? new PeerResponse.Sound() : new PeerResponse.NotNow();

@@ -61,7 +61,7 @@ public final class RecordHasher {
   }
 
   /**
-   * Adds the next record to the hash, unless another member may already have freed that record.
+   * Adds the next record to the hash, unless the rules in the class description exclude it.
    *
    * @param key the stored key of the record, a {@link RevisionKey}
    * @param index the key index, readable at the compact revision and later; null if there never was

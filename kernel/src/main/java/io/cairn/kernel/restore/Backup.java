@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A backup made by etcd or Cairn. The contents of its small buckets are held in memory. */
+/** A backup made by etcd or Cairn. Its metadata and alarms are held in memory. */
 @OnLane("caller")
 public final class Backup {
   static final String KEY = "key";

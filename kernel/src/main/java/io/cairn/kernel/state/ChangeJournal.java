@@ -40,7 +40,7 @@ public final class ChangeJournal {
   private static final long OVERHEAD_BYTES = 128;
 
   /**
-   * The effect of one applied log entry.
+   * The state after an applied log entry, and the rows that the entry changed.
    *
    * @param millis the time at which this member applied the entry
    * @param rows the changes that the entry made to {@link #TABLES}

@@ -9,7 +9,8 @@ import java.util.List;
  * records, which may be flushed and dropped while the unit is held back.
  *
  * @param end the position in the recent log at which the state's records end
- * @param mutations the changes to the small tables since the previous state
+ * @param mutations the changes to the small tables and the deletions of compacted records since the
+ *     previous state
  * @param commandBytes the size of the commands since the previous state
  * @param operations the number of revisions and mutations since the previous state
  * @param mutationBytes the estimated memory of the mutations

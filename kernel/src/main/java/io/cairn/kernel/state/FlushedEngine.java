@@ -18,7 +18,7 @@ public interface FlushedEngine {
 
   /**
    * Returns the engine, so that the caller can open views, query sizes and reclaim space. Only the
-   * flush lane may commit to it.
+   * {@link EngineFlusher} may commit to it.
    */
   StorageEngine engine();
 

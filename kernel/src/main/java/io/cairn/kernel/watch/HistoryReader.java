@@ -232,8 +232,8 @@ final class HistoryReader {
   }
 
   /**
-   * Returns all events in a range of revisions from the recent log. All watchers of the whole key
-   * space share these events.
+   * Returns the unfiltered events in a range of revisions from the recent log. The batch ends early
+   * if the response is full. All watchers of the whole key space share these events.
    *
    * @return null if the range is not completely in memory, or if it may have to be split into
    *     fragments

@@ -50,7 +50,7 @@ final class Watcher {
   final long startRevision;
   final Selection selection;
 
-  /** The bytes that were charged to the client's memory account for this watcher. */
+  /** The bytes that were charged to the client's memory account when the watcher was requested. */
   final int chargedBytes;
 
   /** Guarded by the hub's lock: the watcher's position in its group. */
