@@ -221,7 +221,10 @@ final class SimulatedDirectory {
     return rolledBack;
   }
 
-  /** Whether an injected fault has altered durable data. */
+  /**
+   * Whether the log was corrupted, or the directory was wiped or rolled back. Damage to a storage
+   * engine does not count.
+   */
   boolean isDamaged() {
     return damaged;
   }

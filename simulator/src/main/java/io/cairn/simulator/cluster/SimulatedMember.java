@@ -28,7 +28,8 @@ public final class SimulatedMember {
   private static final int COMPACTED_WITHIN_NANOS = 3_000_000;
 
   /**
-   * The maximum delay before the simulator crashes the peers that have just refused this member.
+   * After a member with a rolled-back directory is refused, the simulator may crash the peers that
+   * can detect the rollback. This is the delay of that crash.
    */
   private static final int WITNESS_DIES_WITHIN_NANOS = 2_000_000;
 

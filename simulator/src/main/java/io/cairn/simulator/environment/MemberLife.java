@@ -267,9 +267,9 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     @Override
     public void execute(Runnable task) {
       if (alive) {
-        // If the submitting task has waited for a sync (see isInvisible), the new task must not run
-        // before that sync completes. This applies even if this lane is already scheduled to run
-        // earlier.
+        // If the submitting task's effects are deferred (see isInvisible), the new task must not
+        // run before that task's sync completes. This applies even if this lane is already
+        // scheduled to run earlier.
         tasks.add(new Task(task, isInvisible() ? queue.now() : Long.MIN_VALUE));
         schedule();
       }

@@ -164,7 +164,7 @@ public record Knobs(
         longestValueBytes);
   }
 
-  /** Picks a random value for every knob. */
+  /** Picks a random value for every knob except {@code longestValueBytes}, which is 0. */
   public static Knobs draw(Rng rng) {
     int heartbeat = pick(rng, 20, 50, 100);
     return new Knobs(

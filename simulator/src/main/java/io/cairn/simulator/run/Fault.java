@@ -7,7 +7,7 @@ import java.util.List;
 public sealed interface Fault {
   /**
    * A member number that stands for whichever member is the leader when the fault occurs. In a
-   * {@link Restart}, it stands for any member that is down.
+   * {@link Restart}, it stands for all members that are down.
    */
   long LEADER = 0;
 

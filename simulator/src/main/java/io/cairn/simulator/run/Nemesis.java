@@ -35,7 +35,7 @@ final class Nemesis {
   /** Members for which an alarm may have been raised. */
   private final Set<Long> alarmed = new TreeSet<>();
 
-  /** Whether the plan adds any members. */
+  /** Whether the addition of a member has been requested so far. */
   private boolean grows;
 
   private boolean over;
