@@ -465,8 +465,9 @@ public final class RaftCore {
   }
 
   /**
-   * Returns the object that identifies the local proposal for the unapplied entry at {@code index},
-   * if there is one.
+   * Returns the origin of the entry at {@code index}, which is a local proposal or a {@link
+   * Forwarded}. The result is null if the origin is unknown, if there is no such entry, or if the
+   * entry has been passed to the state machine.
    */
   public @Nullable Object originAt(long index) {
     return index > state.handedOut && index <= state.log.last()

@@ -43,7 +43,7 @@ public final class LogCompactor {
 
   /** Prevents the compaction of entries that the receiver of a snapshot still needs. */
   private static final class Pin {
-    /** The member is known to have the log at least up to this index. */
+    /** The member will need no entries up to this index once it has installed the snapshot. */
     long index;
 
     boolean sending = true;

@@ -51,7 +51,10 @@ public final class LogPipeline {
     @Nullable Input run();
   }
 
-  /** Sets whether the cluster has only this member. If so, work runs on the calling thread. */
+  /**
+   * Sets whether work runs on the calling thread. That suits a single-member cluster whose syncs do
+   * not overlap. The call has no effect while work is in flight.
+   */
   public void soleMember(boolean sole) {
     if (sole != inline && inFlight == 0) {
       inline = sole;

@@ -163,7 +163,7 @@ public final class ProposalForwarder {
 
   /**
    * Finds the proposals that can no longer be committed now that {@code entry} is committed, and
-   * moves them to {@code back}.
+   * moves them to {@code back}. A proposal that may already have been applied is not moved.
    */
   public void handedOut(Entry entry, Deque<PendingProposal> back) {
     if (entry.origin() == null && mayBeProposed(entry.kind())) {

@@ -415,8 +415,8 @@ final class RaftLoop {
     if (persist != null) {
       logSealer.persisting();
       syncs.persist(persist);
-      // In a single-member cluster, the entries are applied within this call, so they need no
-      // deadline.
+      // If log work runs on this lane, the entries are applied before the next events are
+      // processed, so they need no deadline.
       if (!logPipeline.isInline()) {
         own.watch(persist.entries());
       }

@@ -45,7 +45,7 @@ final class OutgoingTransfer {
   /** Whether the next snapshot part is being produced. */
   boolean pumping;
 
-  /** The time of the latest acknowledgement or retransmission. */
+  /** The time of the latest acknowledgement. Until there is one, this is the start time. */
   long lastNewsNanos;
 
   long lastSentNanos;
