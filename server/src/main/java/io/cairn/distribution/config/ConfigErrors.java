@@ -10,8 +10,8 @@ final class ConfigErrors {
   private boolean areSyntax;
 
   /**
-   * Runs a check and records any error that it throws. The error may come from code that is unaware
-   * of configuration options.
+   * Runs a check and records a {@link ConfigException} or {@link IllegalArgumentException} that it
+   * throws. The latter may come from code that is unaware of configuration options.
    */
   void check(Runnable check) {
     try {

@@ -135,8 +135,8 @@ final class FlagParser {
               "invalid value \"%s\" for %s: must be one of %s"
                   .formatted(value, where, String.join(", ", choices)));
         }
-        // Values of other types are checked where they are used, because each option has its own
-        // rules.
+        // Values without a fixed set of choices are checked where they are used, because each
+        // option has its own rules.
       }
     }
     return value;
