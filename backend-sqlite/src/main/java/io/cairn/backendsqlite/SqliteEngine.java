@@ -253,7 +253,7 @@ final class SqliteEngine implements StorageEngine {
   }
 
   /**
-   * Releases the connections and the file. This method runs once, after the engine and all its
+   * Releases the read connections and the file. This method runs once, after the engine and all its
    * views have been closed.
    */
   private void release() {
