@@ -9,7 +9,7 @@ import io.cairn.spi.plugin.TlsPlugin;
 import io.cairn.spi.tls.TlsProvider;
 import java.util.List;
 
-/** The plugin that provides TLS from PEM files. It accepts the same options as etcd. */
+/** The plugin that provides TLS from PEM files. Its options include those of etcd. */
 public final class PemTlsPlugin implements TlsPlugin {
   private static final String OWN_CALLS =
       "unlike etcd's gateway, this member never connects to itself";

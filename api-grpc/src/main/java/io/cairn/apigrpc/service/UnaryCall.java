@@ -63,8 +63,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
   private final boolean isWaiting;
 
   /**
-   * The memory charge for the request; null as long as the stream's own charge is large enough to
-   * cover the request.
+   * The memory charge for the request. For a request of up to {@link #COVERED_BYTES}, it is null
+   * unless the call has to wait for the store.
    */
   private @Nullable MemoryCharge charge;
 

@@ -29,8 +29,8 @@ final class WatchCall extends WatchStreamCall implements WatchOutput.Source {
   private final WatchMetrics.StreamTimes times;
 
   /**
-   * The number of handled requests. Each handled request allows one more request to be read from
-   * the client.
+   * The number of requests handled since {@link #readOn} last ran. Each of them allows one more
+   * request to be read from the client.
    */
   private int requestsTaken;
 

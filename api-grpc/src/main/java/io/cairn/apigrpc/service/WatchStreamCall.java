@@ -64,8 +64,8 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
   abstract void requestTaken();
 
   /**
-   * Whether a message has been only partly written to the client. The call must not end in that
-   * state.
+   * Whether a message has been only partly written to the client. Draining does not end the call in
+   * that state.
    */
   boolean isWithinMessage() {
     return false;

@@ -52,8 +52,9 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   private final ServedRequest served;
 
   /**
-   * The memory charge for queued output. The stream's own charge covers the first {@link
-   * HttpResponder#PIECE_BYTES} bytes of each write.
+   * The memory charge for queued output. Only the part of a write that exceeds {@link
+   * HttpResponder#PIECE_BYTES} is charged here. The stream's own charge covers that many bytes of
+   * its whole queue.
    */
   private final MemoryCharge unsent;
 

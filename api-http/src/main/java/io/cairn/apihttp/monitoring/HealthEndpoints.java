@@ -172,8 +172,8 @@ public final class HealthEndpoints {
   }
 
   /**
-   * Checks that there are no alarms, that there is a leader, and that a read succeeds. The response
-   * reports the first check that fails.
+   * Checks the alarms that are not {@code excluded}, then the leader, and then a read. A
+   * serializable check does not require a leader. The response reports the first failure.
    */
   private void health(List<String> excluded, boolean serializable, HttpResponder response) {
     GatewayServices services = startup.services();

@@ -66,8 +66,9 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     private final Bytes password;
     // The user's roles if a login plugin authenticated the user; null for a stored user.
     private final @Nullable List<String> roles;
-    // The time of the token's last use. Any thread may write this field, and it does not matter
-    // which concurrent write wins.
+    // The time at which the token was issued or last used. Using a plugin account's token does not
+    // update it. Any thread may write this field, and it does not matter which concurrent write
+    // wins.
     private volatile long usedNanos;
     // The random part of the token, cached to avoid computing a hash for each request. Any thread
     // may set this field, always to the same value.

@@ -121,8 +121,8 @@ public final class Training {
   }
 
   /**
-   * Runs a cluster to exercise replication, read index requests and forwarding. It uses mutual TLS,
-   * as most real clusters do.
+   * Runs a cluster to exercise replication, read index requests and forwarding. If the distribution
+   * has the TLS plugin, the cluster uses mutual TLS, as most real clusters do.
    */
   private void runCluster(ClientProcess client) throws Exception {
     boolean tls = has(Kind.TLS, "tls");

@@ -152,7 +152,7 @@ public final class RestoredMember {
   }
 
   /**
-   * Creates the data directory, and returns the content that {@code filling} has written to the
+   * Creates the data directory, and returns a summary of what {@code filling} has written to the
    * engine.
    */
   public Restoration.Content create(Filling filling) throws IOException, ToolException {
