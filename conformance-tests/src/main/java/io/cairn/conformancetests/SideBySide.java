@@ -198,8 +198,8 @@ final class SideBySide {
   }
 
   /**
-   * Copies one engine's content into a new engine that uses another backend, as a snapshot transfer
-   * does. The test then continues with the copy.
+   * Copies one engine's content into a new engine of a randomly chosen backend, as a snapshot
+   * transfer does. The test then continues with the copy.
    */
   private void stream() {
     Subject from = subjects.get(random.nextInt(subjects.size()));

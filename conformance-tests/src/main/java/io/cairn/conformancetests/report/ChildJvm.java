@@ -13,8 +13,8 @@ public final class ChildJvm {
   private ChildJvm() {}
 
   /**
-   * Builds the command line that runs {@code main} with the same class path and native access
-   * setting as this JVM.
+   * Builds the command line that runs {@code main} with the class path of this JVM. Native access
+   * is always enabled.
    */
   public static List<String> command(Class<?> main) {
     List<String> command = new ArrayList<>();
