@@ -31,6 +31,7 @@ final class Housekeeping {
   private final JournalConsensus.Environment environment;
   private final Lane lane;
   private final long segmentBytesMin;
+  private final UploadPacer pacer = new UploadPacer();
 
   /**
    * The pause between housekeeping steps. The pause also gives the state machine time to flush the
@@ -77,6 +78,7 @@ final class Housekeeping {
    * @param head the journal's state, from the response that has just been delivered
    */
   void step(Head head, boolean leads, long applied) {
+    pacer.observe(head);
     if (busy || environment.time().nanos() - nextStepNanos < 0) {
       return;
     }
@@ -115,7 +117,7 @@ final class Housekeeping {
     storePauses = Math.min(2 * storePauses, STORE_PAUSES_MAX);
     run(
         "store a snapshot",
-        snapshots.store(environment.rng().next() | 1, head.epoch()),
+        snapshots.store(environment.rng().next() | 1, head.epoch(), pacer),
         stored -> {
           storePauses = 1;
           nextStoreNanos = environment.time().nanos();

@@ -63,8 +63,8 @@ final class Snapshots {
    * which that state is based.
    */
   @OnLane("any")
-  CompletionStage<StoredSnapshot> store(long id, long epoch) {
-    Upload upload = new Upload(id, epoch);
+  CompletionStage<StoredSnapshot> store(long id, long epoch, UploadPacer pacer) {
+    Upload upload = new Upload(id, epoch, pacer);
     then(journal.beginSnapshot(id), upload.done, _ -> upload.begin());
     return upload.done;
   }
@@ -163,12 +163,14 @@ final class Snapshots {
     private final CompletableFuture<StoredSnapshot> done = new CompletableFuture<>();
     private final long id;
     private final long epoch;
+    private final UploadPacer pacer;
     private int chunks;
     private long bytes;
 
-    Upload(long id, long epoch) {
+    Upload(long id, long epoch, UploadPacer pacer) {
       this.id = id;
       this.epoch = epoch;
+      this.pacer = pacer;
     }
 
     void begin() {
@@ -198,14 +200,24 @@ final class Snapshots {
             _ -> then(journal.completeSnapshot(whole, epoch), done, _ -> done.complete(whole)));
         return;
       }
-      boolean throttled = bytesPerSecondMax > 0 && !from.fallsBehind();
-      long due = begun + (throttled ? chunk.length() * NANOS_PER_SECOND / bytesPerSecondMax : 0);
-      then(written, done, _ -> then(at(due), done, _ -> writeNext(from)));
+      then(
+          written,
+          done,
+          _ -> {
+            long pause =
+                from.fallsBehind() ? 0 : pauseNanos(chunk, environment.time().nanos() - begun);
+            then(after(pause), done, _ -> writeNext(from));
+          });
     }
 
-    private CompletionStage<Void> at(long nanos) {
+    private long pauseNanos(Bytes chunk, long tookNanos) {
+      long nanosMin =
+          bytesPerSecondMax > 0 ? chunk.length() * NANOS_PER_SECOND / bytesPerSecondMax : 0;
+      return Math.max(nanosMin - tookNanos, pacer.pauseNanos(bytes, tookNanos));
+    }
+
+    private CompletionStage<Void> after(long delay) {
       CompletableFuture<Void> reached = new CompletableFuture<>();
-      long delay = nanos - environment.time().nanos();
       if (delay > 0) {
         var _ = environment.scheduler().after(delay, lane, () -> reached.complete(null));
       } else {
