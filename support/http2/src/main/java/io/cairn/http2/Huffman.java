@@ -8,8 +8,8 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
  *
  * <p>The code is canonical: codes are assigned in ascending order, first by length and then by
  * symbol. So the code lengths define the whole code. To decode a symbol, the decoder finds the
- * shortest length whose limit is greater than the next 32 bits of input. Letters and digits have
- * five to eight bits, so decoding one takes at most four comparisons.
+ * shortest length whose limit is greater than the next 32 bits of input. Letters and digits have at
+ * most eight bits, so a table gives their length without a search.
  */
 final class Huffman {
   private static final int BITS_MIN = 5;
@@ -42,6 +42,9 @@ final class Huffman {
    */
   private static final int[] OFFSETS = new int[BITS_MAX + 1];
 
+  /** For each first byte, the length of the shortest code that can begin with it. */
+  private static final byte[] SHORTEST = new byte[256];
+
   static {
     int count = 0;
     long code = 0;
@@ -55,6 +58,9 @@ final class Huffman {
         }
       }
       LIMITS[bits] = code << (Integer.SIZE - bits);
+    }
+    for (int first = 0; first < SHORTEST.length; first++) {
+      SHORTEST[first] = (byte) codeLength((long) first << 24, BITS_MIN);
     }
   }
 
@@ -75,10 +81,7 @@ final class Huffman {
         return new String(text, 0, length, ISO_8859_1); // The last byte is padded with one-bits.
       }
       long next = unread >>> Integer.SIZE;
-      int bits = BITS_MIN;
-      while (next >= LIMITS[bits]) {
-        bits++;
-      }
+      int bits = codeLength(next, SHORTEST[(int) (next >>> 24)]);
       int symbol = SYMBOLS[OFFSETS[bits] + (int) (next >>> (Integer.SIZE - bits))];
       if (bits > unreadBits || symbol == END_OF_STRING) {
         throw new ProtocolViolation(ErrorCode.COMPRESSION_ERROR, "an invalid Huffman code");
@@ -87,5 +90,14 @@ final class Huffman {
       unread <<= bits;
       unreadBits -= bits;
     }
+  }
+
+  /** Returns the length of the code at the start of the 32 bits {@code next}. */
+  private static int codeLength(long next, int bitsMin) {
+    int bits = bitsMin;
+    while (next >= LIMITS[bits]) {
+      bits++;
+    }
+    return bits;
   }
 }
