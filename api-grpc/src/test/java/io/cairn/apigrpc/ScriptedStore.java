@@ -221,8 +221,8 @@ public final class ScriptedStore implements StoreService {
       this.wake = wake;
     }
 
-    public void say(WatchMessage message) {
-      messages.add(message);
+    public void say(WatchMessage... batch) {
+      messages.addAll(List.of(batch));
       wake.run();
     }
 

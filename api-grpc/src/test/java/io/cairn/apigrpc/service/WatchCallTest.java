@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -117,7 +118,11 @@ final class WatchCallTest {
   }
 
   private static Event event(int number) {
-    byte[] value = new byte[VALUE_BYTES];
+    return event(number, VALUE_BYTES);
+  }
+
+  private static Event event(int number, int valueBytes) {
+    byte[] value = new byte[valueBytes];
     for (int i = 0; i < value.length; i++) {
       value[i] = (byte) (number + i / 7);
     }
@@ -126,7 +131,11 @@ final class WatchCallTest {
   }
 
   private static WatchMessage message(int number) {
-    byte[] run = WatchResponse.newBuilder().addEvents(event(number)).build().toByteArray();
+    return message(number, event(number));
+  }
+
+  private static WatchMessage message(int number, Event event) {
+    byte[] run = WatchResponse.newBuilder().addEvents(event).build().toByteArray();
     return new WatchMessage.Events(ScriptedStore.HEADER, number, List.of(Bytes.of(run)), false);
   }
 
@@ -153,6 +162,21 @@ final class WatchCallTest {
       assertThat(idle.get(i).read()).isEqualTo(event(i + 100));
     }
     assertThat(fixture.logged()).isEmpty();
+  }
+
+  /** A small message is written directly, whereas a message larger than a frame is queued. */
+  @Test
+  void smallMessagesDoNotOvertakeLargeOnes() throws Exception {
+    List<Event> events =
+        IntStream.range(0, 60).mapToObj(i -> event(i, i % 3 == 1 ? 17_000 : 50)).toList();
+    Client client = new Client();
+    client.watch.readsAgain = true;
+
+    client.watch.say(events.stream().map(event -> message(1, event)).toArray(WatchMessage[]::new));
+
+    for (Event event : events) {
+      assertThat(client.read()).isEqualTo(event);
+    }
   }
 
   @Test
