@@ -17,7 +17,6 @@ import io.cairn.apiprotos.etcdserverpb.AuthUserAddRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserGetRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserGrantRoleRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthUserListRequest;
-import io.cairn.apiprotos.etcdserverpb.AuthenticateRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import java.io.File;
@@ -79,7 +78,7 @@ final class AccessBackupIT {
     try (ServerProcess server = ServerProcess.start(kind, folder.resolve("source"), CHEAP_HASHES);
         GrpcClient client = new GrpcClient(server.port())) {
       addUsers(client.auth());
-      var _ = as(client, "ann", "hers").kv().put(put("/a/1"));
+      var _ = client.login("ann", "hers").kv().put(put("/a/1"));
       var _ =
           new Etcdctl("127.0.0.1:" + server.port())
               .ok("--user", "root:pw", "snapshot", "save", file.toString());
@@ -128,19 +127,19 @@ final class AccessBackupIT {
   private void assertUsersAreThere(ServerProcess.Kind kind, Path data) throws Exception {
     try (ServerProcess server = ServerProcess.start(kind, "default", data, CHEAP_HASHES);
         GrpcClient client = new GrpcClient(server.port())) {
-      assertThat(users(as(client, "root", "pw").auth()))
+      assertThat(users(client.login("root", "pw").auth()))
           .containsExactly(
               "user ann [a]",
               "user machine []",
               "user root [root]",
               "role a [/a/ to /a0]",
               "role empty []");
-      GrpcClient ann = as(client, "ann", "hers");
+      GrpcClient ann = client.login("ann", "hers");
       assertThat(ann.kv().range(get("/a/1")).getCount()).isEqualTo(1);
       assertThatThrownBy(() -> ann.kv().range(get("/b"))).hasMessageContaining("permission denied");
       assertThatThrownBy(() -> client.kv().range(get("/a/1")))
           .hasMessageContaining("user name is empty");
-      assertThatThrownBy(() -> as(client, "ann", "pw"))
+      assertThatThrownBy(() -> client.login("ann", "pw"))
           .hasMessageContaining("invalid user ID or password");
     }
   }
@@ -163,15 +162,6 @@ final class AccessBackupIT {
                   .toList());
     }
     return seen;
-  }
-
-  private static GrpcClient as(GrpcClient client, String user, String password) {
-    return client.as(
-        client
-            .auth()
-            .authenticate(
-                AuthenticateRequest.newBuilder().setName(user).setPassword(password).build())
-            .getToken());
   }
 
   private static PutRequest put(String key) {

@@ -2,6 +2,7 @@
 package io.cairn.endtoend;
 
 import io.cairn.apiprotos.etcdserverpb.AuthGrpc;
+import io.cairn.apiprotos.etcdserverpb.AuthenticateRequest;
 import io.cairn.apiprotos.etcdserverpb.ClusterGrpc;
 import io.cairn.apiprotos.etcdserverpb.KVGrpc;
 import io.cairn.apiprotos.etcdserverpb.LeaseGrpc;
@@ -81,6 +82,12 @@ public final class GrpcClient implements AutoCloseable {
 
   public ClusterGrpc.ClusterBlockingStub cluster() {
     return ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS);
+  }
+
+  /** Returns a client on the same connection that is logged in as {@code user}. */
+  GrpcClient login(String user, String password) {
+    var request = AuthenticateRequest.newBuilder().setName(user).setPassword(password).build();
+    return as(auth().authenticate(request).getToken());
   }
 
   AuthGrpc.AuthBlockingStub auth() {
