@@ -7,6 +7,7 @@ import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.plugin.Settings;
+import io.cairn.spi.tls.TlsProvider;
 import java.net.URI;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -47,7 +48,7 @@ public final class S3ArchivePlugin implements ArchivePlugin {
             "S3 addressing style: path, virtual-host or auto."),
         Option.text(
             CREDENTIALS_FILE, "AWS credentials file; by default, the AWS credential chain."),
-        Option.text(CA_FILE, "PEM file of the CAs of the server; by default, the public CAs."));
+        Option.text(CA_FILE, "PEM file of the CAs of the server; by default, the system's CAs."));
   }
 
   @Override
@@ -89,6 +90,7 @@ public final class S3ArchivePlugin implements ArchivePlugin {
             .filter(segment -> !segment.isEmpty())
             .map(segment -> segment + "/")
             .collect(Collectors.joining());
-    return new S3Store(S3Clients.create(context.settings()), bucket, prefix);
+    TlsProvider tls = context.find(TlsProvider.class).orElse(TlsProvider.NONE);
+    return new S3Store(S3Clients.create(context.settings(), tls), bucket, prefix);
   }
 }

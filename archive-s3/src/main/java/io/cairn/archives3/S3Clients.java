@@ -2,6 +2,7 @@
 package io.cairn.archives3;
 
 import io.cairn.spi.plugin.Settings;
+import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -40,17 +42,15 @@ final class S3Clients {
    * Creates a client without contacting a server. The client reads the credentials at its first
    * request.
    */
-  static S3Client create(Settings settings) {
+  static S3Client create(Settings settings, TlsProvider tls) {
     String endpoint = settings.text(S3ArchivePlugin.ENDPOINT);
     String addressing = settings.text(S3ArchivePlugin.ADDRESSING);
+    TrustManager[] trust = {TrustedCas.verifier(settings.path(S3ArchivePlugin.CA_FILE), tls)};
     UrlConnectionHttpClient.Builder http =
         UrlConnectionHttpClient.builder()
             .connectionTimeout(CONNECT_TIMEOUT)
-            .socketTimeout(READ_TIMEOUT);
-    settings
-        .path(S3ArchivePlugin.CA_FILE)
-        .map(TrustedCas::read)
-        .ifPresent(trust -> http.tlsTrustManagersProvider(() -> trust));
+            .socketTimeout(READ_TIMEOUT)
+            .tlsTrustManagersProvider(() -> trust);
     S3ClientBuilder builder =
         S3Client.builder()
             .httpClientBuilder(http)

@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertificateException;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
@@ -150,10 +150,8 @@ final class S3Store implements ObjectStore {
                     refusal.awsErrorDetails().errorMessage())
             : cause.getMessage();
     if (Stream.<Throwable>iterate(cause, Objects::nonNull, Throwable::getCause)
-        .anyMatch(CertPathBuilderException.class::isInstance)) {
-      reason =
-          "the server's certificate is not from a trusted CA; name its CA with --"
-              + S3ArchivePlugin.CA_FILE;
+        .anyMatch(CertificateException.class::isInstance)) {
+      reason += "; check the server's certificate and --" + S3ArchivePlugin.CA_FILE;
     }
     return new IOException(
         "cannot %s 's3://%s/%s%s': %s".formatted(action, bucket, root, name, reason), cause);

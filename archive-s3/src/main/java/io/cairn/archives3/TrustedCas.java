@@ -1,23 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.archives3;
 
+import io.cairn.spi.tls.TlsProvider;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 
-/** Reads the CA certificates that are used to verify a private S3 server. */
+/** Reads the CA certificates that are used to verify an S3 server. */
 final class TrustedCas {
   private static final int FILE_BYTES_MAX = 4 << 20;
   private static final Pattern CERTIFICATE =
@@ -25,31 +27,33 @@ final class TrustedCas {
 
   private TrustedCas() {}
 
-  /**
-   * Returns trust managers that trust only the certificates in a PEM file. Other content in the
-   * file is ignored.
-   */
-  static TrustManager[] read(Path file) {
+  /** Returns a verifier that trusts the CAs in {@code file}, or else the system's CAs. */
+  static TrustManager verifier(Optional<Path> file, TlsProvider tls) {
+    try {
+      return tls.trustManager(file.map(TrustedCas::read).orElse(List.of()));
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns the certificates in a PEM file. Other content in the file is ignored. */
+  private static List<X509Certificate> read(Path file) {
     String option = "--" + S3ArchivePlugin.CA_FILE + " '" + file + "'";
     try (InputStream in = Files.newInputStream(file)) {
       Matcher block =
           CERTIFICATE.matcher(
               new String(in.readNBytes(FILE_BYTES_MAX), StandardCharsets.ISO_8859_1));
-      KeyStore cas = KeyStore.getInstance("PKCS12");
-      cas.load(null, null);
+      List<X509Certificate> cas = new ArrayList<>();
       while (block.find()) {
         InputStream encoded =
             new ByteArrayInputStream(Base64.getMimeDecoder().decode(block.group(1)));
-        cas.setCertificateEntry(
-            "ca-" + cas.size(),
-            CertificateFactory.getInstance("X.509").generateCertificate(encoded));
+        cas.add(
+            (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(encoded));
       }
-      if (cas.size() == 0) {
+      if (cas.isEmpty()) {
         throw new CertificateException("the file contains no certificate in PEM form");
       }
-      TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
-      factory.init(cas);
-      return factory.getTrustManagers();
+      return cas;
     } catch (IOException e) {
       throw new IllegalArgumentException(
           "cannot read "
@@ -58,7 +62,7 @@ final class TrustedCas {
               + e.getClass().getSimpleName()
               + "); check its path and permissions",
           e);
-    } catch (GeneralSecurityException | IllegalArgumentException e) {
+    } catch (CertificateException | IllegalArgumentException e) {
       throw new IllegalArgumentException("invalid " + option + ": " + e.getMessage(), e);
     }
   }

@@ -19,6 +19,7 @@ import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.plugin.Settings;
+import io.cairn.spi.tls.TlsProvider;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -58,7 +59,7 @@ public final class PostgresPlugin implements SharedLogPlugin {
   @Override
   public void check(Settings settings) {
     if (settings.text("consensus").equals(NAME)) {
-      var _ = database(settings);
+      var _ = database(settings, TlsProvider.NONE);
     } else if (!settings.text(URL).isEmpty()) {
       // Reject this combination. Otherwise the URL would be ignored, and the member would not keep
       // its log in the database.
@@ -97,11 +98,12 @@ public final class PostgresPlugin implements SharedLogPlugin {
   }
 
   private static Journal journal(PluginContext context) {
+    TlsProvider tls = context.find(TlsProvider.class).orElse(TlsProvider.NONE);
     return new PostgresJournal(
-        database(context.settings()), context.scheduler(), context.time(), context.log());
+        database(context.settings(), tls), context.scheduler(), context.time(), context.log());
   }
 
-  private static Database database(Settings settings) {
+  private static Database database(Settings settings, TlsProvider tls) {
     if (settings.text(URL).isEmpty()) {
       throw new IllegalArgumentException(
           "--consensus postgres needs --postgres-url, such as"
@@ -116,7 +118,8 @@ public final class PostgresPlugin implements SharedLogPlugin {
           settings.text(SCHEMA),
           settings.path(PASSWORD_FILE),
           Optional.ofNullable(System.getenv("PGPASSWORD")),
-          settings.isTrue(ASYNC));
+          settings.isTrue(ASYNC),
+          tls);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("invalid --" + option + ": " + e.getMessage(), e);
     }

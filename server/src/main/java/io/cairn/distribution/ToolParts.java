@@ -12,12 +12,15 @@ import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.SystemTime;
+import io.cairn.environment.ThreadLanes;
 import io.cairn.kernel.archive.ArchiveKeys;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
+import io.cairn.spi.plugin.TlsPlugin;
 import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.tls.TlsProvider;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -32,7 +35,7 @@ import java.util.stream.Stream;
 
 /** The plugins of {@code cairnutl}. They read their options from the environment. */
 final class ToolParts implements BackendSource {
-  /** The kinds of plugins that only a server runs. */
+  /** The kinds of plugins whose options only a server reads. */
   private static final Set<Kind> UNUSED =
       Set.of(Kind.AUTH, Kind.TLS, Kind.TRANSPORT, Kind.LOGIN, Kind.EXTENSION);
 
@@ -93,10 +96,27 @@ final class ToolParts implements BackendSource {
           ArchiveSettings.of(settings)
               .orElseThrow(() -> new ToolException("required flag(s) \"archive-url\" not set"));
       ArchiveKeys keys = archive.readKeys();
-      return new Archive(archive.url().toString(), archive.open(contextOf(settings)), keys);
+      return new Archive(archive.url().toString(), archive.open(archiveContextOf(settings)), keys);
     } catch (IOException | ConfigException | IllegalArgumentException | IllegalStateException e) {
       throw new ToolException(e.getMessage(), e);
     }
+  }
+
+  /** Adds the TLS provider, so that a tool verifies an archive's server as the member does. */
+  private static PluginContext archiveContextOf(Configuration settings) {
+    PluginContext basic = contextOf(settings);
+    // The scheduler starts no thread until it is used.
+    ThreadLanes lanes =
+        new ThreadLanes((what, cause) -> {
+          throw new IllegalStateException(what, cause);
+        });
+    PluginContext withLanes = PluginContext.of(settings, basic.log(), basic.time(), lanes);
+    TlsProvider tls =
+        settings.plugins().all(Kind.TLS).stream()
+            .map(each -> ((TlsPlugin) each.plugin()).create(withLanes))
+            .findFirst()
+            .orElse(TlsProvider.NONE);
+    return PluginContext.of(settings, basic.log(), basic.time(), tls);
   }
 
   private static PluginContext contextOf(Configuration settings) {

@@ -55,15 +55,17 @@ public final class ClientContexts {
 
   static SSLContext create(
       @Nullable KeyMaterial own, TrustedCas trusted, boolean skipsVerification) {
-    PeerTrustManager.Rules rules =
-        new PeerTrustManager.Rules(
-            trusted,
-            Set.of(),
-            new Checks(false, List.of(), List.of(), false, skipsVerification),
-            AddressCheck.Resolver.SYSTEM,
-            InstantSource.system());
-    SSLContext context = new SessionScope(own, rules).shared();
+    SSLContext context = new SessionScope(own, rules(trusted, skipsVerification)).shared();
     context.getClientSessionContext().setSessionTimeout(SESSION_SECONDS);
     return context;
+  }
+
+  static PeerTrustManager.Rules rules(TrustedCas trusted, boolean skipsVerification) {
+    return new PeerTrustManager.Rules(
+        trusted,
+        Set.of(),
+        new Checks(false, List.of(), List.of(), false, skipsVerification),
+        AddressCheck.Resolver.SYSTEM,
+        InstantSource.system());
   }
 }

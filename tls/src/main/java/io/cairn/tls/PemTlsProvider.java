@@ -22,6 +22,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 
 /** Provides TLS from the PEM files in the server's options, and reloads them when they change. */
 public final class PemTlsProvider implements TlsProvider, MetricSource {
@@ -78,10 +79,16 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
 
   @Override
   public SSLContext clientContext(List<X509Certificate> trustedCas) {
-    return ClientContexts.create(
-        null,
-        trustedCas.isEmpty() ? systemCas : TrustedCas.of(trustedCas, "the service's CA file"),
-        false);
+    return ClientContexts.create(null, orSystemCas(trustedCas), false);
+  }
+
+  @Override
+  public TrustManager trustManager(List<X509Certificate> trustedCas) {
+    return new PeerTrustManager(ClientContexts.rules(orSystemCas(trustedCas), false));
+  }
+
+  private TrustedCas orSystemCas(List<X509Certificate> given) {
+    return given.isEmpty() ? systemCas : TrustedCas.of(given, "the service's CA file");
   }
 
   @Override

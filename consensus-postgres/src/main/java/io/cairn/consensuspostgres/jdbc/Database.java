@@ -2,6 +2,7 @@
 package io.cairn.consensuspostgres.jdbc;
 
 import io.cairn.consensuspostgres.journal.JournalException;
+import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,13 +20,15 @@ import java.util.Properties;
  *     the password can be changed
  * @param password the password to use if neither the file nor the URL contains a password
  * @param acceptsAsynchronousStandbys whether the operator accepts that a fail-over loses commits
+ * @param tls verifies the server if the URL asks for the system's CAs
  */
 public record Database(
     DatabaseUrl url,
     String schema,
     Optional<Path> passwordFile,
     Optional<String> password,
-    boolean acceptsAsynchronousStandbys) {
+    boolean acceptsAsynchronousStandbys,
+    TlsProvider tls) {
   /** Validates the schema name, because it is inserted into SQL statements. */
   public Database {
     if (!schema.matches("[a-z_][a-z0-9_]{0,62}") || schema.startsWith("pg_")) {

@@ -173,7 +173,7 @@ public final class DatabaseUrl {
     });
     // As in libpq, naming a root certificate turns on verification.
     if (properties.remove("sslrootcert", "system")) {
-      properties.put("sslfactory", "org.postgresql.ssl.DefaultJavaSSLFactory");
+      properties.put("sslfactory", SystemCaSockets.class.getName());
       properties.put("sslmode", "verify-full");
     } else if (properties.containsKey("sslrootcert")) {
       properties.replace("sslmode", "require", "verify-ca");

@@ -147,6 +147,7 @@ final class Session {
     properties.putIfAbsent("connectTimeout", "3");
     Connection opened =
         ScopedValue.where(TrackedSockets.OWNER, this::track)
+            .where(SystemCaSockets.PROVIDER, database.tls())
             .call(() -> new Driver().connect(database.url().jdbcUrl(address), properties));
     return Objects.requireNonNull(opened, "the JDBC driver accepts the generated URL");
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensuspostgres.jdbc;
 
+import java.lang.reflect.InvocationTargetException;
 import java.sql.SQLException;
 import java.util.Objects;
 import org.postgresql.util.PSQLException;
@@ -20,7 +21,10 @@ final class SqlErrors {
     ServerErrorMessage server =
         error instanceof PSQLException reported ? reported.getServerErrorMessage() : null;
     String text = String.valueOf(server != null ? server.getMessage() : error.getMessage());
-    Throwable cause = error.getCause();
+    Throwable cause =
+        error.getCause() instanceof InvocationTargetException call
+            ? call.getCause()
+            : error.getCause();
     if (server == null && cause != null && cause.getMessage() != null) {
       text += " (" + cause.getMessage() + ")";
     }

@@ -4,6 +4,7 @@ package io.cairn.consensuspostgres.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.spi.tls.TlsProvider;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,7 +61,8 @@ final class DatabaseUrlTest {
   void schemaThatIsNotAPlainNameIsRefused(String schema) {
     DatabaseUrl url = DatabaseUrl.parse("postgres://db/s");
 
-    assertThatThrownBy(() -> new Database(url, schema, Optional.empty(), Optional.empty(), false))
+    assertThatThrownBy(() ->
+            new Database(url, schema, Optional.empty(), Optional.empty(), false, TlsProvider.NONE))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

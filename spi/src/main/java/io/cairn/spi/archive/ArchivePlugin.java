@@ -14,8 +14,8 @@ import java.net.URI;
 public interface ArchivePlugin extends Plugin {
   /**
    * Creates the store at {@code url} without contacting it, because a member must be able to start
-   * while its archive is unavailable. In {@code cairnutl}, the context offers only settings, log
-   * and clock.
+   * while its archive is unavailable. In {@code cairnutl}, the context offers only settings, log,
+   * clock and TLS provider.
    *
    * @param url the location of the store, without a user, query or fragment
    * @throws IllegalArgumentException with a message for the operator if the URL or an option is

@@ -10,6 +10,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
@@ -59,19 +60,8 @@ public interface TlsProvider {
    */
   default SSLContext clientContext(List<X509Certificate> trustedCas) throws IOException {
     try {
-      KeyStore store = null;
-      if (!trustedCas.isEmpty()) {
-        store = KeyStore.getInstance(KeyStore.getDefaultType());
-        store.load(null, null);
-        for (X509Certificate each : trustedCas) {
-          store.setCertificateEntry("ca-" + store.size(), each);
-        }
-      }
-      TrustManagerFactory trust =
-          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-      trust.init(store);
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
+      context.init(null, new TrustManager[] {trustManager(trustedCas)}, null);
       return context;
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot set up TLS: " + e.getMessage(), e);
@@ -86,6 +76,31 @@ public interface TlsProvider {
    */
   default SSLContext clientContext(ClientFiles files) throws IOException {
     throw new IOException("this server has no TLS plugin that reads PEM files");
+  }
+
+  /**
+   * Creates the verifier of {@link #clientContext(List)}, for libraries that build their own TLS
+   * context.
+   *
+   * @param trustedCas the CAs to trust; if there are none, the provider's default CAs
+   */
+  default TrustManager trustManager(List<X509Certificate> trustedCas) throws IOException {
+    try {
+      KeyStore store = null;
+      if (!trustedCas.isEmpty()) {
+        store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (X509Certificate each : trustedCas) {
+          store.setCertificateEntry("ca-" + store.size(), each);
+        }
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(store);
+      return trust.getTrustManagers()[0];
+    } catch (GeneralSecurityException e) {
+      throw new IOException("cannot set up TLS: " + e.getMessage(), e);
+    }
   }
 
   /**

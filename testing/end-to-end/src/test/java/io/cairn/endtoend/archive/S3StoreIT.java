@@ -6,13 +6,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.conformancetests.archive.ArchiveConformance;
 import io.cairn.conformancetests.archive.ArchiveFixture;
+import io.cairn.endtoend.ServerProcess;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -72,9 +76,30 @@ final class S3StoreIT extends ArchiveConformance {
       trusting.put("a/1", CONTENT);
 
       assertThat(trusting.get("a/1")).contains(CONTENT);
-      assertThatThrownBy(() -> distrusting.get("a/1")).hasMessageContaining("--archive-s3-ca-file");
+      assertThatThrownBy(() -> distrusting.get("a/1"))
+          .hasMessageContainingAll("signed by unknown authority", "--archive-s3-ca-file");
       assertThatThrownBy(() -> misnamed.get("a/1")).hasMessageContaining("localhost");
     }
+  }
+
+  @Test
+  void toolTrustsTheCasOfTheSystem() throws Exception {
+    String tool = ServerProcess.launcher().resolveSibling("cairnutl").toString();
+    List<String> command =
+        Stream.concat(
+                Stream.of(tool, "archive", "list", "--archive-url=" + ROOT + "system"),
+                server.tlsFlags().stream().filter(flag -> !flag.contains("-ca-file=")))
+            .toList();
+    Map<String, String> environment = new HashMap<>(Map.of("AWS_EC2_METADATA_DISABLED", "true"));
+    assertThat(ServerProcess.run(null, environment, command).lines())
+        .asString()
+        .contains("signed by unknown authority");
+
+    environment.put("SSL_CERT_FILE", server.caFile().toString());
+
+    assertThat(ServerProcess.run(null, environment, command).lines())
+        .asString()
+        .contains("there is no archive at");
   }
 
   @Test

@@ -3,10 +3,16 @@ package io.cairn.endtoend.archive;
 
 import io.cairn.archives3.S3ArchivePlugin;
 import io.cairn.distribution.config.Configuration;
+import io.cairn.environment.JsonEventLog;
+import io.cairn.environment.ThreadLanes;
 import io.cairn.spi.archive.ObjectStore;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.tls.TlsProvider;
 import io.cairn.tls.CertificateAuthority;
+import io.cairn.tls.PemTlsPlugin;
+import io.cairn.tls.PemTlsProvider;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -44,7 +50,7 @@ public final class SeaweedFs implements AutoCloseable {
   public SeaweedFs(Path directory) throws IOException {
     this.directory = directory;
     CertificateAuthority ca = CertificateAuthority.create("test CA", 2);
-    ca.material().write(directory.resolve("ca.pem"), directory.resolve("ca-key.pem"));
+    ca.material().write(caFile(), directory.resolve("ca-key.pem"));
     ca.issue("s3", List.of("127.0.0.1"), CertificateAuthority.Purpose.MEMBER, 2)
         .write(directory.resolve("cert.pem"), directory.resolve("key.pem"));
     List<String> command =
@@ -110,8 +116,13 @@ public final class SeaweedFs implements AutoCloseable {
   public List<String> tlsFlags() throws IOException {
     return List.of(
         "--archive-s3-endpoint=https://127.0.0.1:" + tlsPort,
-        "--archive-s3-ca-file=" + directory.resolve("ca.pem"),
+        "--archive-s3-ca-file=" + caFile(),
         "--archive-s3-credentials-file=" + credentials("writer", "secret"));
+  }
+
+  /** The certificate of the CA that signed the server's certificate. */
+  Path caFile() {
+    return directory.resolve("ca.pem");
   }
 
   /** Opens a store over HTTP. */
@@ -126,8 +137,13 @@ public final class SeaweedFs implements AutoCloseable {
   /** Opens a store. Tests never let the SDK look for an instance metadata service. */
   static ObjectStore open(String url, List<String> flags) {
     System.setProperty("aws.disableEc2Metadata", "true");
-    return new S3ArchivePlugin()
-        .open(URI.create(url), PluginContext.of(Configuration.read(flags, Map.of())));
+    Configuration settings = Configuration.read(flags, Map.of());
+    TlsProvider tls =
+        new PemTlsProvider(
+            PemTlsPlugin.resolve(settings),
+            new ThreadLanes(AssertionError::new),
+            new JsonEventLog(List.of(), EventLog.Level.WARN, JsonEventLog.Form.JSON));
+    return new S3ArchivePlugin().open(URI.create(url), PluginContext.of(settings, tls));
   }
 
   /** Writes a credentials file in the format of a Windows editor. */

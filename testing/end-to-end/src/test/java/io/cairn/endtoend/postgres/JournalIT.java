@@ -15,12 +15,15 @@ import io.cairn.consensuspostgres.journal.Response;
 import io.cairn.consensuspostgres.journal.Response.Verdict;
 import io.cairn.consensuspostgres.journal.StoredSnapshot;
 import io.cairn.endtoend.Concurrent;
+import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.ServerProcess;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.SystemTime;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.tls.TlsProvider;
 import io.cairn.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -244,7 +247,7 @@ final class JournalIT {
   }
 
   @Test
-  void clientCertificateInPemFilesLogsIn(@TempDir Path folder) throws Exception {
+  void clientCertificateLogsInWithNamedAndWithSystemCas(@TempDir Path folder) throws Exception {
     CertificateAuthority ca = CertificateAuthority.create("test CA", 2);
     Path caFile = folder.resolve("ca.pem");
     Path cert = folder.resolve("cert.pem");
@@ -263,6 +266,19 @@ final class JournalIT {
       failure(create(open(url))).hasMessageContaining("certificate");
 
       assertThat(get(create(open(url + "&sslcert=" + cert + "&sslkey=" + key)))).isEqualTo(CLUSTER);
+
+      String system = PostgresServer.url(server.address()) + "?sslrootcert=system";
+      failure(create(open(system))).hasMessageContaining("certification path");
+      failure(create(open(system + "&sslcert=" + cert))).hasMessageContaining("no TLS plugin");
+      try (ServerProcess member =
+          ServerProcess.startWithin(
+              "export SSL_CERT_FILE='" + caFile + "'",
+              folder.resolve("data"),
+              "--consensus=postgres",
+              "--postgres-schema=system_cas",
+              "--postgres-url=" + system + "&sslcert=" + cert + "&sslkey=" + key)) {
+        assertThat(new Etcdctl("127.0.0.1:" + member.port()).ok("put", "a", "1")).contains("OK");
+      }
     } finally {
       server.authenticate("host store cairn 127.0.0.1/32 scram-sha-256");
       server.set("ssl", "off");
@@ -342,7 +358,12 @@ final class JournalIT {
     Journal journal =
         new PostgresJournal(
             new Database(
-                DatabaseUrl.parse(url), schema, Optional.empty(), Optional.of(password), false),
+                DatabaseUrl.parse(url),
+                schema,
+                Optional.empty(),
+                Optional.of(password),
+                false,
+                TlsProvider.NONE),
             lanes,
             new SystemTime(),
             new JsonEventLog(List.of(), EventLog.Level.WARN, JsonEventLog.Form.JSON));

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.jdbc;
+
+import io.cairn.spi.tls.TlsProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import javax.net.ssl.SSLContext;
+import org.postgresql.ssl.WrappedFactory;
+
+/**
+ * The TLS sockets for {@code sslrootcert=system}. They come from the member's TLS provider, because
+ * the driver knows only the CAs of the Java runtime. This class is public because the driver
+ * creates it by name.
+ */
+public final class SystemCaSockets extends WrappedFactory {
+  /** The provider for the connection that the driver opens on the current thread. */
+  static final ScopedValue<TlsProvider> PROVIDER = ScopedValue.newInstance();
+
+  /** Called by the driver, with the parameters of the connection. */
+  public SystemCaSockets(Properties parameters) throws IOException {
+    factory = context(PROVIDER.get(), parameters).getSocketFactory();
+  }
+
+  private static SSLContext context(TlsProvider tls, Properties parameters) throws IOException {
+    Optional<Path> certificate = file(parameters, "sslcert");
+    if (certificate.isEmpty()) {
+      return tls.clientContext(List.of());
+    }
+    Optional<Path> key = file(parameters, "sslkey").or(() -> certificate);
+    return tls.clientContext(
+        new TlsProvider.ClientFiles(certificate, key, Optional.empty(), false));
+  }
+
+  private static Optional<Path> file(Properties parameters, String name) {
+    return Optional.ofNullable(parameters.getProperty(name)).map(Path::of);
+  }
+}
