@@ -166,12 +166,12 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
   }
 
   private void begin(ChannelHandlerContext context, HttpRequest request) {
-    HttpResponseStatus error = errorOf(request);
+    HttpResponseStatus error = RequestDecoder.errorOf(request);
     if (error != null) {
       refuse(context, error);
       return;
     }
-    request.setUri(pathOf(request.uri()));
+    request.setUri(RequestDecoder.pathOf(request.uri()));
     if (HttpUtil.is100ContinueExpected(request)) {
       var _ =
           context.writeAndFlush(
@@ -188,38 +188,6 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     inFlight = new InFlight(served, sink);
     state = State.RECEIVING;
     served.begin();
-  }
-
-  /**
-   * Returns the status with which Go's HTTP server, and therefore etcd, rejects this request; null
-   * if the request is valid.
-   */
-  private static @Nullable HttpResponseStatus errorOf(HttpRequest request) {
-    if (request.protocolVersion().equals(HttpVersion.HTTP_1_1)
-        && request.headers().getAll(HttpHeaderNames.HOST).size() != 1) {
-      return HttpResponseStatus.BAD_REQUEST;
-    }
-    String expected = request.headers().get(HttpHeaderNames.EXPECT);
-    if (expected != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expected)) {
-      return HttpResponseStatus.EXPECTATION_FAILED;
-    }
-    String encoding = request.headers().get(HttpHeaderNames.TRANSFER_ENCODING);
-    return encoding == null || HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(encoding)
-        ? null
-        : HttpResponseStatus.NOT_IMPLEMENTED;
-  }
-
-  /**
-   * Extracts the path and query from {@code uri}, which is an absolute URL if the client is
-   * configured to use a proxy.
-   */
-  private static String pathOf(String uri) {
-    int scheme = uri.startsWith("http://") || uri.startsWith("https://") ? uri.indexOf("//") : -1;
-    if (scheme < 0) {
-      return uri;
-    }
-    int path = uri.indexOf('/', scheme + 2);
-    return path < 0 ? "/" : uri.substring(path);
   }
 
   private void refuseUnreadable(ChannelHandlerContext context, Throwable cause) {

@@ -9,14 +9,20 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.util.AsciiString;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Netty's decoder of HTTP/1.1 requests, extended to charge its buffers to the connection's memory
- * account.
+ * account. It also holds etcd's rules for a request head.
  */
 @OnLane("event loop of the connection")
 final class RequestDecoder extends HttpRequestDecoder {
@@ -105,5 +111,37 @@ final class RequestDecoder extends HttpRequestDecoder {
       throw new TooLongHttpHeaderException("more than " + FIELDS_MAX + " headers");
     }
     return super.splitHeaderName(line, start, length);
+  }
+
+  /**
+   * Returns the status with which Go's HTTP server, and therefore etcd, rejects this request; null
+   * if the request is valid.
+   */
+  static @Nullable HttpResponseStatus errorOf(HttpRequest request) {
+    if (request.protocolVersion().equals(HttpVersion.HTTP_1_1)
+        && request.headers().getAll(HttpHeaderNames.HOST).size() != 1) {
+      return HttpResponseStatus.BAD_REQUEST;
+    }
+    String expected = request.headers().get(HttpHeaderNames.EXPECT);
+    if (expected != null && !HttpHeaderValues.CONTINUE.contentEqualsIgnoreCase(expected)) {
+      return HttpResponseStatus.EXPECTATION_FAILED;
+    }
+    String encoding = request.headers().get(HttpHeaderNames.TRANSFER_ENCODING);
+    return encoding == null || HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(encoding)
+        ? null
+        : HttpResponseStatus.NOT_IMPLEMENTED;
+  }
+
+  /**
+   * Extracts the path and query from {@code uri}, which is an absolute URL if the client is
+   * configured to use a proxy.
+   */
+  static String pathOf(String uri) {
+    int scheme = uri.startsWith("http://") || uri.startsWith("https://") ? uri.indexOf("//") : -1;
+    if (scheme < 0) {
+      return uri;
+    }
+    int path = uri.indexOf('/', scheme + 2);
+    return path < 0 ? "/" : uri.substring(path);
   }
 }
