@@ -79,22 +79,22 @@ public final class CommittedRun {
   /**
    * Splits committed entries into runs of ordinary entries and single membership changes.
    *
-   * @param own the tracker of this process's proposals
+   * @param ownProposals the tracker of this process's proposals
    */
   public static List<CommittedRun> split(
-      List<Entry> entries, StateMachine machine, Inbox inbox, ProposalTracker own) {
+      List<Entry> entries, StateMachine machine, Inbox inbox, ProposalTracker ownProposals) {
     List<CommittedRun> runs = new ArrayList<>(1);
     for (int from = 0; from < entries.size(); ) {
       int to = from + 1;
       if (entries.get(from).kind() == EntryKind.CONFIGURATION) {
-        runs.add(ofChange(entries.get(from), machine, inbox, own));
+        runs.add(ofChange(entries.get(from), machine, inbox, ownProposals));
       } else if (entries.get(from).kind() == EntryKind.BINDING) {
-        runs.add(ofBinding(entries.get(from), machine, inbox, own));
+        runs.add(ofBinding(entries.get(from), machine, inbox, ownProposals));
       } else {
         while (to < entries.size() && !changesMembers(entries.get(to))) {
           to++;
         }
-        runs.add(ofCommands(entries.subList(from, to), machine, inbox, own));
+        runs.add(ofCommands(entries.subList(from, to), machine, inbox, ownProposals));
       }
       from = to;
     }
@@ -109,13 +109,13 @@ public final class CommittedRun {
   }
 
   private static CommittedRun ofCommands(
-      List<Entry> entries, StateMachine machine, Inbox inbox, ProposalTracker own) {
+      List<Entry> entries, StateMachine machine, Inbox inbox, ProposalTracker ownProposals) {
     List<CommittedEntry> committed = new ArrayList<>(entries.size());
     int proposals = 0;
     long bytes = 0;
     for (Entry entry : entries) {
       Proposal proposal = null;
-      if (own.originOf(entry) instanceof Proposal mine) {
+      if (ownProposals.originOf(entry) instanceof Proposal mine) {
         proposal = mine;
         proposals++;
         bytes += entry.payload().length();
@@ -130,8 +130,8 @@ public final class CommittedRun {
    * state machine receives an empty entry instead.
    */
   private static CommittedRun ofBinding(
-      Entry entry, StateMachine machine, Inbox inbox, ProposalTracker own) {
-    var _ = own.originOf(entry);
+      Entry entry, StateMachine machine, Inbox inbox, ProposalTracker ownProposals) {
+    var _ = ownProposals.originOf(entry);
     return new CommittedRun(
         machine,
         inbox,
@@ -143,10 +143,10 @@ public final class CommittedRun {
   }
 
   private static CommittedRun ofChange(
-      Entry entry, StateMachine machine, Inbox inbox, ProposalTracker own) {
+      Entry entry, StateMachine machine, Inbox inbox, ProposalTracker ownProposals) {
     ConfigurationChange change = ChangeFormat.decode(entry.payload());
     Proposal proposal =
-        own.originOf(entry) instanceof RaftRequests.Change mine ? mine.proposal() : null;
+        ownProposals.originOf(entry) instanceof RaftRequests.Change mine ? mine.proposal() : null;
     int proposals = proposal == null ? 0 : 1;
     Bytes payload = change.context();
     return new CommittedRun(

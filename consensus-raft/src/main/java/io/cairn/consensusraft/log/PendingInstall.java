@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("raft")
 public final class PendingInstall {
   private final RaftCore core;
-  private final SnapshotTransfers exchange;
+  private final SnapshotTransfers snapshots;
   private final LogPipeline logPipeline;
   private final CommittedRun.Membership membership;
 
@@ -35,11 +35,11 @@ public final class PendingInstall {
 
   public PendingInstall(
       RaftCore core,
-      SnapshotTransfers exchange,
+      SnapshotTransfers snapshots,
       LogPipeline logPipeline,
       CommittedRun.Membership membership) {
     this.core = core;
-    this.exchange = exchange;
+    this.snapshots = snapshots;
     this.logPipeline = logPipeline;
     this.membership = membership;
   }
@@ -69,7 +69,7 @@ public final class PendingInstall {
     asked = null;
     Effects.Persist persist = effects.persist();
     if (persist == null || persist.snapshot() == null) {
-      exchange.ignored(receivedSnapshot, core.role().commit() >= receivedSnapshot.point().index());
+      snapshots.ignored(receivedSnapshot, core.role().commit() >= receivedSnapshot.point().index());
       return 0;
     }
     recorded = receivedSnapshot;
@@ -85,7 +85,7 @@ public final class PendingInstall {
       logPipeline.onApply(() -> {
         membership.replace(receivedSnapshot.point().configuration());
         receivedSnapshot.sink().install();
-        exchange.installed(receivedSnapshot);
+        snapshots.installed(receivedSnapshot);
         return null;
       });
     }

@@ -23,9 +23,9 @@ import java.util.List;
 final class PeerMessageHandler {
   private final PeerMessageReceiver peerMessageReceiver;
   private final IncarnationGuard incarnationGuard;
-  private final SnapshotTransfers exchange;
+  private final SnapshotTransfers snapshots;
   private final PendingInstall pendingInstall;
-  private final ProposalTracker own;
+  private final ProposalTracker ownProposals;
   private final ForwardedProposals forwardedProposals;
   private final PeerInquiry inquiry;
   private boolean closed;
@@ -33,16 +33,16 @@ final class PeerMessageHandler {
   PeerMessageHandler(
       PeerMessageReceiver peerMessageReceiver,
       IncarnationGuard incarnationGuard,
-      SnapshotTransfers exchange,
+      SnapshotTransfers snapshots,
       PendingInstall pendingInstall,
-      ProposalTracker own,
+      ProposalTracker ownProposals,
       ForwardedProposals forwardedProposals,
       PeerInquiry inquiry) {
     this.peerMessageReceiver = peerMessageReceiver;
     this.incarnationGuard = incarnationGuard;
-    this.exchange = exchange;
+    this.snapshots = snapshots;
     this.pendingInstall = pendingInstall;
-    this.own = own;
+    this.ownProposals = ownProposals;
     this.forwardedProposals = forwardedProposals;
     this.inquiry = inquiry;
   }
@@ -75,7 +75,7 @@ final class PeerMessageHandler {
       }
       case RaftRequests.Arrived arrived -> {
         if (closed) {
-          exchange.ignored(arrived.receivedSnapshot(), false);
+          snapshots.ignored(arrived.receivedSnapshot(), false);
         } else {
           inputs.add(pendingInstall.take(arrived.receivedSnapshot()));
         }
@@ -93,7 +93,7 @@ final class PeerMessageHandler {
       }
       case PeerMessage.Forward forward ->
           forwardedProposals.take(received.frame().sender().id(), forward, inputs);
-      case PeerMessage.Refused refused -> own.refused(refused);
+      case PeerMessage.Refused refused -> ownProposals.refused(refused);
     }
   }
 }

@@ -98,7 +98,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
   private volatile @Nullable LogWork log;
 
   // Written once by start(); until then no snapshot is received.
-  private volatile @Nullable SnapshotTransfers states;
+  private volatile @Nullable SnapshotTransfers snapshots;
 
   // Written once by fetchSnapshot(), read by the thread that stops the member.
   private volatile boolean isFetching;
@@ -149,9 +149,9 @@ public final class RaftConsensus implements Consensus, MetricSource {
     network.receive(
         PeerNetwork.Channel.SNAPSHOT,
         (from, message) -> {
-          SnapshotTransfers exchange = states;
-          if (exchange != null) {
-            exchange.received(from, message);
+          SnapshotTransfers transfers = snapshots;
+          if (transfers != null) {
+            transfers.received(from, message);
           }
         });
     network.admit(peerMessageReceiver);
@@ -219,7 +219,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
     }
     CommittedRun.Membership membership =
         new CommittedRun.Membership(opened.recovered().configuration());
-    SnapshotTransfers exchange =
+    SnapshotTransfers transfers =
         new SnapshotTransfers(
             new SnapshotTransfers.Member(
                 options.memberId(), options.incarnation(), options.snapshotBytesPerSecondMax()),
@@ -227,7 +227,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
             machine::receiveSnapshot,
             new TransferReports(inbox, membership),
             transferSurroundings());
-    states = exchange;
+    snapshots = transfers;
     RaftCore core = RaftCore.start(opened.recovered(), settings(), rng.split("raft"));
     long electionNanos = options.electionMillis() * NANOS_PER_MILLI;
     LogWork logWork = new LogWork(opened.wal(), events, exit, looksOn, time, metrics);
@@ -253,7 +253,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
             new RaftLoop.Network(
                 peers,
                 peerMessageReceiver,
-                exchange,
+                transfers,
                 new IncarnationGuard(
                     core,
                     options.incarnation(),
@@ -307,7 +307,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
             sinks,
             new SnapshotFetch.Parts(inbox, peerMessageReceiver, records, opened, raftLane, exit),
             transferSurroundings());
-    states = fetch.exchange();
+    snapshots = fetch.snapshots();
     isFetching = true;
     meetPeers(records, opened.found().lastIndex(), opened.found().hardState().commit());
     return fetch.begin();

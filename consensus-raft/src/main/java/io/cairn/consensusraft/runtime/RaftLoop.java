@@ -64,14 +64,14 @@ final class RaftLoop {
   private final Peers peers;
   private final DurableOutbox durableOutbox;
   private final PeerMessageHandler peerMessageHandler;
-  private final ProposalTracker own;
+  private final ProposalTracker ownProposals;
   private final ForwardedProposals forwardedProposals;
   private final StatusPublisher statusPublisher;
   private final LeadershipTransfer leadershipTransfer;
   private final LogCompactor compactor;
   private final LogSealer logSealer;
   private final LogSyncs syncs;
-  private final SnapshotTransfers exchange;
+  private final SnapshotTransfers snapshots;
   private final PendingInstall pendingInstall;
   private final IncarnationGuard incarnationGuard;
   private final PeerInquiry inquiry;
@@ -123,15 +123,15 @@ final class RaftLoop {
     this.earlyApply = new EarlyApply(core, machine);
     this.statusPublisher = new StatusPublisher(core);
     this.leadershipTransfer = new LeadershipTransfer(core, limits.electionNanos());
-    this.own =
+    this.ownProposals =
         new ProposalTracker(core, inbox, peers, time, limits.boot(), limits.requestTimeoutNanos());
     this.forwardedProposals =
         new ForwardedProposals(core, peers, limits.payloadBytesMax(), core.role().term());
     this.compactor = new LogCompactor(core, machine, log.work(), logPipeline, limits.kept());
     this.logSealer = new LogSealer(log.work(), logPipeline, time);
     this.syncs = new LogSyncs(log.work(), logPipeline, time);
-    this.exchange = network.exchange();
-    this.pendingInstall = new PendingInstall(core, exchange, logPipeline, membership);
+    this.snapshots = network.snapshots();
+    this.pendingInstall = new PendingInstall(core, snapshots, logPipeline, membership);
     this.incarnationGuard = network.incarnationGuard();
     this.inquiry = network.inquiry();
     this.electionTickAdvance = network.electionTickAdvance();
@@ -139,9 +139,9 @@ final class RaftLoop {
         new PeerMessageHandler(
             network.peerMessageReceiver(),
             incarnationGuard,
-            exchange,
+            snapshots,
             pendingInstall,
-            own,
+            ownProposals,
             forwardedProposals,
             inquiry);
   }
@@ -156,7 +156,7 @@ final class RaftLoop {
   record Network(
       Peers peers,
       PeerMessageReceiver peerMessageReceiver,
-      SnapshotTransfers exchange,
+      SnapshotTransfers snapshots,
       IncarnationGuard incarnationGuard,
       PeerInquiry inquiry,
       ElectionTickAdvance electionTickAdvance) {}
@@ -197,7 +197,7 @@ final class RaftLoop {
       count++;
     }
     for (int i = 0; i < count; i++) {
-      sort(taken[i]);
+      route(taken[i]);
       taken[i] = null;
     }
     emptied = taken;
@@ -216,7 +216,7 @@ final class RaftLoop {
       proposalBatcher.taken(core.lastIndex());
     }
     stopIfDone();
-    rest();
+    updateWakeUpPolicy();
   }
 
   /**
@@ -224,7 +224,7 @@ final class RaftLoop {
    * entries are queued. Proposals can wait while a batch is forming. Reads can wait while a
    * read-index round is in flight. While the member is stopping, every event wakes the lane.
    */
-  private void rest() {
+  private void updateWakeUpPolicy() {
     boolean mayDefer = stopping == null;
     inbox.drained(
         new Inbox.WakeUpPolicy(
@@ -242,9 +242,9 @@ final class RaftLoop {
     }
     long now = time.nanos();
     List<ReadWaiters.Group> expired = reads.expire(now);
-    own.expire(now);
+    ownProposals.expire(now);
     leadershipTransfer.expire(now);
-    own.retry();
+    ownProposals.retry();
     if (!closing) {
       List<Input> ticked = new ArrayList<>(1);
       if (!expired.isEmpty()) {
@@ -270,7 +270,7 @@ final class RaftLoop {
     statusPublisher.updateAcknowledged();
     runOutcomes();
     stopIfDone();
-    rest();
+    updateWakeUpPolicy();
   }
 
   boolean isStopped() {
@@ -287,7 +287,7 @@ final class RaftLoop {
     return statusPublisher;
   }
 
-  private void sort(@Nullable Object item) {
+  private void route(@Nullable Object item) {
     switch (item) {
       case Proposal proposal -> {
         if (proposal.payload().length() > limits.payloadBytesMax()) {
@@ -336,7 +336,7 @@ final class RaftLoop {
       case RaftRequests.SnapshotWanted(long member) -> {
         if (!closing && core.role().ready() && core.configuration().find(member) != null) {
           compactor.pin(member);
-          exchange.send(member, core.role().term());
+          snapshots.send(member, core.role().term());
         }
       }
       case RaftRequests.WorkDone _ -> logPipeline.done();
@@ -373,7 +373,7 @@ final class RaftLoop {
       List<Input> outcomes = logPipeline.takeOutcomes();
       outcomes.removeIf(outcome -> !syncs.isNews(outcome));
       if (outcomes.isEmpty() && core.role().kind() == RoleKind.LEADER) {
-        outcomes = own.unpark();
+        outcomes = ownProposals.unpark();
       }
       if (outcomes.isEmpty()) {
         return;
@@ -397,7 +397,7 @@ final class RaftLoop {
     }
     long begunAnewAt = pendingInstall.decided(effects);
     if (begunAnewAt != 0) {
-      own.overtakenBy(begunAnewAt);
+      ownProposals.overtakenBy(begunAnewAt);
     }
     // Publish the status before sending any message that would let another member respond to
     // clients. See tryReadIndex.
@@ -409,7 +409,7 @@ final class RaftLoop {
     if (!effects.dropped().isEmpty()) {
       handleDropped(effects.dropped());
     }
-    own.dispatch();
+    ownProposals.dispatch();
     peers.flush();
     Effects.Persist persist = effects.persist();
     if (persist != null) {
@@ -418,12 +418,12 @@ final class RaftLoop {
       // If log work runs on this lane, the entries are applied before the next events are
       // processed, so they need no deadline.
       if (!logPipeline.isInline()) {
-        own.watch(persist.entries());
+        ownProposals.watch(persist.entries());
       }
     }
     earlyApply.stepped();
     if (!effects.apply().isEmpty()) {
-      for (CommittedRun run : CommittedRun.split(effects.apply(), machine, inbox, own)) {
+      for (CommittedRun run : CommittedRun.split(effects.apply(), machine, inbox, ownProposals)) {
         logPipeline.onApply(() -> run.apply(membership));
       }
     }
@@ -438,7 +438,7 @@ final class RaftLoop {
     }
     for (long member : effects.snapshots()) {
       compactor.pin(member);
-      exchange.send(member, effects.role().term());
+      snapshots.send(member, effects.role().term());
     }
   }
 
@@ -451,9 +451,9 @@ final class RaftLoop {
         field("term", leadership.term()),
         field("leader", Long.toHexString(leadership.leader())),
         field("self", leadership.self()));
-    own.retry();
+    ownProposals.retry();
     if (!leadership.self()) {
-      exchange.stopSending();
+      snapshots.stopSending();
     }
     // Do not notify the state machine of a new term if there was no leader before and there is none
     // now.
@@ -482,11 +482,11 @@ final class RaftLoop {
       } else if (drop.origin() instanceof Forwarded forwarded) {
         forwardedProposals.refuse(forwarded, drop.reason());
       } else {
-        own.notAppended(drop);
+        ownProposals.notAppended(drop);
       }
     }
     if (!lost.isEmpty()) {
-      own.entriesLost(lost);
+      ownProposals.entriesLost(lost);
     }
   }
 
@@ -501,14 +501,14 @@ final class RaftLoop {
       return; // The outcomes of pending work will wake the lane, which then checks again.
     }
     proposalBatcher.stop(inbox);
-    own.stop();
+    ownProposals.stop();
     reads.failAll(ConsensusException.Kind.STOPPED, "the member is stopping");
     leadershipTransfer.giveUp();
     statusPublisher.close();
     peers.flush();
     stopped = true;
     long commit = core.role().commit();
-    exchange.close(() ->
+    snapshots.close(() ->
         logPipeline.finish(() -> {
           log.seal(commit);
           log.close();

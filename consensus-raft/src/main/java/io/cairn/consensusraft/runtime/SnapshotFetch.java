@@ -57,7 +57,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
   private final ConsensusOptions options;
   private final Parts parts;
   private final SnapshotTransfers.Surroundings surroundings;
-  private final SnapshotTransfers exchange;
+  private final SnapshotTransfers snapshots;
   private final CompletableFuture<Void> fetched = new CompletableFuture<>();
 
   private @Nullable Object[] emptied = Inbox.spare();
@@ -81,7 +81,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
     this.options = options;
     this.parts = parts;
     this.surroundings = surroundings;
-    this.exchange =
+    this.snapshots =
         new SnapshotTransfers(
             new SnapshotTransfers.Member(options.memberId(), options.incarnation(), 0),
             _ -> {
@@ -94,8 +94,8 @@ final class SnapshotFetch implements SnapshotOutcomes {
   }
 
   @OnLane("any")
-  SnapshotTransfers exchange() {
-    return exchange;
+  SnapshotTransfers snapshots() {
+    return snapshots;
   }
 
   /** Starts to look for the leader. */
@@ -187,13 +187,13 @@ final class SnapshotFetch implements SnapshotOutcomes {
                   .formatted(member)));
       return;
     }
-    exchange.request(member);
+    snapshots.request(member);
   }
 
   private void install(ReceivedSnapshot snapshot) {
     try {
       if (stopped || fetched.isDone() || !parts.log().adopt(snapshot.point(), snapshot.term())) {
-        exchange.ignored(snapshot, false);
+        snapshots.ignored(snapshot, false);
         return;
       }
     } catch (IOException e) {
@@ -202,7 +202,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
           .fail("cannot write the log; its content is unknown, so the member stops", e);
     }
     snapshot.sink().install();
-    exchange.installed(snapshot);
+    snapshots.installed(snapshot);
     fetched.complete(null);
   }
 
@@ -213,7 +213,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
     } catch (IOException e) {
       surroundings.events().warn("cannot close the log", field("error", String.valueOf(e)));
     }
-    exchange.close(() -> stop.future().complete(null));
+    snapshots.close(() -> stop.future().complete(null));
   }
 
   @Override
