@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("raft")
 final class SnapshotFetch implements SnapshotOutcomes {
-  /** A connected leader that ignores this many requests is assumed to run an older release. */
+  /** A connected leader that ignores this many requests is assumed to run an older build. */
   private static final int IGNORED_REQUESTS_MAX = 15;
 
   /** The components that are needed to fetch a snapshot. */
@@ -182,7 +182,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
           new ConsensusException(
               ConsensusException.Kind.TIMED_OUT,
               ("the leader %x does not respond to requests for a snapshot, and probably runs an"
-                      + " older release; upgrade it, or remove this member and add it again with"
+                      + " older build; upgrade it, or remove this member and add it again with"
                       + " an empty data directory")
                   .formatted(member)));
       return;
