@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When more clients connect than can be served, arrival order would make all of them time out,
  * and their signatures would be computed for nothing. So as soon as the oldest step has waited for
- * {@link #PATIENCE_NANOS}, the newest is taken first (LIFO). A handshake that has begun then
+ * {@link #LIFO_THRESHOLD_NANOS}, the newest is taken first (LIFO). A handshake that has begun then
  * finishes quickly, and the older steps run when threads are free.
  */
 final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
@@ -22,7 +22,7 @@ final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
    * The queueing time after which the newest step runs first. It is half the shortest connect
    * timeout among common clients, such as etcdctl.
    */
-  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+  static final long LIFO_THRESHOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final transient Ticker clock;
 
@@ -68,7 +68,7 @@ final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
    * dequeued. If that step has waited too long, it is put back and the newest step is chosen.
    */
   private Runnable preferred(Runnable oldest) {
-    if (oldest instanceof Step step && clock.nanoTime() - step.arrival() > PATIENCE_NANOS) {
+    if (oldest instanceof Step step && clock.nanoTime() - step.arrival() > LIFO_THRESHOLD_NANOS) {
       Runnable newest = pollLast();
       if (newest != null) {
         addFirst(oldest);

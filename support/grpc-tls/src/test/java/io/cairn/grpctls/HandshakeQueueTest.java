@@ -19,7 +19,7 @@ final class HandshakeQueueTest {
   @Test
   void oldestStepIsFirstWhileNoneWaitsForLong() throws InterruptedException {
     offer("a", "b", "c");
-    clock.advance(HandshakeQueue.PATIENCE_NANOS, TimeUnit.NANOSECONDS);
+    clock.advance(HandshakeQueue.LIFO_THRESHOLD_NANOS, TimeUnit.NANOSECONDS);
 
     runNext(3);
 
@@ -29,7 +29,7 @@ final class HandshakeQueueTest {
   @Test
   void newestStepIsFirstWhenTheOldestWaitsForLong() throws InterruptedException {
     offer("a", "b");
-    clock.advance(HandshakeQueue.PATIENCE_NANOS + 1, TimeUnit.NANOSECONDS);
+    clock.advance(HandshakeQueue.LIFO_THRESHOLD_NANOS + 1, TimeUnit.NANOSECONDS);
     offer("c");
 
     runNext(3);
