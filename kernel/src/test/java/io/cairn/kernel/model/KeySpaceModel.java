@@ -26,272 +26,246 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongFunction;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key space that keeps a whole map per revision. Requests are assumed to have passed the checks
- * that do not look at the state.
+ * A key space that stores only a log of changes, and derives every state from it. Requests are
+ * assumed to have passed the checks that do not look at the state. Each request returns its result,
+ * or the {@link Reason} for its refusal.
+ *
+ * <p>The simulator's {@code StoreModel} describes the same API. Keep the two formulations
+ * different, so that an error in one is unlikely to be in the other.
  */
 final class KeySpaceModel {
   private final LongFunction<ResponseHeader> headers;
-  private final TreeMap<Long, TreeMap<Bytes, KeyValue>> states = new TreeMap<>();
+  private final List<Change> log = new ArrayList<>();
   final Set<Long> leases = new TreeSet<>();
+
+  /** The revision after the last complete request. A request in progress logs at the next one. */
   long revision = 1;
+
   long compactRevision = -1;
 
-  // The key space as modified by the entry that is being applied.
-  private TreeMap<Bytes, KeyValue> working = new TreeMap<>();
-  private boolean changed;
+  /** A put of a key, or its deletion if {@code put} is null. */
+  private record Change(long revision, Bytes key, @Nullable PutRequest put) {}
+
+  /** An operation that has passed its checks, and can no longer be refused. */
+  private interface Step {
+    OperationResult run(LongFunction<ResponseHeader> header);
+  }
 
   KeySpaceModel(LongFunction<ResponseHeader> headers) {
     this.headers = headers;
-    states.put(1L, new TreeMap<>());
   }
 
   // ---- requests
 
   Object put(PutRequest put) {
-    return entry(() -> {
-      checkLease(put);
-      checkPresence(put);
-      return put(put, headers.apply(revision + 1));
-    });
+    return apply(put);
   }
 
   Object delete(DeleteRequest delete) {
-    return entry(() -> delete(delete, headers));
+    return apply(delete);
   }
 
   Object txn(TxnRequest txn) {
-    return entry(() -> {
-      checkChosen(txn);
-      boolean succeeded = holds(txn);
-      List<OperationResult> results = execute(succeeded ? txn.success() : txn.failure());
-      return new TxnResult(headers.apply(visible()), succeeded, results);
-    });
+    return apply(txn);
   }
 
   Object range(RangeRequest range) {
-    if (range.revision() > revision) {
-      return new Reason.FutureRevision();
-    }
-    if (range.revision() > 0 && range.revision() < compactRevision) {
-      return new Reason.Compacted(compactRevision);
-    }
-    long at = range.revision() <= 0 ? revision : range.revision();
-    return range(range, state(at), headers.apply(revision));
+    // Only a transaction checks a negative revision.
+    return range.revision() < 0 ? read(range, headers) : apply(range);
   }
 
   Object compact(long to) {
-    if (to <= compactRevision) {
-      return new Reason.Compacted(compactRevision);
+    if (compactRevision < to && to <= revision) {
+      compactRevision = to;
+      return headers.apply(revision);
     }
-    if (to > revision) {
-      return new Reason.FutureRevision();
-    }
-    compactRevision = to;
-    return headers.apply(revision);
+    return unavailable(to);
   }
 
   /** Revokes a lease and deletes its keys. */
   void revoke(long lease) {
     leases.remove(lease);
-    var _ =
-        entry(() -> {
-          List<Bytes> keys = new ArrayList<>();
-          working.forEach((key, kv) -> {
-            if (kv.lease() == lease) {
-              keys.add(key);
-            }
-          });
-          keys.forEach(key -> delete(new DeleteRequest(KeyRange.single(key), false), headers));
-          return "";
-        });
+    keysOf(lease).forEach(key -> append(key, null));
+    revision = lastLogged();
   }
 
   /** The keys that are attached to a lease. */
   List<Bytes> keysOf(long lease) {
-    List<Bytes> keys = new ArrayList<>();
-    state(revision)
-        .forEach((key, kv) -> {
-          if (kv.lease() == lease) {
-            keys.add(key);
-          }
-        });
-    return keys;
+    return state(revision).values().stream()
+        .filter(kv -> kv.lease() == lease)
+        .map(KeyValue::key)
+        .toList();
   }
+
+  // ---- the log
 
   SortedMap<Bytes, KeyValue> state(long at) {
-    return states.floorEntry(at).getValue();
-  }
-
-  private interface Change {
-    Object apply();
-  }
-
-  private Object entry(Change change) {
-    working = new TreeMap<>(state(revision));
-    changed = false;
-    try {
-      Object result = change.apply();
-      if (changed) {
-        revision++;
-        states.put(revision, working);
+    SortedMap<Bytes, List<Change>> generations = new TreeMap<>();
+    for (Change change : log) {
+      if (change.revision() > at) {
+        break;
       }
+      if (change.put() == null) {
+        generations.remove(change.key());
+      } else {
+        generations.computeIfAbsent(change.key(), _ -> new ArrayList<>()).add(change);
+      }
+    }
+    SortedMap<Bytes, KeyValue> state = new TreeMap<>();
+    generations.forEach((key, generation) -> state.put(key, keyValue(key, generation)));
+    return state;
+  }
+
+  /** Derives a key's fields from its generation: the puts since its last deletion. */
+  private static KeyValue keyValue(Bytes key, List<Change> generation) {
+    Bytes value = Bytes.EMPTY;
+    long lease = 0;
+    for (Change change : generation) {
+      PutRequest put = Objects.requireNonNull(change.put());
+      value = put.ignoreValue() ? value : put.value();
+      lease = put.ignoreLease() ? lease : put.lease();
+    }
+    long created = generation.getFirst().revision();
+    long modified = generation.getLast().revision();
+    return new KeyValue(key, created, modified, generation.size(), value, lease);
+  }
+
+  /** The key-values of a range after all logged changes. */
+  private List<KeyValue> latest(KeyRange range) {
+    return state(lastLogged()).values().stream().filter(kv -> range.contains(kv.key())).toList();
+  }
+
+  private long lastLogged() {
+    return log.isEmpty() ? 1 : log.getLast().revision();
+  }
+
+  private void append(Bytes key, @Nullable PutRequest put) {
+    log.add(new Change(revision + 1, key, put));
+  }
+
+  // ---- operations
+
+  private Object apply(Operation request) {
+    try {
+      OperationResult result = plan(request).run(headers);
+      revision = lastLogged();
       return result;
     } catch (StoreException refusal) {
       return refusal.reason();
     }
   }
 
-  private long visible() {
-    return changed ? revision + 1 : revision;
-  }
-
-  // ---- operations
-
-  private void checkLease(PutRequest put) {
-    if (put.lease() != 0 && !leases.contains(put.lease())) {
-      throw new StoreException(new Reason.LeaseNotFound());
-    }
-  }
-
-  private void checkPresence(PutRequest put) {
-    if ((put.ignoreLease() || put.ignoreValue()) && !state(revision).containsKey(put.key())) {
-      throw new StoreException(new Reason.KeyNotFound());
-    }
-  }
-
-  private PutResult put(PutRequest put, ResponseHeader header) {
-    @Nullable KeyValue before = working.get(put.key());
-    long now = revision + 1;
-    working.put(
-        put.key(),
-        new KeyValue(
-            put.key(),
-            before == null ? now : before.createRevision(),
-            now,
-            before == null ? 1 : before.version() + 1,
-            put.ignoreValue() ? before == null ? Bytes.EMPTY : before.value() : put.value(),
-            put.ignoreLease() ? before == null ? 0 : before.lease() : put.lease()));
-    changed = true;
-    return new PutResult(
-        header, put.prevKv() && before != null ? KeyValueFormat.encode(before) : null);
-  }
-
-  private DeleteResult delete(DeleteRequest delete, LongFunction<ResponseHeader> header) {
-    List<Bytes> previous = new ArrayList<>();
-    long deleted = 0;
-    for (Bytes key : List.copyOf(working.keySet())) {
-      if (delete.range().contains(key)) {
-        KeyValue before = working.remove(key);
-        deleted++;
-        changed = true;
-        if (delete.prevKv()) {
-          previous.add(KeyValueFormat.encode(before));
-        }
+  /**
+   * Chooses all branches and makes all checks. Planning logs nothing, so it sees the state before
+   * the request, and a refusal has no effect.
+   */
+  private Step plan(Operation operation) {
+    return switch (operation) {
+      case RangeRequest range -> {
+        long at = range.revision();
+        require(at == 0 || (compactRevision <= at && at <= revision), unavailable(at));
+        yield header -> read(range, header);
       }
-    }
-    return new DeleteResult(header.apply(visible()), deleted, previous);
-  }
-
-  private boolean holds(TxnRequest txn) {
-    for (Compare compare : txn.compares()) {
-      List<KeyValue> inRange =
-          state(revision).values().stream()
-              .filter(kv -> compare.range().contains(kv.key()))
-              .toList();
-      if (inRange.isEmpty()) {
-        KeyValue nothing = new KeyValue(Bytes.EMPTY, 0, 0, 0, Bytes.EMPTY, 0);
-        if (compare.target() == Compare.Target.VALUE || !holds(compare, nothing)) {
-          return false;
-        }
+      case PutRequest put -> {
+        boolean isComplete = !put.ignoreValue() && !put.ignoreLease();
+        require(put.lease() == 0 || leases.contains(put.lease()), new Reason.LeaseNotFound());
+        require(isComplete || state(revision).containsKey(put.key()), new Reason.KeyNotFound());
+        yield header -> write(put, header);
       }
-      for (KeyValue kv : inRange) {
-        if (!holds(compare, kv)) {
-          return false;
-        }
-      }
-    }
-    return true;
-  }
-
-  private static boolean holds(Compare compare, KeyValue kv) {
-    int relation =
-        switch (compare.target()) {
-          case VERSION -> Long.compare(kv.version(), compare.number());
-          case CREATE -> Long.compare(kv.createRevision(), compare.number());
-          case MOD -> Long.compare(kv.modRevision(), compare.number());
-          case VALUE -> kv.value().compareTo(compare.bytes());
-          case LEASE -> Long.compare(kv.lease(), compare.number());
-          case UNKNOWN -> 0;
-        };
-    return switch (compare.result()) {
-      case EQUAL -> relation == 0;
-      case GREATER -> relation > 0;
-      case LESS -> relation < 0;
-      case NOT_EQUAL -> relation != 0;
-      case UNKNOWN -> true;
+      case DeleteRequest delete -> header -> remove(delete, header);
+      case TxnRequest txn -> planTxn(txn);
+      case Operation.Missing _ -> throw new AssertionError("refused before");
     };
   }
 
-  /** Checks the operations of the chosen branches in their order. */
-  private void checkChosen(TxnRequest txn) {
-    List<Operation> chosen = new ArrayList<>();
-    collectChosen(txn, chosen);
-    for (Operation operation : chosen) {
-      if (operation instanceof PutRequest put) {
-        checkLease(put);
-        checkPresence(put);
-      } else if (operation instanceof RangeRequest range) {
-        if (range.revision() > revision) {
-          throw new StoreException(new Reason.FutureRevision());
-        }
-        if (range.revision() != 0 && range.revision() < compactRevision) {
-          throw new StoreException(new Reason.Compacted(compactRevision));
-        }
+  private Step planTxn(TxnRequest txn) {
+    boolean failed = txn.compares().stream().anyMatch(this::fails);
+    List<Operation> branch = failed ? txn.failure() : txn.success();
+    List<Step> steps = branch.stream().map(this::plan).toList();
+    return header -> {
+      List<OperationResult> responses = new ArrayList<>();
+      for (int i = 0; i < steps.size(); i++) {
+        boolean isNested = branch.get(i) instanceof TxnRequest;
+        responses.add(steps.get(i).run(at -> ResponseHeader.ofRevision(isNested ? 0 : at)));
       }
+      return new TxnResult(header.apply(lastLogged()), !failed, responses);
+    };
+  }
+
+  private static void require(boolean condition, Reason otherwise) {
+    if (!condition) {
+      throw new StoreException(otherwise);
     }
   }
 
-  private void collectChosen(TxnRequest txn, List<Operation> chosen) {
-    for (Operation operation : holds(txn) ? txn.success() : txn.failure()) {
-      if (operation instanceof TxnRequest nested) {
-        collectChosen(nested, chosen);
-      } else {
-        chosen.add(operation);
-      }
-    }
+  private Reason unavailable(long at) {
+    return at > revision ? new Reason.FutureRevision() : new Reason.Compacted(compactRevision);
   }
 
-  private List<OperationResult> execute(List<Operation> operations) {
-    List<OperationResult> results = new ArrayList<>();
-    for (Operation operation : operations) {
-      results.add(
-          switch (operation) {
-            case RangeRequest range ->
-                range(
-                    range,
-                    range.revision() <= 0 ? working : state(range.revision()),
-                    ResponseHeader.ofRevision(visible()));
-            case PutRequest put -> put(put, ResponseHeader.ofRevision(revision + 1));
-            case DeleteRequest delete -> delete(delete, ResponseHeader::ofRevision);
-            case TxnRequest nested -> {
-              boolean succeeded = holds(nested);
-              yield new TxnResult(
-                  ResponseHeader.ofRevision(0),
-                  succeeded,
-                  execute(succeeded ? nested.success() : nested.failure()));
-            }
-            case Operation.Missing _ -> throw new AssertionError("refused before");
-          });
-    }
-    return results;
+  private RangeResult read(RangeRequest range, LongFunction<ResponseHeader> header) {
+    long at = range.revision() > 0 ? range.revision() : lastLogged();
+    return range(range, state(at), header.apply(lastLogged()));
+  }
+
+  private PutResult write(PutRequest put, LongFunction<ResponseHeader> header) {
+    KeyValue previous = put.prevKv() ? state(lastLogged()).get(put.key()) : null;
+    append(put.key(), put);
+    return new PutResult(
+        header.apply(lastLogged()), previous == null ? null : KeyValueFormat.encode(previous));
+  }
+
+  private DeleteResult remove(DeleteRequest delete, LongFunction<ResponseHeader> header) {
+    List<KeyValue> deleted = latest(delete.range());
+    deleted.forEach(kv -> append(kv.key(), null));
+    return new DeleteResult(
+        header.apply(lastLogged()),
+        deleted.size(),
+        delete.prevKv() ? deleted.stream().map(KeyValueFormat::encode).toList() : List.of());
+  }
+
+  // ---- comparisons, as a search for a counterexample
+
+  private boolean fails(Compare compare) {
+    List<KeyValue> kvs = latest(compare.range());
+    Compare.Result claim = compare.result();
+    return switch (compare.target()) {
+      case VALUE ->
+          kvs.isEmpty()
+              || refutes(kvs.stream().map(KeyValue::value).toList(), claim, compare.bytes());
+      case VERSION -> refutes(column(kvs, KeyValue::version), claim, compare.number());
+      case CREATE -> refutes(column(kvs, KeyValue::createRevision), claim, compare.number());
+      case MOD -> refutes(column(kvs, KeyValue::modRevision), claim, compare.number());
+      case LEASE -> refutes(column(kvs, KeyValue::lease), claim, compare.number());
+      case UNKNOWN -> refutes(List.of(0L), claim, 0L);
+    };
+  }
+
+  /** The values of a numeric field. A range without keys counts as one zero. */
+  private static List<Long> column(List<KeyValue> kvs, ToLongFunction<KeyValue> field) {
+    return kvs.isEmpty() ? List.of(0L) : kvs.stream().mapToLong(field).boxed().toList();
+  }
+
+  /** Whether any stored value is not in the claimed relation to the operand. */
+  private static <T extends Comparable<T>> boolean refutes(
+      List<T> stored, Compare.Result claim, T operand) {
+    TreeSet<T> values = new TreeSet<>(stored);
+    return switch (claim) {
+      case EQUAL -> values.lower(operand) != null || values.higher(operand) != null;
+      case NOT_EQUAL -> values.contains(operand);
+      case GREATER -> values.floor(operand) != null;
+      case LESS -> values.ceiling(operand) != null;
+      case UNKNOWN -> false;
+    };
   }
 
   // ---- ranges, step by step as etcd does them
