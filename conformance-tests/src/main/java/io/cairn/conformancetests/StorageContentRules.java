@@ -508,7 +508,7 @@ abstract class StorageContentRules extends StorageSuite {
     }
 
     @Test
-    void manyKeysAreAnsweredInTheOrderAsked() {
+    void manyKeysAreReturnedInTheOrderAsked() {
       StorageEngine engine = open();
       List<Mutation> batch = new ArrayList<>();
       for (int i = 0; i < 3000; i += 2) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * must be registered as a service provider.
  */
 public abstract class StorageCrashConformance extends StorageSuite {
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final int KILLS = 3;
 
   /** The jars of the backend; empty if the backend is on the class path. */
@@ -102,7 +102,7 @@ public abstract class StorageCrashConformance extends StorageSuite {
 
   private int exitCode(Process process) throws Exception {
     try {
-      assertThat(process.waitFor(PATIENCE_NANOS, TimeUnit.NANOSECONDS)).as(this::output).isTrue();
+      assertThat(process.waitFor(TIMEOUT_NANOS, TimeUnit.NANOSECONDS)).as(this::output).isTrue();
       return process.exitValue();
     } finally {
       process.destroyForcibly().waitFor();
@@ -138,7 +138,7 @@ public abstract class StorageCrashConformance extends StorageSuite {
   }
 
   private void awaitReports(Path report, long count, Process process) throws Exception {
-    long deadline = System.nanoTime() + PATIENCE_NANOS;
+    long deadline = System.nanoTime() + TIMEOUT_NANOS;
     while (Files.size(report) < count * Long.BYTES) {
       assertThat(System.nanoTime()).as("the timeout for %s reports", count).isLessThan(deadline);
       // waitFor returns true early if the process exits by itself.

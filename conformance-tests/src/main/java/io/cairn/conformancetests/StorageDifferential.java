@@ -23,7 +23,7 @@ public abstract class StorageDifferential {
   private static final int STEPS = 150;
 
   /** How long to keep trying fresh seeds, as in {@code -Dcairn.differential.seconds=3600}. */
-  private static final Duration PATIENCE =
+  private static final Duration TIME_LIMIT =
       Duration.ofSeconds(Long.getLong("cairn.differential.seconds", 0));
 
   @TempDir Path temporary;
@@ -38,8 +38,8 @@ public abstract class StorageDifferential {
   }
 
   @Test
-  void backendsAgreeForAsLongAsThereIsPatience() {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+  void backendsAgreeUntilTheTimeLimit() {
+    long end = System.nanoTime() + TIME_LIMIT.toNanos();
     SplittableRandom seeds = new SplittableRandom();
     int round = 0;
     do {

@@ -31,9 +31,9 @@ public final class TemporaryFolders {
   }
 
   /** Deletes a directory recursively. The directory must not be in use. */
-  public static void delete(Path folder) {
+  public static void delete(Path directory) {
     try {
-      Files.walkFileTree(folder, new Deletion());
+      Files.walkFileTree(directory, new Deletion());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

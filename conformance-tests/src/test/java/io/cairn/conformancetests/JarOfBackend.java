@@ -36,7 +36,7 @@ public final class JarOfBackend {
         JarOutputStream out = new JarOutputStream(file)) {
       add(out, "META-INF/services/" + StorageBackend.class.getName(), listed);
       if (flaw != null) {
-        add(out, folder(ChosenBackend.class) + "/flaw", flaw);
+        add(out, directory(ChosenBackend.class) + "/flaw", flaw);
       }
       addPackage(out, ChosenBackend.class, name -> PARTS.stream().anyMatch(name::startsWith));
       // Add the classes that faulty engines need. A jar contains all its dependencies except the
@@ -49,12 +49,12 @@ public final class JarOfBackend {
   /** Adds the non-test classes in the package of {@code sample} whose names match the predicate. */
   private static void addPackage(JarOutputStream out, Class<?> sample, Predicate<String> isWanted)
       throws IOException {
-    String folder = folder(sample);
-    try (Stream<Path> files = Files.list(classes(sample).resolve(folder))) {
+    String directory = directory(sample);
+    try (Stream<Path> files = Files.list(classes(sample).resolve(directory))) {
       for (Path each : files.sorted().toList()) {
         String name = each.getFileName().toString();
         if (name.endsWith(".class") && !name.contains("Test") && isWanted.test(name)) {
-          out.putNextEntry(new JarEntry(folder + "/" + name));
+          out.putNextEntry(new JarEntry(directory + "/" + name));
           Files.copy(each, out);
           out.closeEntry();
         }
@@ -62,7 +62,7 @@ public final class JarOfBackend {
     }
   }
 
-  private static String folder(Class<?> sample) {
+  private static String directory(Class<?> sample) {
     return sample.getPackageName().replace('.', '/');
   }
 

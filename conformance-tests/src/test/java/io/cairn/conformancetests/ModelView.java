@@ -32,7 +32,7 @@ final class ModelView implements StorageView {
   public void get(Table table, List<Bytes> keys, Found found) {
     NavigableMap<Bytes, Bytes> entries = entries(table);
     Comparator<Integer> order =
-        flaw == Flaw.S6_ANSWERS_COME_IN_KEY_ORDER
+        flaw == Flaw.S6_RESULTS_COME_IN_KEY_ORDER
             ? Comparator.comparing(keys::get)
             : Comparator.naturalOrder();
     IntStream.range(0, keys.size())

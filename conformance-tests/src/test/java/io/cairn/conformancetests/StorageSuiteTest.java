@@ -14,12 +14,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
 
 final class StorageSuiteTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void fileSystemWithoutLinksSkipsTheirTest() throws IOException {
     try (FileSystem archive =
-        FileSystems.newFileSystem(folder.resolve("a.zip"), Map.of("create", "true"))) {
+        FileSystems.newFileSystem(directory.resolve("a.zip"), Map.of("create", "true"))) {
       assertThatThrownBy(() -> StorageSuite.makeLink(archive.getPath("link"), archive.getPath("/")))
           .isInstanceOf(TestAbortedException.class);
     }
@@ -27,7 +27,7 @@ final class StorageSuiteTest {
 
   @Test
   void linkThatCannotBeMadeForAnotherReasonIsAFailure() {
-    assertThatThrownBy(() -> StorageSuite.makeLink(folder.resolve("missing/link"), folder))
+    assertThatThrownBy(() -> StorageSuite.makeLink(directory.resolve("missing/link"), directory))
         .isInstanceOf(NoSuchFileException.class);
   }
 }

@@ -54,13 +54,13 @@ final class WrongView implements StorageView {
           present.get(table, keys, found);
         }
       }
-      case S6_A_KEY_ASKED_TWICE_IS_ANSWERED_ONCE -> {
-        Set<Bytes> answered = new HashSet<>();
+      case S6_A_KEY_ASKED_TWICE_IS_RETURNED_ONCE -> {
+        Set<Bytes> returned = new HashSet<>();
         view.get(
             table,
             keys,
             (position, value) -> {
-              if (answered.add(keys.get(position))) {
+              if (returned.add(keys.get(position))) {
                 found.value(position, value);
               }
             });
@@ -108,7 +108,7 @@ final class WrongView implements StorageView {
 
   @Override
   public void close() {
-    if (flaw != Flaw.S11_A_CLOSED_VIEW_ANSWERS) {
+    if (flaw != Flaw.S11_A_CLOSED_VIEW_CAN_BE_READ) {
       view.close();
     }
     closed = true;

@@ -24,7 +24,7 @@ final class Cluster {
   static final int WAITING_BYTES_MAX = 1 << 20;
 
   /** The timeout for waiting on the cluster. It allows for several failed elections in a row. */
-  static final int PATIENCE_MILLIS = 60_000;
+  static final int WAIT_MILLIS_MAX = 60_000;
 
   private final ConsensusFixture fixture;
   private final boolean sharesLog;
@@ -98,8 +98,8 @@ final class Cluster {
 
   /** Waits for a leader that a majority follows, and returns it. */
   Member leader() {
-    if (!world.runUntil(() -> findLeader().isPresent(), PATIENCE_MILLIS)) {
-      throw new AssertionError("no leader was elected within %d ms".formatted(PATIENCE_MILLIS));
+    if (!world.runUntil(() -> findLeader().isPresent(), WAIT_MILLIS_MAX)) {
+      throw new AssertionError("no leader was elected within %d ms".formatted(WAIT_MILLIS_MAX));
     }
     return findLeader().orElseThrow();
   }
@@ -128,7 +128,7 @@ final class Cluster {
     return world.runUntil(
         () ->
             running().stream().allMatch(member -> member.machine().known().leader() == leader.id()),
-        PATIENCE_MILLIS);
+        WAIT_MILLIS_MAX);
   }
 
   /** Returns a running member other than the leader. */
@@ -142,8 +142,8 @@ final class Cluster {
     return world.runUntil(
         () ->
             running().stream().map(member -> member.machine().point()).distinct().count() == 1
-                && ledger.allAnswered(),
-        PATIENCE_MILLIS);
+                && ledger.allHaveResponses(),
+        WAIT_MILLIS_MAX);
   }
 
   /** Returns the cluster configuration that the member currently uses. */

@@ -59,12 +59,12 @@ final class Command implements Proposal {
     return returns.getFirst();
   }
 
-  synchronized boolean isAnswered() {
-    return answers() > 0;
+  synchronized boolean hasResponse() {
+    return responses() > 0;
   }
 
   /** The number of outcomes that were reported to the proposer. */
-  synchronized int answers() {
+  synchronized int responses() {
     return returns.size() + drops.size();
   }
 

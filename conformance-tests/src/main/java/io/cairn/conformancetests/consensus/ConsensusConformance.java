@@ -42,7 +42,7 @@ public abstract class ConsensusConformance extends ProposalRules {
       Cluster cluster = clusterOf(1);
 
       Command change = cluster.alone().change(Kind.ADD_LEARNER, 9);
-      cluster.world().runUntil(change::isAnswered, Cluster.REQUEST_MILLIS);
+      cluster.world().runUntil(change::hasResponse, Cluster.REQUEST_MILLIS);
       cluster.world().passMillis(100);
 
       assertThat(change.isApplied()).as(change.toString()).isTrue();
@@ -57,7 +57,7 @@ public abstract class ConsensusConformance extends ProposalRules {
       cluster.alone().machine().refuseChanges();
 
       Command change = cluster.alone().change(Kind.ADD_LEARNER, 9);
-      cluster.world().runUntil(change::isAnswered, Cluster.REQUEST_MILLIS);
+      cluster.world().runUntil(change::hasResponse, Cluster.REQUEST_MILLIS);
       cluster.world().passMillis(100);
 
       assertThat(change.isApplied()).as(change.toString()).isTrue();
@@ -71,7 +71,7 @@ public abstract class ConsensusConformance extends ProposalRules {
 
       Command first = leader.change(Kind.ADD_LEARNER, 8);
       Command second = leader.change(Kind.ADD_LEARNER, 9);
-      cluster.world().runUntil(cluster.ledger()::allAnswered, Cluster.PATIENCE_MILLIS);
+      cluster.world().runUntil(cluster.ledger()::allHaveResponses, Cluster.WAIT_MILLIS_MAX);
       boolean converged = cluster.converges();
 
       assertThat(first.isApplied()).as(first.toString()).isTrue();
@@ -102,7 +102,7 @@ public abstract class ConsensusConformance extends ProposalRules {
     }
 
     @Test
-    void proposalWithinCallIsAnsweredAfterIt() {
+    void proposalWithinCallCompletesAfterIt() {
       for (int size : replicates() ? List.of(1, 3) : List.of(1)) {
         Cluster cluster = clusterOf(size);
         Member leader = cluster.leader();
@@ -195,7 +195,7 @@ public abstract class ConsensusConformance extends ProposalRules {
   @DisplayName("C12 after stop nothing reaches the state machine, and nothing is pending")
   class Stopping {
     @Test
-    void stopAnswersProposalsAndEndsApplying() throws InterruptedException {
+    void stopCompletesProposalsAndEndsApplying() throws InterruptedException {
       Cluster cluster = clusterOf(3);
       Member follower = cluster.follower();
       List<Command> commands = propose(follower, 10);
@@ -324,7 +324,7 @@ public abstract class ConsensusConformance extends ProposalRules {
       Leadership former = engine.status().leadership();
       Member other = otherThan(cluster, deposed);
       cluster.network().isolate(deposed.id());
-      cluster.world().runUntil(() -> isFollowed(other, deposed), Cluster.PATIENCE_MILLIS);
+      cluster.world().runUntil(() -> isFollowed(other, deposed), Cluster.WAIT_MILLIS_MAX);
 
       List<Leadership> claimed = new ArrayList<>();
       cluster.network().heal();

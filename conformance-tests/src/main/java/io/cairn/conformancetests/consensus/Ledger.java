@@ -22,7 +22,7 @@ final class Ledger {
   private final List<Command> commands = new ArrayList<>();
   private final TreeMap<Long, Entry> history = new TreeMap<>();
   private final List<Breach> breaches = new ArrayList<>();
-  private final List<Command> unanswerable = new ArrayList<>();
+  private final List<Command> abandoned = new ArrayList<>();
   private long acknowledged;
 
   Command propose(long proposer, String text) {
@@ -90,8 +90,8 @@ final class Ledger {
   /** Records that a member's process has exited. Its pending proposals will get no response. */
   void memberEnded(long member) {
     commands.stream()
-        .filter(command -> command.proposer() == member && !command.isAnswered())
-        .forEach(unanswerable::add);
+        .filter(command -> command.proposer() == member && !command.hasResponse())
+        .forEach(abandoned::add);
   }
 
   /**
@@ -120,10 +120,10 @@ final class Ledger {
    * Returns the commands that did not get exactly one outcome. A command is exempt if its proposer
    * exited while the command was pending.
    */
-  List<Command> notAnsweredOnce() {
+  List<Command> withoutExactlyOneResponse() {
     return commands.stream()
-        .filter(command -> command.answers() != 1)
-        .filter(command -> command.isAnswered() || !unanswerable.contains(command))
+        .filter(command -> command.responses() != 1)
+        .filter(command -> command.hasResponse() || !abandoned.contains(command))
         .toList();
   }
 
@@ -141,8 +141,8 @@ final class Ledger {
   }
 
   /** Whether every command has an outcome, except for commands whose proposer has exited. */
-  boolean allAnswered() {
+  boolean allHaveResponses() {
     return commands.stream()
-        .allMatch(command -> command.isAnswered() || unanswerable.contains(command));
+        .allMatch(command -> command.hasResponse() || abandoned.contains(command));
   }
 }

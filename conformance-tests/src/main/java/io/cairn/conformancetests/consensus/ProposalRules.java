@@ -188,7 +188,7 @@ abstract class ProposalRules {
       cluster.network().isolate(deposed.id());
       propose(deposed, 20);
       Member other = otherThan(cluster, deposed);
-      cluster.world().runUntil(() -> isFollowed(other, deposed), Cluster.PATIENCE_MILLIS);
+      cluster.world().runUntil(() -> isFollowed(other, deposed), Cluster.WAIT_MILLIS_MAX);
       propose(other, 20);
       cluster.world().passMillis(1_000);
 
@@ -203,7 +203,7 @@ abstract class ProposalRules {
   @Nested
   @TestsRule(ConsensusRules.C3)
   @DisplayName("C3 a proposal is either returned on the proposing member or dropped, exactly once")
-  class Answers {
+  class Responses {
     @Test
     void theObjectComesBackWhereItWasProposed() {
       Cluster cluster = clusterOf(3);
@@ -216,7 +216,7 @@ abstract class ProposalRules {
       assertThat(converged).isTrue();
       assertThat(cluster.ledger().breaches(ConsensusRules.C3)).isEmpty();
       assertThat(commands).allMatch(Command::isApplied);
-      assertThat(cluster.ledger().notAnsweredOnce()).isEmpty();
+      assertThat(cluster.ledger().withoutExactlyOneResponse()).isEmpty();
     }
 
     @Test
@@ -233,21 +233,21 @@ abstract class ProposalRules {
       boolean converged = cluster.converges();
 
       assertThat(cluster.ledger().repeated()).isEmpty();
-      assertThat(cluster.ledger().notAnsweredOnce()).isEmpty();
+      assertThat(cluster.ledger().withoutExactlyOneResponse()).isEmpty();
       assertThat(converged).isTrue();
     }
 
     @Test
-    void everyProposalIsAnsweredWhenTheLeaderDies() {
+    void everyProposalGetsAResponseWhenTheLeaderDies() {
       Cluster cluster = clusterOf(3);
       Member follower = cluster.follower();
       List<Command> commands = propose(follower, 20);
 
       cluster.leader().kill();
       commands.addAll(propose(follower, 20));
-      cluster.world().runUntil(cluster.ledger()::allAnswered, Cluster.PATIENCE_MILLIS);
+      cluster.world().runUntil(cluster.ledger()::allHaveResponses, Cluster.WAIT_MILLIS_MAX);
 
-      assertThat(commands).allMatch(command -> command.answers() == 1);
+      assertThat(commands).allMatch(command -> command.responses() == 1);
       assertThat(cluster.ledger().repeated()).isEmpty();
     }
   }
@@ -293,7 +293,7 @@ abstract class ProposalRules {
       cluster.leader().propose();
       boolean converged = cluster.converges();
 
-      assertThat(commands).allMatch(command -> command.answers() == 1);
+      assertThat(commands).allMatch(command -> command.responses() == 1);
       assertThat(cluster.ledger().appliedThoughDropped()).isEmpty();
       assertThat(converged).isTrue();
     }
@@ -308,18 +308,18 @@ abstract class ProposalRules {
       Cluster cluster = clusterOf(3);
       Member follower = cluster.follower();
       cluster.network().isolate(follower.id());
-      cluster.world().runUntil(() -> knowsNoLeader(follower), Cluster.PATIENCE_MILLIS);
+      cluster.world().runUntil(() -> knowsNoLeader(follower), Cluster.WAIT_MILLIS_MAX);
       assumeThat(knowsNoLeader(follower))
           .as("the isolated member notices that it has no leader")
           .isTrue();
 
       Command command = follower.propose();
       cluster.world().passMillis(500);
-      boolean answeredAtOnce = command.isAnswered();
+      boolean respondedAtOnce = command.hasResponse();
       cluster.network().heal();
-      cluster.world().runUntil(command::isAnswered, Cluster.REQUEST_MILLIS);
+      cluster.world().runUntil(command::hasResponse, Cluster.REQUEST_MILLIS);
 
-      assertThat(answeredAtOnce).as("a response while there is no leader").isFalse();
+      assertThat(respondedAtOnce).as("a response while there is no leader").isFalse();
       assertThat(command.isApplied()).as(command.toString()).isTrue();
     }
 
@@ -328,7 +328,7 @@ abstract class ProposalRules {
       Cluster cluster = clusterOf(3);
       Member follower = cluster.follower();
       cluster.network().isolate(follower.id());
-      cluster.world().runUntil(() -> knowsNoLeader(follower), Cluster.PATIENCE_MILLIS);
+      cluster.world().runUntil(() -> knowsNoLeader(follower), Cluster.WAIT_MILLIS_MAX);
 
       Command command = follower.propose();
       cluster.world().passMillis(Cluster.REQUEST_MILLIS + 2L * Cluster.ELECTION_MILLIS);
@@ -346,7 +346,7 @@ abstract class ProposalRules {
       Cluster cluster = clusterOf(1);
 
       List<Command> commands = propose(cluster.alone(), 2 * Cluster.WAITING_MAX);
-      List<Command> dropped = commands.stream().filter(Command::isAnswered).toList();
+      List<Command> dropped = commands.stream().filter(Command::hasResponse).toList();
       boolean converged = cluster.converges();
       Command later = cluster.alone().propose();
       cluster.world().passMillis(100);
@@ -366,7 +366,7 @@ abstract class ProposalRules {
       for (int i = 0; i < 128; i++) {
         commands.add(cluster.alone().propose(Cluster.WAITING_BYTES_MAX / 64));
       }
-      List<Command> dropped = commands.stream().filter(Command::isAnswered).toList();
+      List<Command> dropped = commands.stream().filter(Command::hasResponse).toList();
 
       assertThat(dropped).hasSize(64);
       assertThat(dropped)
@@ -379,7 +379,7 @@ abstract class ProposalRules {
   @DisplayName("C7 a read sees every write that was acknowledged before it")
   class Reads {
     @Test
-    void theOnlyMemberAnswersAtOnce() {
+    void theOnlyMemberRespondsAtOnce() {
       Cluster cluster = clusterOf(1);
       Command command = cluster.alone().propose();
       cluster.world().passMillis(100);
@@ -402,7 +402,7 @@ abstract class ProposalRules {
         Member writer = cluster.members().get(round % 3);
         Member reader = cluster.members().get((round + 1 + round / 3 % 2) % 3);
         Command command = writer.propose();
-        cluster.world().runUntil(command::isAnswered, Cluster.REQUEST_MILLIS);
+        cluster.world().runUntil(command::hasResponse, Cluster.REQUEST_MILLIS);
         assumeThat(command.isApplied()).as(command.toString()).isTrue();
         long atOnce = reader.consensus().tryReadIndex();
         CompletableFuture<Long> read = reader.read();
@@ -414,26 +414,26 @@ abstract class ProposalRules {
     }
 
     @Test
-    void deposedLeaderAnswersNoStaleReads() {
+    void deposedLeaderServesNoStaleReads() {
       Cluster cluster = clusterOf(3);
       Member deposed = cluster.leader();
       Member other = otherThan(cluster, deposed);
       cluster.network().isolate(deposed.id());
       CompletableFuture<Long> early = deposed.read();
-      cluster.world().runUntil(() -> isFollowed(other, deposed), Cluster.PATIENCE_MILLIS);
+      cluster.world().runUntil(() -> isFollowed(other, deposed), Cluster.WAIT_MILLIS_MAX);
       Command command = other.propose();
-      cluster.world().runUntil(command::isAnswered, Cluster.REQUEST_MILLIS);
+      cluster.world().runUntil(command::hasResponse, Cluster.REQUEST_MILLIS);
 
       long atOnce = deposed.consensus().tryReadIndex();
       CompletableFuture<Long> read = deposed.read();
       cluster.world().passMillis(500);
-      boolean answeredAlone = read.isDone() && !read.isCompletedExceptionally();
+      boolean respondedAlone = read.isDone() && !read.isCompletedExceptionally();
       cluster.network().heal();
       cluster.world().passMillis(2L * Cluster.REQUEST_MILLIS);
 
       assertThat(command.isApplied()).isTrue();
       assertThat(atOnce).matches(index -> isFresh(index, command));
-      assertThat(answeredAlone).as("without other members").isFalse();
+      assertThat(respondedAlone).as("without other members").isFalse();
       assertThat(read).isDone();
       assertThat(early).isDone();
       assertThat(read.isCompletedExceptionally() || read.join() >= command.index()).isTrue();

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  */
 final class RandomFaults {
   /** A read, and the lowest index that it may return. */
-  private record Read(Member member, long atLeast, CompletableFuture<Long> answer) {}
+  private record Read(Member member, long atLeast, CompletableFuture<Long> response) {}
 
   private final Cluster cluster;
   private final VirtualTime world;
@@ -90,16 +90,16 @@ final class RandomFaults {
     violations.addAll(ledger.breaches());
     ledger.repeated().forEach(text -> violations.add("C3: applied twice: " + text));
     ledger
-        .notAnsweredOnce()
+        .withoutExactlyOneResponse()
         .forEach(command -> violations.add("C3: not completed exactly once: " + command));
     ledger.appliedThoughDropped().forEach(command -> violations.add("C4: applied: " + command));
     for (Read read : reads) {
-      if (read.answer.isDone()
-          && !read.answer.isCompletedExceptionally()
-          && read.answer.join() < read.atLeast) {
+      if (read.response.isDone()
+          && !read.response.isCompletedExceptionally()
+          && read.response.join() < read.atLeast) {
         violations.add(
             "C7: member %d shows %d, but %d was acknowledged"
-                .formatted(read.member.id(), read.answer.join(), read.atLeast));
+                .formatted(read.member.id(), read.response.join(), read.atLeast));
       }
     }
     for (Member member : cluster.running()) {

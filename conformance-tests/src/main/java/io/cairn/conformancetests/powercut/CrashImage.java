@@ -44,8 +44,8 @@ final class CrashImage {
     this.moment = moment;
   }
 
-  /** Writes the image into {@code folder}, which is empty. */
-  void write(Recording recording, Path folder) throws IOException {
+  /** Writes the image into {@code directory}, which is empty. */
+  void write(Recording recording, Path directory) throws IOException {
     Map<String, Recording.RecordedFile> names = names(recording.namings());
     // A partly lost rename can leave a file with two names. Both names must show the same content.
     Map<Recording.RecordedFile, byte[]> contents = new LinkedHashMap<>();
@@ -59,7 +59,7 @@ final class CrashImage {
         content = file.mapped ? garbage(file) : content(file.changes);
         contents.put(file, content);
       }
-      Files.write(folder.resolve(entry.getKey()), content);
+      Files.write(directory.resolve(entry.getKey()), content);
     }
   }
 

@@ -222,9 +222,9 @@ public final class PowerCuts {
 
   private Path write(Recording recording, long moment, long draw, boolean endsAtGap, String name)
       throws IOException {
-    Path folder = Files.createDirectory(scratch.resolve(name));
-    new CrashImage(new SplittableRandom(draw), moment, endsAtGap).write(recording, folder);
-    return folder;
+    Path directory = Files.createDirectory(scratch.resolve(name));
+    new CrashImage(new SplittableRandom(draw), moment, endsAtGap).write(recording, directory);
+    return directory;
   }
 
   private static String describe(Path image) throws IOException {
@@ -247,8 +247,8 @@ public final class PowerCuts {
         : "the content differs from the state after commit " + found.last();
   }
 
-  private Workload.Content open(Path folder) throws IOException {
-    try (StorageEngine engine = engine(folder)) {
+  private Workload.Content open(Path directory) throws IOException {
+    try (StorageEngine engine = engine(directory)) {
       return Workload.content(engine);
     }
   }
@@ -258,19 +258,19 @@ public final class PowerCuts {
    * a reopen.
    */
   private @Nullable String goOn(
-      Path folder, Workload.Content found, List<Workload.Content> expected) throws IOException {
+      Path directory, Workload.Content found, List<Workload.Content> expected) throws IOException {
     long next = found.last() + 1;
-    try (StorageEngine engine = engine(folder)) {
+    try (StorageEngine engine = engine(directory)) {
       engine.commit(new Workload(seed).batch(next));
       engine.barrier();
     }
-    return open(folder).equals(expected.get((int) next))
+    return open(directory).equals(expected.get((int) next))
         ? null
         : "the engine loses commits that follow the recovery";
   }
 
-  private StorageEngine engine(Path folder) throws IOException {
-    return backend.open(new StorageOptions(folder, Workload.TABLES, MEMORY_BYTES_MAX, natives));
+  private StorageEngine engine(Path directory) throws IOException {
+    return backend.open(new StorageOptions(directory, Workload.TABLES, MEMORY_BYTES_MAX, natives));
   }
 
   private Recording record() throws IOException {
@@ -326,11 +326,11 @@ public final class PowerCuts {
     }
   }
 
-  private static void delete(Path folder) throws IOException {
-    if (!Files.exists(folder)) {
+  private static void delete(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
       return;
     }
-    try (Stream<Path> files = Files.walk(folder)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
       }

@@ -20,11 +20,11 @@ final class Bulk {
   private Bulk() {}
 
   /** The revision in the header of a response. */
-  static long revisionOf(Message answer) {
-    return switch (answer) {
+  static long revisionOf(Message response) {
+    return switch (response) {
       case PutResponse put -> put.getHeader().getRevision();
       case TxnResponse txn -> txn.getHeader().getRevision();
-      default -> throw new IllegalArgumentException("not a response to a write: " + answer);
+      default -> throw new IllegalArgumentException("not a response to a write: " + response);
     };
   }
 

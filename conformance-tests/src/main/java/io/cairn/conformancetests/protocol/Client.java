@@ -40,7 +40,7 @@ public final class Client implements AutoCloseable {
   private final boolean authenticates;
   private final int turn;
   private final ByteString prefix;
-  private final Duration patience;
+  private final Duration timeout;
   private final Deque<Runnable> toClose;
 
   Client(
@@ -48,8 +48,8 @@ public final class Client implements AutoCloseable {
       boolean authenticates,
       int turn,
       ByteString prefix,
-      Duration patience) {
-    this(endpoints, authenticates, turn, prefix, patience, new ArrayDeque<>());
+      Duration timeout) {
+    this(endpoints, authenticates, turn, prefix, timeout, new ArrayDeque<>());
   }
 
   private Client(
@@ -57,13 +57,13 @@ public final class Client implements AutoCloseable {
       boolean authenticates,
       int turn,
       ByteString prefix,
-      Duration patience,
+      Duration timeout,
       Deque<Runnable> toClose) {
     this.endpoints = List.copyOf(endpoints);
     this.authenticates = authenticates;
     this.turn = turn;
     this.prefix = prefix;
-    this.patience = patience;
+    this.timeout = timeout;
     this.toClose = toClose;
   }
 
@@ -77,7 +77,7 @@ public final class Client implements AutoCloseable {
    * talks to a different member.
    */
   public Client elsewhere() {
-    return new Client(endpoints, authenticates, turn + 1, prefix, patience, toClose);
+    return new Client(endpoints, authenticates, turn + 1, prefix, timeout, toClose);
   }
 
   /** Whether the server has authentication enabled. */
@@ -100,7 +100,7 @@ public final class Client implements AutoCloseable {
 
   /** The time to wait for expected events. */
   public Duration patience() {
-    return patience;
+    return timeout;
   }
 
   /** The prefix that all of this test's keys share. */
@@ -182,7 +182,7 @@ public final class Client implements AutoCloseable {
 
   /** Opens a watch stream. */
   public Watchers watchers() {
-    Watchers watchers = new Watchers(endpoint(), patience);
+    Watchers watchers = new Watchers(endpoint(), timeout);
     toClose.push(watchers::close);
     return watchers;
   }
@@ -194,7 +194,7 @@ public final class Client implements AutoCloseable {
   Watchers pausedWatchers() {
     Endpoint unshared = endpoint().unshared();
     toClose.push(unshared::close);
-    Watchers watchers = new Watchers(unshared, patience, 1);
+    Watchers watchers = new Watchers(unshared, timeout, 1);
     toClose.push(watchers::close);
     return watchers;
   }
@@ -202,7 +202,7 @@ public final class Client implements AutoCloseable {
   /** Opens a lease keep-alive stream. */
   StreamCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> renewals() {
     StreamCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> renewals =
-        StreamCall.open(AHEAD_MAX, patience, endpoint().leaseStreams()::leaseKeepAlive);
+        StreamCall.open(AHEAD_MAX, timeout, endpoint().leaseStreams()::leaseKeepAlive);
     toClose.push(renewals::close);
     return renewals;
   }
@@ -225,7 +225,7 @@ public final class Client implements AutoCloseable {
    */
   Client withToken(@Nullable String token) {
     return new Client(
-        List.of(endpoint().withToken(() -> token)), authenticates, 0, prefix, patience, toClose);
+        List.of(endpoint().withToken(() -> token)), authenticates, 0, prefix, timeout, toClose);
   }
 
   private void endLease(long id) {

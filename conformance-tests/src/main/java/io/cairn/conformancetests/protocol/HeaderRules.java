@@ -70,7 +70,7 @@ final class HeaderRules {
   @Test
   @TestsRule("HEADER-4")
   @RuleText("responses about alarms have a header")
-  void answersAboutAlarmsHaveHeaders(Client client) {
+  void alarmResponsesHaveHeaders(Client client) {
     ResponseHeader before = client.all().getHeader();
 
     ResponseHeader header =

@@ -160,7 +160,7 @@ final class HistoryRules {
   @TestsRule("HISTORY-1")
   @RuleText(
       "the results of a random history match a reference model, and a watcher sees every change")
-  void answersAreThoseOfTheModel(long seed, Client client) {
+  void responsesMatchTheModel(long seed, Client client) {
     int requests = Level.ofThisRun().pick(150, 1_000);
     Watchers watchers = client.watchers();
     NaiveStore model = new NaiveStore(client.revision());
@@ -171,9 +171,9 @@ final class HistoryRules {
     int events = 0;
     for (int i = 0; i < requests; i++) {
       RequestOp request = draw.request(2, model);
-      List<NaiveStore.Answer> expected = model.apply(request);
+      List<NaiveStore.Result> expected = model.apply(request);
       Client through = i % 3 == 0 ? client.elsewhere() : client;
-      List<NaiveStore.Answer> actual = send(through, request, model);
+      List<NaiveStore.Result> actual = send(through, request, model);
       assertThat(actual).as("response %d, to %s", i, request).isEqualTo(expected);
       if (i % 50 == 0) {
         received.addAll(watchers.events(model.events().size() - events));
@@ -189,54 +189,54 @@ final class HistoryRules {
    * Sends a request, checks the response's revision against the model, and returns the rest of the
    * response.
    */
-  private static List<NaiveStore.Answer> send(Client client, RequestOp request, NaiveStore model) {
-    List<NaiveStore.Answer> answers = new ArrayList<>();
+  private static List<NaiveStore.Result> send(Client client, RequestOp request, NaiveStore model) {
+    List<NaiveStore.Result> results = new ArrayList<>();
     switch (request.getRequestCase()) {
       case REQUEST_PUT -> {
         var response = client.put(request.getRequestPut().toBuilder());
         assertThat(response.getHeader().getRevision()).isEqualTo(model.revision());
-        add(ResponseOp.newBuilder().setResponsePut(response).build(), answers);
+        add(ResponseOp.newBuilder().setResponsePut(response).build(), results);
       }
       case REQUEST_DELETE_RANGE -> {
         var response = client.delete(request.getRequestDeleteRange().toBuilder());
         assertThat(response.getHeader().getRevision()).isEqualTo(model.revision());
-        add(ResponseOp.newBuilder().setResponseDeleteRange(response).build(), answers);
+        add(ResponseOp.newBuilder().setResponseDeleteRange(response).build(), results);
       }
       case REQUEST_RANGE -> {
         RangeResponse response = client.range(request.getRequestRange().toBuilder());
         assertThat(response.getHeader().getRevision()).isEqualTo(model.revision());
-        add(ResponseOp.newBuilder().setResponseRange(response).build(), answers);
+        add(ResponseOp.newBuilder().setResponseRange(response).build(), results);
       }
       case REQUEST_TXN -> {
         TxnResponse response = client.txn(request.getRequestTxn().toBuilder());
         assertThat(response.getHeader().getRevision()).isEqualTo(model.revision());
-        add(ResponseOp.newBuilder().setResponseTxn(response).build(), answers);
+        add(ResponseOp.newBuilder().setResponseTxn(response).build(), results);
       }
       case REQUEST_NOT_SET -> throw new IllegalArgumentException("no request");
     }
-    return answers;
+    return results;
   }
 
-  private static void add(ResponseOp response, List<NaiveStore.Answer> answers) {
+  private static void add(ResponseOp response, List<NaiveStore.Result> results) {
     switch (response.getResponseCase()) {
       case RESPONSE_PUT -> {
         var put = response.getResponsePut();
-        answers.add(NaiveStore.Answer.of(put.hasPrevKv() ? List.of(put.getPrevKv()) : List.of()));
+        results.add(NaiveStore.Result.of(put.hasPrevKv() ? List.of(put.getPrevKv()) : List.of()));
       }
       case RESPONSE_DELETE_RANGE -> {
         var delete = response.getResponseDeleteRange();
         List<KeyValue> gone = delete.getPrevKvsList();
-        answers.add(new NaiveStore.Answer(gone, delete.getDeleted(), false, true));
+        results.add(new NaiveStore.Result(gone, delete.getDeleted(), false, true));
       }
       case RESPONSE_RANGE -> {
         var range = response.getResponseRange();
-        answers.add(
-            new NaiveStore.Answer(range.getKvsList(), range.getCount(), range.getMore(), true));
+        results.add(
+            new NaiveStore.Result(range.getKvsList(), range.getCount(), range.getMore(), true));
       }
       case RESPONSE_TXN -> {
         var txn = response.getResponseTxn();
-        answers.add(new NaiveStore.Answer(List.of(), 0, false, txn.getSucceeded()));
-        txn.getResponsesList().forEach(each -> add(each, answers));
+        results.add(new NaiveStore.Result(List.of(), 0, false, txn.getSucceeded()));
+        txn.getResponsesList().forEach(each -> add(each, results));
       }
       case RESPONSE_NOT_SET -> throw new AssertionError("a response without content");
     }
@@ -253,7 +253,7 @@ final class HistoryRules {
     for (int i = 0; i < writes; i++) {
       RequestOp put = op(Requests.put(draw.key(), "v" + i));
       RequestOp request = i % 5 == 4 ? op(Requests.delete(draw.key())) : put;
-      List<NaiveStore.Answer> expected = model.apply(request);
+      List<NaiveStore.Result> expected = model.apply(request);
       assertThat(send(client, request, model)).isEqualTo(expected);
     }
 

@@ -134,7 +134,7 @@ final class LeaseRules {
   @Test
   @TestsRule("LEASE-7")
   @RuleText("keep-alive responses arrive in order, with TTL 0 for an unknown lease")
-  void renewalsAreAnsweredInTurn(Client client) {
+  void renewalsGetResponsesInOrder(Client client) {
     long first = client.lease(300);
     long second = client.lease(400);
     var renewals = client.renewals();

@@ -97,7 +97,7 @@ final class LimitRules {
   @Test
   @TestsRule("LIMIT-3")
   @RuleText("responses may be larger than requests")
-  void answersMayBeLarge(Client client) {
+  void responsesMayBeLarge(Client client) {
     List<ByteString> keys = Requests.keys(client.prefix(), 5);
     ByteString value = ByteString.copyFrom(new byte[1_000_000]);
     keys.forEach(key -> client.put(Requests.put(key, "").setValue(value)));
@@ -119,9 +119,9 @@ final class LimitRules {
             .concat(ByteString.fromHex("ba3e03616263")) // Field 999, three bytes.
             .concat(ByteString.fromHex("c03e05")); // Field 1000, a number.
 
-    byte[] answer = client.endpoint().call("etcdserverpb.KV/Put", request.toByteArray());
+    byte[] response = client.endpoint().call("etcdserverpb.KV/Put", request.toByteArray());
 
-    assertThat(PutResponse.parseFrom(answer).getHeader().getRevision()).isPositive();
+    assertThat(PutResponse.parseFrom(response).getHeader().getRevision()).isPositive();
     assertThat(client.get(key).orElseThrow().getValue()).isEqualTo(Requests.bytes("1"));
   }
 

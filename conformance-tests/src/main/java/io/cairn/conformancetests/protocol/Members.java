@@ -77,7 +77,7 @@ final class Members implements AutoCloseable {
       return true;
     } catch (StatusRuntimeException e) {
       return switch (e.getStatus().getCode()) {
-        case UNAVAILABLE, DEADLINE_EXCEEDED -> throw noAnswer(url, e);
+        case UNAVAILABLE, DEADLINE_EXCEEDED -> throw noResponse(url, e);
         case INVALID_ARGUMENT -> true;
         default -> false;
       };
@@ -103,11 +103,11 @@ final class Members implements AutoCloseable {
     try {
       return endpoint.maintenance().status(StatusRequest.getDefaultInstance()).getVersion();
     } catch (StatusRuntimeException e) {
-      throw noAnswer(url, e);
+      throw noResponse(url, e);
     }
   }
 
-  private static CannotRunException noAnswer(String url, StatusRuntimeException e) {
+  private static CannotRunException noResponse(String url, StatusRuntimeException e) {
     String reason =
         (e.getMessage() + (e.getCause() == null ? "" : ": " + e.getCause().getMessage()))
             .replace('\n', ' ');
@@ -137,7 +137,7 @@ final class Members implements AutoCloseable {
         authenticates,
         number,
         prefix.concat(Requests.bytes(number + "/")),
-        runContext.patience());
+        runContext.timeout());
   }
 
   @Override

@@ -24,9 +24,9 @@ import java.util.TreeMap;
  */
 final class NaiveStore {
   /** One response, without its header. */
-  record Answer(List<KeyValue> kvs, long count, boolean more, boolean succeeded) {
-    static Answer of(List<KeyValue> kvs) {
-      return new Answer(List.copyOf(kvs), kvs.size(), false, true);
+  record Result(List<KeyValue> kvs, long count, boolean more, boolean succeeded) {
+    static Result of(List<KeyValue> kvs) {
+      return new Result(List.copyOf(kvs), kvs.size(), false, true);
     }
   }
 
@@ -61,40 +61,40 @@ final class NaiveStore {
   }
 
   /** Executes a put, a deletion, a transaction or a range as a separate request. */
-  List<Answer> apply(RequestOp request) {
+  List<Result> apply(RequestOp request) {
     NavigableMap<ByteString, KeyValue> before = present;
     present = new TreeMap<>(before);
     changed = false;
-    List<Answer> answers = new ArrayList<>();
-    execute(request, before, answers);
+    List<Result> results = new ArrayList<>();
+    execute(request, before, results);
     if (changed) {
       revision++;
       history.put(revision, present);
     } else {
       present = before;
     }
-    return answers;
+    return results;
   }
 
   private void execute(
-      RequestOp request, SortedMap<ByteString, KeyValue> before, List<Answer> answers) {
+      RequestOp request, SortedMap<ByteString, KeyValue> before, List<Result> results) {
     switch (request.getRequestCase()) {
-      case REQUEST_PUT -> answers.add(put(request.getRequestPut()));
-      case REQUEST_DELETE_RANGE -> answers.add(delete(request.getRequestDeleteRange()));
-      case REQUEST_RANGE -> answers.add(range(request.getRequestRange()));
+      case REQUEST_PUT -> results.add(put(request.getRequestPut()));
+      case REQUEST_DELETE_RANGE -> results.add(delete(request.getRequestDeleteRange()));
+      case REQUEST_RANGE -> results.add(range(request.getRequestRange()));
       case REQUEST_TXN -> {
         TxnRequest txn = request.getRequestTxn();
         boolean holds = txn.getCompareList().stream().allMatch(compare -> holds(compare, before));
-        answers.add(new Answer(List.of(), 0, false, holds));
+        results.add(new Result(List.of(), 0, false, holds));
         for (RequestOp each : holds ? txn.getSuccessList() : txn.getFailureList()) {
-          execute(each, before, answers);
+          execute(each, before, results);
         }
       }
       case REQUEST_NOT_SET -> throw new IllegalArgumentException("no request");
     }
   }
 
-  private Answer put(PutRequest request) {
+  private Result put(PutRequest request) {
     KeyValue old = present.get(request.getKey());
     KeyValue.Builder kv =
         KeyValue.newBuilder()
@@ -106,10 +106,10 @@ final class NaiveStore {
     present.put(request.getKey(), kv.build());
     events.add(Event.newBuilder().setKv(kv).build());
     changed = true;
-    return Answer.of(request.getPrevKv() && old != null ? List.of(old) : List.of());
+    return Result.of(request.getPrevKv() && old != null ? List.of(old) : List.of());
   }
 
-  private Answer delete(DeleteRangeRequest request) {
+  private Result delete(DeleteRangeRequest request) {
     List<KeyValue> gone =
         List.copyOf(in(present, request.getKey(), request.getRangeEnd()).values());
     for (KeyValue kv : gone) {
@@ -121,10 +121,10 @@ final class NaiveStore {
               .build());
       changed = true;
     }
-    return new Answer(request.getPrevKv() ? gone : List.of(), gone.size(), false, true);
+    return new Result(request.getPrevKv() ? gone : List.of(), gone.size(), false, true);
   }
 
-  private Answer range(RangeRequest request) {
+  private Result range(RangeRequest request) {
     SortedMap<ByteString, KeyValue> then = present;
     if (request.getRevision() > 0) {
       Map.Entry<Long, SortedMap<ByteString, KeyValue>> at =
@@ -133,7 +133,7 @@ final class NaiveStore {
     }
     List<KeyValue> all = List.copyOf(in(then, request.getKey(), request.getRangeEnd()).values());
     if (request.getCountOnly()) {
-      return new Answer(List.of(), all.size(), false, true);
+      return new Result(List.of(), all.size(), false, true);
     }
     List<KeyValue> left =
         new ArrayList<>(
@@ -154,7 +154,7 @@ final class NaiveStore {
     if (request.getKeysOnly()) {
       left.replaceAll(kv -> kv.toBuilder().clearValue().build());
     }
-    return new Answer(List.copyOf(left), all.size(), more, true);
+    return new Result(List.copyOf(left), all.size(), more, true);
   }
 
   private static boolean holds(Compare compare, SortedMap<ByteString, KeyValue> before) {

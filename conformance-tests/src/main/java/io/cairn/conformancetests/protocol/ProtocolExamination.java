@@ -67,7 +67,7 @@ public final class ProtocolExamination {
   private ClientTls tls = ClientTls.DEFAULT;
   private @Nullable Login login;
   private Consumer<String> steps = line -> {};
-  private Duration patience = Duration.ofSeconds(20);
+  private Duration timeout = Duration.ofSeconds(20);
   private List<String> only = List.of();
   private Consumer<String> progress = line -> {};
 
@@ -111,7 +111,7 @@ public final class ProtocolExamination {
 
   /** Sets the time to wait for expected events. The default is 20 s. */
   public ProtocolExamination patience(Duration wanted) {
-    patience = wanted;
+    timeout = wanted;
     return this;
   }
 
@@ -139,7 +139,7 @@ public final class ProtocolExamination {
    */
   public Report run() throws CannotRunException {
     try (Members members =
-        Members.connect(urls, new RunContext(shared, patience, only, tls, login))) {
+        Members.connect(urls, new RunContext(shared, timeout, only, tls, login))) {
       Examination examination =
           new Examination(catalogue(), String.join(" ", urls))
               .given(Members.class, members)

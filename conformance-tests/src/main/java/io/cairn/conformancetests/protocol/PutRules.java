@@ -236,14 +236,14 @@ final class PutRules {
   @RuleText("concurrent puts are stored once each, at separate revisions")
   void everyAcknowledgedPutIsStored(Client client) throws Exception {
     List<ByteString> keys = Requests.keys(client.prefix(), IN_FLIGHT);
-    List<ListenableFuture<PutResponse>> answers = new ArrayList<>();
+    List<ListenableFuture<PutResponse>> responses = new ArrayList<>();
 
     for (ByteString key : keys) {
-      answers.add(client.endpoint().kvFuture().put(Requests.put(key, "1").build()));
+      responses.add(client.endpoint().kvFuture().put(Requests.put(key, "1").build()));
     }
     Map<ByteString, Long> expected = new LinkedHashMap<>();
     for (int i = 0; i < IN_FLIGHT; i++) {
-      expected.put(keys.get(i), answers.get(i).get().getHeader().getRevision());
+      expected.put(keys.get(i), responses.get(i).get().getHeader().getRevision());
     }
 
     Map<ByteString, Long> stored = new LinkedHashMap<>();

@@ -204,7 +204,7 @@ final class RangeRules {
   @Test
   @TestsRule("RANGE-13")
   @RuleText("a serializable read sees all writes that the same member has acknowledged")
-  void serializableReadKnowsTheMembersOwnAnswers(Client client) {
+  void serializableReadKnowsTheMembersOwnResponses(Client client) {
     for (int i = 0; i < ROUNDS; i++) {
       var _ = client.put(client.key("a"), "v" + i);
 
@@ -238,9 +238,9 @@ final class RangeRules {
     ByteString request =
         Requests.range(key).build().toByteString().concat(ByteString.fromHex("1200"));
 
-    byte[] answer = client.endpoint().call("etcdserverpb.KV/Range", request.toByteArray());
+    byte[] response = client.endpoint().call("etcdserverpb.KV/Range", request.toByteArray());
 
-    assertThat(keysIn(RangeResponse.parseFrom(answer))).containsExactly(key);
+    assertThat(keysIn(RangeResponse.parseFrom(response))).containsExactly(key);
   }
 
   @Test

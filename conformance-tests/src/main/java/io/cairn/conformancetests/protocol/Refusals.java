@@ -30,12 +30,12 @@ final class Refusals {
 
   /** Returns the status with which {@code call} is refused. The test fails if the call succeeds. */
   static Status refusal(Callable<?> call) throws Exception {
-    Object answer;
+    Object response;
     try {
-      answer = call.call();
+      response = call.call();
     } catch (StatusRuntimeException e) {
       return e.getStatus();
     }
-    throw new AssertionError("expected a refusal, but the response was " + answer);
+    throw new AssertionError("expected a refusal, but the response was " + response);
   }
 }

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
  * The options for a test run.
  *
  * @param shared whether other clients use the store
- * @param patience the time to wait for expected events
+ * @param timeout the time to wait for expected events
  * @param only the rules to test; an empty list selects all rules
  * @param tls the settings for endpoints with TLS
  * @param login the user with the role root, or null
  */
 record RunContext(
-    boolean shared, Duration patience, List<String> only, ClientTls tls, @Nullable Login login) {
+    boolean shared, Duration timeout, List<String> only, ClientTls tls, @Nullable Login login) {
   /** Copies the list. */
   RunContext {
     only = List.copyOf(only);

@@ -31,11 +31,11 @@ public final class StreamCall<Q, R> implements AutoCloseable {
   // aheadMax} messages in advance.
   private final BlockingQueue<Step<R>> steps = new LinkedBlockingQueue<>();
   private final Observer observer;
-  private final Duration patience;
+  private final Duration timeout;
 
-  private StreamCall(int aheadMax, Duration patience) {
+  private StreamCall(int aheadMax, Duration timeout) {
     this.observer = new Observer(aheadMax);
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   /**
@@ -44,15 +44,15 @@ public final class StreamCall<Q, R> implements AutoCloseable {
    * @param aheadMax how many messages the server may send before the test takes one
    */
   static <Q, R> StreamCall<Q, R> open(
-      int aheadMax, Duration patience, Function<StreamObserver<R>, StreamObserver<Q>> call) {
-    StreamCall<Q, R> stream = new StreamCall<>(aheadMax, patience);
+      int aheadMax, Duration timeout, Function<StreamObserver<R>, StreamObserver<Q>> call) {
+    StreamCall<Q, R> stream = new StreamCall<>(aheadMax, timeout);
     var _ = call.apply(stream.observer);
     return stream;
   }
 
   /** Starts a call with a single request, which {@code call} sends. */
-  static <Q, R> StreamCall<Q, R> observe(Duration patience, Consumer<StreamObserver<R>> call) {
-    StreamCall<Q, R> stream = new StreamCall<>(1, patience);
+  static <Q, R> StreamCall<Q, R> observe(Duration timeout, Consumer<StreamObserver<R>> call) {
+    StreamCall<Q, R> stream = new StreamCall<>(1, timeout);
     call.accept(stream.observer);
     return stream;
   }
@@ -69,8 +69,8 @@ public final class StreamCall<Q, R> implements AutoCloseable {
 
   /** Returns the next message. The test fails on a timeout, or if the stream has ended. */
   public R next() {
-    return within(patience)
-        .orElseThrow(() -> new AssertionError("no message within " + patience.toMillis() + " ms"));
+    return within(timeout)
+        .orElseThrow(() -> new AssertionError("no message within " + timeout.toMillis() + " ms"));
   }
 
   /**
@@ -97,7 +97,7 @@ public final class StreamCall<Q, R> implements AutoCloseable {
    * message arrives instead.
    */
   public Status end() {
-    Step<R> step = step(patience);
+    Step<R> step = step(timeout);
     return switch (step) {
       case null -> throw new AssertionError("the stream has not ended");
       case Step.Message<R>(R message) ->

@@ -58,7 +58,7 @@ final class WatchStreamRules {
     streams.add(first);
     long from = first.create(Requests.watchOf(client.prefix())).getHeader().getRevision() + 1;
     List<ByteString> keys = Requests.keys(client.prefix(), 20);
-    List<ListenableFuture<? extends Message>> answers = new ArrayList<>();
+    List<ListenableFuture<? extends Message>> responses = new ArrayList<>();
     Set<Long> revisions = new LinkedHashSet<>();
 
     for (int i = 0; i < writes; i++) {
@@ -67,13 +67,13 @@ final class WatchStreamRules {
         later.send(Requests.watchOf(client.prefix()).setStartRevision(from));
         streams.add(later);
       }
-      answers.add(write(i % 3 == 0 ? client.elsewhere() : client, i, keys));
-      if (answers.size() >= 64) {
-        revisions.add(Bulk.revisionOf(answers.removeFirst().get()));
+      responses.add(write(i % 3 == 0 ? client.elsewhere() : client, i, keys));
+      if (responses.size() >= 64) {
+        revisions.add(Bulk.revisionOf(responses.removeFirst().get()));
       }
     }
-    for (ListenableFuture<? extends Message> answer : answers) {
-      revisions.add(Bulk.revisionOf(answer.get()));
+    for (ListenableFuture<? extends Message> response : responses) {
+      revisions.add(Bulk.revisionOf(response.get()));
     }
     long last = client.put(client.key("last"), "1").getHeader().getRevision();
 

@@ -24,20 +24,20 @@ public final class Watchers implements AutoCloseable {
    */
   private static final Duration ASK_AGAIN = Duration.ofMillis(100);
 
-  private final Duration patience;
+  private final Duration timeout;
   private final StreamCall<WatchRequest, WatchResponse> stream;
 
-  Watchers(Endpoint endpoint, Duration patience) {
-    this(endpoint, patience, AHEAD_MAX);
+  Watchers(Endpoint endpoint, Duration timeout) {
+    this(endpoint, timeout, AHEAD_MAX);
   }
 
   /**
    * Opens a stream on which the server may send {@code aheadMax} responses before the test takes
    * one.
    */
-  Watchers(Endpoint endpoint, Duration patience, int aheadMax) {
-    this.patience = patience;
-    this.stream = StreamCall.open(aheadMax, patience, endpoint.watch()::watch);
+  Watchers(Endpoint endpoint, Duration timeout, int aheadMax) {
+    this.timeout = timeout;
+    this.stream = StreamCall.open(aheadMax, timeout, endpoint.watch()::watch);
   }
 
   /** Sends a request to create a watcher, and returns the next response. */
@@ -100,7 +100,7 @@ public final class Watchers implements AutoCloseable {
         WatchRequest.newBuilder()
             .setProgressRequest(WatchProgressRequest.getDefaultInstance())
             .build();
-    long deadline = System.nanoTime() + patience.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (true) {
       send(request);
       Optional<WatchResponse> response = stream.within(ASK_AGAIN);
@@ -108,7 +108,7 @@ public final class Watchers implements AutoCloseable {
         return response.get();
       }
       if (System.nanoTime() - deadline >= 0) {
-        throw new AssertionError("no progress notification within " + patience);
+        throw new AssertionError("no progress notification within " + timeout);
       }
     }
   }

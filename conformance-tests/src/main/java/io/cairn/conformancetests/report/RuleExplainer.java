@@ -34,7 +34,7 @@ public final class RuleExplainer implements TestExecutionExceptionHandler {
     for (Rule rule : broken) {
       message.append(rule.id()).append(": ").append(rule.sentence()).append('\n');
       if (!rule.mistake().isEmpty()) {
-        message.append("likely mistake: ").append(rule.mistake()).append('\n');
+        message.append("likely cause: ").append(rule.mistake()).append('\n');
       }
     }
     message.append(thrown instanceof AssertionError ? thrown.getMessage() : thrown.toString());

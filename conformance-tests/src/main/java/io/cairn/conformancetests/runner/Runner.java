@@ -123,13 +123,13 @@ final class Runner {
       return Optional.empty();
     }
     Path file = Path.of(name.get()).toAbsolutePath();
-    Path folder = Objects.requireNonNullElse(file.getParent(), file);
+    Path directory = Objects.requireNonNullElse(file.getParent(), file);
     try {
-      Files.createDirectories(folder);
+      Files.createDirectories(directory);
     } catch (IOException e) {
       throw cannotWrite(file, e);
     }
-    if (Files.isDirectory(file) || !Files.isWritable(Files.exists(file) ? file : folder)) {
+    if (Files.isDirectory(file) || !Files.isWritable(Files.exists(file) ? file : directory)) {
       throw cannotWrite(file, new AccessDeniedException(file.toString()));
     }
     return Optional.of(file);

@@ -45,11 +45,11 @@ public abstract class ClientTransportConformance extends TransportSuite {
 
   /** Called by a transport's test class. */
   protected ClientTransportConformance() {
-    this(PATIENCE);
+    this(TIMEOUT);
   }
 
-  ClientTransportConformance(Duration patience) {
-    super(patience);
+  ClientTransportConformance(Duration timeout) {
+    super(timeout);
   }
 
   @Override
@@ -67,16 +67,16 @@ public abstract class ClientTransportConformance extends TransportSuite {
   final void requestsReachTheStoreAndResultsTheClient() throws Exception {
     ClientTransportFixture.Client client = connect(start(transport(), TransportOptions.DEFAULT));
 
-    assertThat(put(client, "v")).succeedsWithin(patience);
+    assertThat(put(client, "v")).succeedsWithin(timeout);
     assertThat(inBackground(() -> client.get("k")))
-        .succeedsWithin(patience)
+        .succeedsWithin(timeout)
         .isEqualTo(Optional.empty());
-    store.answerRanges(_ ->
+    store.onRange(_ ->
         StubStore.done(
             new RangeResult(
                 StubStore.HEADER, List.of(StubStore.encoded("k", "stored")), false, 1)));
     assertThat(inBackground(() -> client.get("k")))
-        .succeedsWithin(patience)
+        .succeedsWithin(timeout)
         .isEqualTo(Optional.of("stored"));
 
     assertThat(store.nextAsked().request())
@@ -95,7 +95,7 @@ public abstract class ClientTransportConformance extends TransportSuite {
   @TestsRule(TransportRules.T1)
   final void aRefusalOfTheStoreReachesTheClient(TestReporter reporter) throws Exception {
     Remark.CAVEAT.publish(reporter, "the fixture's client tested only puts and single-key reads");
-    store.answerPuts(_ -> CompletableFuture.failedFuture(new StoreException(new Reason.NoSpace())));
+    store.onPut(_ -> CompletableFuture.failedFuture(new StoreException(new Reason.NoSpace())));
 
     assertFails(put(connect(start(transport(), TransportOptions.DEFAULT)), "v"));
   }
@@ -108,7 +108,7 @@ public abstract class ClientTransportConformance extends TransportSuite {
 
     assertThat(bound).hasSize(2).doesNotHaveDuplicates();
     for (InetSocketAddress address : bound) {
-      assertThat(put(connect(address), "v")).succeedsWithin(patience);
+      assertThat(put(connect(address), "v")).succeedsWithin(timeout);
     }
   }
 
@@ -116,19 +116,19 @@ public abstract class ClientTransportConformance extends TransportSuite {
   @TestsRule(TransportRules.T3)
   final void drainWaitsForRunningCallsAndTakesNoNewOnes() throws Exception {
     CompletableFuture<PutResult> response = new CompletableFuture<>();
-    store.answerPuts(_ -> response);
+    store.onPut(_ -> response);
     Transport transport = transport();
     InetSocketAddress address = start(transport, TransportOptions.DEFAULT);
     Future<?> call = put(connect(address), "v");
     store.nextAsked();
 
-    Thread draining = Thread.ofPlatform().start(() -> transport.drain(10 * patience.toMillis()));
+    Thread draining = Thread.ofPlatform().start(() -> transport.drain(10 * timeout.toMillis()));
     boolean returnedEarly = draining.join(Duration.ofMillis(200));
     response.complete(new PutResult(StubStore.HEADER, null));
 
     assertThat(returnedEarly).as("drain returns while a call is in flight").isFalse();
-    assertThat(call).succeedsWithin(patience);
-    assertThat(draining.join(patience)).as("drain returns").isTrue();
+    assertThat(call).succeedsWithin(timeout);
+    assertThat(draining.join(timeout)).as("drain returns").isTrue();
     assertFails(
         inBackground(() -> {
           try (ClientTransportFixture.Client late = fixture().connect(address)) {
@@ -141,13 +141,13 @@ public abstract class ClientTransportConformance extends TransportSuite {
   @Test
   @TestsRule(TransportRules.T3)
   final void drainDoesNotWaitForeverAndStopEndsWhatIsLeft() throws Exception {
-    store.answerPuts(_ -> new CompletableFuture<>());
+    store.onPut(_ -> new CompletableFuture<>());
     Transport transport = transport();
     InetSocketAddress address = start(transport, TransportOptions.DEFAULT);
     Future<?> call = put(connect(address), "v");
     store.nextAsked();
 
-    boolean returned = Thread.ofPlatform().start(() -> transport.drain(100)).join(patience);
+    boolean returned = Thread.ofPlatform().start(() -> transport.drain(100)).join(timeout);
     transport.stop();
 
     assertThat(returned).as("drain returns").isTrue();
@@ -172,7 +172,7 @@ public abstract class ClientTransportConformance extends TransportSuite {
         } catch (IOException e) {
           // The transport may close this connection at the first malformed byte.
         }
-        assertThat(put(other, "v")).succeedsWithin(patience);
+        assertThat(put(other, "v")).succeedsWithin(timeout);
       }
     }
   }
@@ -187,7 +187,7 @@ public abstract class ClientTransportConformance extends TransportSuite {
 
     assertThat(store.isUndisturbed()).isTrue();
     assertThat(put(connect(address), "x".repeat(SMALL.requestBytesMax() / 2)))
-        .succeedsWithin(patience);
+        .succeedsWithin(timeout);
   }
 
   private ClientTransportFixture.Client connect(InetSocketAddress address) throws IOException {
@@ -198,7 +198,7 @@ public abstract class ClientTransportConformance extends TransportSuite {
 
   private void assertFails(Future<?> call) {
     assertThatThrownBy(
-            () -> call.get(patience.toMillis(), TimeUnit.MILLISECONDS), "the call must fail")
+            () -> call.get(timeout.toMillis(), TimeUnit.MILLISECONDS), "the call must fail")
         .isInstanceOf(ExecutionException.class);
   }
 

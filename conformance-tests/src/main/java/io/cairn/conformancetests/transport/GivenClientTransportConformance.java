@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class GivenClientTransportConformance extends ClientTransportConformance {
   private final ClientTransportFixture fixture;
 
-  GivenClientTransportConformance(ClientTransportFixture fixture, Duration patience) {
-    super(patience);
+  GivenClientTransportConformance(ClientTransportFixture fixture, Duration timeout) {
+    super(timeout);
     this.fixture = fixture;
   }
 

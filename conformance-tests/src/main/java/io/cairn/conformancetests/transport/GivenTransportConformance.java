@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 final class GivenTransportConformance extends TransportConformance {
   private final TransportFixture fixture;
 
-  GivenTransportConformance(TransportFixture fixture, Duration patience) {
-    super(patience);
+  GivenTransportConformance(TransportFixture fixture, Duration timeout) {
+    super(timeout);
     this.fixture = fixture;
   }
 

@@ -88,8 +88,8 @@ final class StoreClient implements AutoCloseable {
     }
 
     /** Waits for the stream to end with any status. Returns false on a timeout. */
-    boolean awaitEnd(Duration patience) throws InterruptedException {
-      return ended.await(patience.toMillis(), TimeUnit.MILLISECONDS);
+    boolean awaitEnd(Duration timeout) throws InterruptedException {
+      return ended.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -50,7 +50,7 @@ final class StubStore implements StoreService {
   /** A request as it reached the store. */
   record Asked(Caller caller, Object request) {}
 
-  private final Duration patience;
+  private final Duration timeout;
   private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
   private final BlockingQueue<StubWatch> watches = new LinkedBlockingQueue<>();
 
@@ -61,36 +61,36 @@ final class StubStore implements StoreService {
   private volatile Function<PutRequest, CompletionStage<PutResult>> put =
       request -> done(new PutResult(HEADER, null));
 
-  /** Creates the stub. {@code patience} is the timeout for waiting for an expected request. */
-  StubStore(Duration patience) {
-    this.patience = patience;
+  /** Creates the stub. {@code timeout} limits the wait for an expected request. */
+  StubStore(Duration timeout) {
+    this.timeout = timeout;
   }
 
   static <T> CompletionStage<T> done(T result) {
     return CompletableFuture.completedFuture(result);
   }
 
-  void answerRanges(Function<RangeRequest, CompletionStage<RangeResult>> answer) {
-    range = answer;
+  void onRange(Function<RangeRequest, CompletionStage<RangeResult>> responder) {
+    range = responder;
   }
 
-  void answerPuts(Function<PutRequest, CompletionStage<PutResult>> answer) {
-    put = answer;
+  void onPut(Function<PutRequest, CompletionStage<PutResult>> responder) {
+    put = responder;
   }
 
   /** Waits for the next request to reach the store, and returns that request. */
   Asked nextAsked() throws InterruptedException {
-    return taken(asked, patience, "no request reached the store");
+    return taken(asked, timeout, "no request reached the store");
   }
 
   /** Waits for the transport to open the next watch stream, and returns that stream. */
   StubWatch nextWatch() throws InterruptedException {
-    return taken(watches, patience, "no watch reached the store");
+    return taken(watches, timeout, "no watch reached the store");
   }
 
-  private static <T> T taken(BlockingQueue<T> queue, Duration patience, String otherwise)
+  private static <T> T taken(BlockingQueue<T> queue, Duration timeout, String otherwise)
       throws InterruptedException {
-    T next = queue.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+    T next = queue.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
     if (next == null) {
       throw new AssertionError(otherwise);
     }
@@ -146,7 +146,7 @@ final class StubStore implements StoreService {
   @Override
   public WatchService watch() {
     return (caller, wake) -> {
-      StubWatch stream = new StubWatch(patience, wake);
+      StubWatch stream = new StubWatch(timeout, wake);
       watches.add(stream);
       return stream;
     };
@@ -187,11 +187,11 @@ final class StubStore implements StoreService {
     private final BlockingQueue<WatchRequest> created = new LinkedBlockingQueue<>();
     private final Queue<WatchMessage> messages = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-    private final Duration patience;
+    private final Duration timeout;
     private final Runnable wake;
 
-    StubWatch(Duration patience, Runnable wake) {
-      this.patience = patience;
+    StubWatch(Duration timeout, Runnable wake) {
+      this.timeout = timeout;
       this.wake = wake;
     }
 
@@ -202,7 +202,7 @@ final class StubStore implements StoreService {
 
     /** Waits for the next request to create a watcher, and returns that request. */
     WatchRequest nextCreated() throws InterruptedException {
-      return taken(created, patience, "no watcher reached the store");
+      return taken(created, timeout, "no watcher reached the store");
     }
 
     CompletableFuture<Boolean> closed() {

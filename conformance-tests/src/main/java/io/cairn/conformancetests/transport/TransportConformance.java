@@ -59,11 +59,11 @@ public abstract class TransportConformance extends TransportSuite {
 
   /** Called by a transport's test class. */
   protected TransportConformance() {
-    this(PATIENCE);
+    this(TIMEOUT);
   }
 
-  TransportConformance(Duration patience) {
-    super(patience);
+  TransportConformance(Duration timeout) {
+    super(timeout);
   }
 
   /** Creates the transports to test. */
@@ -95,7 +95,7 @@ public abstract class TransportConformance extends TransportSuite {
 
   private Status refusal(ListenableFuture<?> call) throws Exception {
     try {
-      call.get(patience.toSeconds(), TimeUnit.SECONDS);
+      call.get(timeout.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
       return Status.fromThrowable(e);
     }
@@ -182,7 +182,7 @@ public abstract class TransportConformance extends TransportSuite {
 
     @Test
     void resultsReachTheClientAsTheyAre() throws Exception {
-      store.answerRanges(request ->
+      store.onRange(request ->
           StubStore.done(
               new RangeResult(
                   StubStore.HEADER,
@@ -207,7 +207,7 @@ public abstract class TransportConformance extends TransportSuite {
     void refusalsOfTheStoreReachTheClientEachInItsWords() throws Exception {
       List<Reason> reasons =
           List.of(new Reason.Compacted(5), new Reason.LeaseNotFound(), new Reason.NoSpace());
-      store.answerPuts(request ->
+      store.onPut(request ->
           CompletableFuture.failedFuture(new StoreException(reasons.get((int) request.lease()))));
       StoreClient client = served();
 
@@ -288,21 +288,21 @@ public abstract class TransportConformance extends TransportSuite {
   class Ending {
     @Test
     void runningCallsFinishWhileItDrains() throws Exception {
-      CompletableFuture<PutResult> answer = new CompletableFuture<>();
-      store.answerPuts(request -> answer);
+      CompletableFuture<PutResult> response = new CompletableFuture<>();
+      store.onPut(request -> response);
       Transport transport = transport();
       StoreClient client = clientOf(start(transport, TransportOptions.DEFAULT));
       ListenableFuture<PutResponse> call = client.put(put("k"));
       store.nextAsked();
 
-      Thread draining = Thread.ofPlatform().start(() -> transport.drain(patience.toMillis()));
+      Thread draining = Thread.ofPlatform().start(() -> transport.drain(timeout.toMillis()));
       StoreClient.Watching watching = client.watch();
-      watching.awaitEnd(patience); // Once the watch has ended, the drain has begun.
-      answer.complete(new PutResult(StubStore.HEADER, null));
+      watching.awaitEnd(timeout); // Once the watch has ended, the drain has begun.
+      response.complete(new PutResult(StubStore.HEADER, null));
 
-      assertThat(call.get(patience.toSeconds(), TimeUnit.SECONDS).getHeader().getRevision())
+      assertThat(call.get(timeout.toSeconds(), TimeUnit.SECONDS).getHeader().getRevision())
           .isEqualTo(9);
-      assertThat(draining.join(patience)).as("drain returns").isTrue();
+      assertThat(draining.join(timeout)).as("drain returns").isTrue();
     }
 
     @Test
@@ -313,25 +313,25 @@ public abstract class TransportConformance extends TransportSuite {
       StoreClient.Watching watching = client.watch();
       StubStore.StubWatch stream = store.nextWatch();
 
-      transport.drain(patience.toMillis());
+      transport.drain(timeout.toMillis());
       Status late = refusal(clientOf(address).put(put("k")));
 
-      assertThat(watching.awaitEnd(patience)).as("the client's stream ends").isTrue();
-      assertThat(stream.closed()).succeedsWithin(patience);
+      assertThat(watching.awaitEnd(timeout)).as("the client's stream ends").isTrue();
+      assertThat(stream.closed()).succeedsWithin(timeout);
       assertThat(late.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
       assertThat(store.isUndisturbed()).isTrue();
     }
 
     @Test
     void drainDoesNotWaitForeverAndStopEndsWhatIsLeft() throws Exception {
-      store.answerPuts(request -> new CompletableFuture<>());
+      store.onPut(request -> new CompletableFuture<>());
       Transport transport = transport();
       InetSocketAddress address = start(transport, TransportOptions.DEFAULT);
       ListenableFuture<PutResponse> call = clientOf(address).put(put("k"));
       store.nextAsked();
 
       Thread draining = Thread.ofPlatform().start(() -> transport.drain(100));
-      boolean returned = draining.join(patience);
+      boolean returned = draining.join(timeout);
       transport.stop();
 
       assertThat(returned).as("drain returns").isTrue();
@@ -348,8 +348,8 @@ public abstract class TransportConformance extends TransportSuite {
 
       transport.stop();
 
-      assertThat(watching.awaitEnd(patience)).as("the client's stream ends").isTrue();
-      assertThat(stream.closed()).succeedsWithin(patience);
+      assertThat(watching.awaitEnd(timeout)).as("the client's stream ends").isTrue();
+      assertThat(stream.closed()).succeedsWithin(timeout);
       assertFree(address);
     }
   }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 public final class TransportExamination {
   private final String subject;
   private final TransportFixture fixture;
-  private Duration patience = TransportSuite.PATIENCE;
+  private Duration timeout = TransportSuite.TIMEOUT;
   private Consumer<String> progress = line -> {};
 
   /**
@@ -25,7 +25,7 @@ public final class TransportExamination {
 
   /** Sets the time to wait for expected events. The default is 20 s. */
   public TransportExamination patience(Duration wanted) {
-    patience = wanted;
+    timeout = wanted;
     return this;
   }
 
@@ -45,7 +45,7 @@ public final class TransportExamination {
     Examination examination =
         new Examination(TransportRules.CATALOGUE, subject)
             .given(TransportFixture.class, fixture)
-            .given(Duration.class, patience)
+            .given(Duration.class, timeout)
             .capabilities(fixture.transport().descriptor().capabilities())
             .telling(progress);
     return fixture instanceof ClientTransportFixture withClient

@@ -32,18 +32,18 @@ abstract class TransportSuite {
   static final RuleExplainer EXPLAINER = new RuleExplainer(TransportRules.CATALOGUE);
 
   /** The time to wait for expected events. */
-  static final Duration PATIENCE = Duration.ofSeconds(20);
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   static final TransportOptions SMALL =
       new TransportOptions(64 << 10, 0xffff_ffffL, 5_000, 7_200_000, 20_000);
 
-  final Duration patience;
+  final Duration timeout;
   final StubStore store;
   private final List<Transport> made = new ArrayList<>();
 
-  TransportSuite(Duration patience) {
-    this.patience = patience;
-    this.store = new StubStore(patience);
+  TransportSuite(Duration timeout) {
+    this.timeout = timeout;
+    this.store = new StubStore(timeout);
   }
 
   /** Creates the transports to test. */

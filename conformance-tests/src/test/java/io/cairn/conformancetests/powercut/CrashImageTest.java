@@ -160,10 +160,10 @@ final class CrashImageTest {
     SplittableRandom random = new SplittableRandom(1);
     Set<String> images = new LinkedHashSet<>();
     for (int i = 0; i < DRAWS; i++) {
-      Path folder = Files.createDirectory(scratch.resolve("image-" + i));
-      new CrashImage(random.split(), moment).write(recording, folder);
+      Path directory = Files.createDirectory(scratch.resolve("image-" + i));
+      new CrashImage(random.split(), moment).write(recording, directory);
       TreeMap<String, String> files = new TreeMap<>();
-      try (Stream<Path> written = Files.list(folder)) {
+      try (Stream<Path> written = Files.list(directory)) {
         for (Path file : written.toList()) {
           files.put(
               String.valueOf(file.getFileName()), new String(Files.readAllBytes(file), US_ASCII));

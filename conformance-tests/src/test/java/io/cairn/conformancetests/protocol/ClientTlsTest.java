@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClientTlsTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   /** cfssl, which etcd's manual uses, writes keys in these formats. */
   @ParameterizedTest
@@ -31,7 +31,7 @@ final class ClientTlsTest {
     String label = algorithm + " PRIVATE KEY-----\n";
     Path file =
         Files.writeString(
-            folder.resolve("key.pem"), "-----BEGIN " + label + text + "\n-----END " + label);
+            directory.resolve("key.pem"), "-----BEGIN " + label + text + "\n-----END " + label);
 
     assertThat(ClientTls.privateKey(file, keys.getPublic())).isEqualTo(keys.getPrivate());
   }

@@ -43,7 +43,7 @@ final class ProtocolExaminationTest {
   }
 
   @Test
-  void memberThatDoesNotAnswerIsNamedInOneLine() throws IOException {
+  void memberThatDoesNotRespondIsNamedInOneLine() throws IOException {
     String url;
     try (ServerSocket unused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       url = "http://127.0.0.1:" + unused.getLocalPort();
@@ -68,9 +68,10 @@ final class ProtocolExaminationTest {
             .addService(
                 new MaintenanceGrpc.MaintenanceImplBase() {
                   @Override
-                  public void status(StatusRequest request, StreamObserver<StatusResponse> answer) {
-                    answer.onNext(status);
-                    answer.onCompleted();
+                  public void status(
+                      StatusRequest request, StreamObserver<StatusResponse> response) {
+                    response.onNext(status);
+                    response.onCompleted();
                   }
                 })
             .build()

@@ -40,7 +40,7 @@ final class RuleExplainerTest {
         .hasSize(2)
         .allSatisfy(failure ->
             assertThat(failure.message())
-                .contains("R1: two and two are four\nlikely mistake: one was left out\n"))
+                .contains("R1: two and two are four\nlikely cause: one was left out\n"))
         .anySatisfy(failure -> assertThat(failure.message()).contains("expected: 4", "was: 3"))
         .anySatisfy(failure -> assertThat(failure.message()).contains("no numbers"));
   }

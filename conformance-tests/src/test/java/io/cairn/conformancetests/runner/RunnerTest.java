@@ -33,7 +33,7 @@ final class RunnerTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @BeforeEach
   void drawOneSeed() {
@@ -50,9 +50,9 @@ final class RunnerTest {
 
   @Test
   void aRightBackendInAJarEndsWithZero() throws Exception {
-    Path jar = JarOfBackend.write(folder.resolve("right.jar"), null);
-    Path json = folder.resolve("reports/report.json");
-    Path html = folder.resolve("reports/report.html");
+    Path jar = JarOfBackend.write(directory.resolve("right.jar"), null);
+    Path json = directory.resolve("reports/report.json");
+    Path html = directory.resolve("reports/report.html");
 
     int exit = run("storage", "--jar", jar, "--json", json, "--html=" + html, "--power-cuts=10");
 
@@ -81,8 +81,8 @@ final class RunnerTest {
 
   @Test
   void aWrongBackendInAJarEndsWithOneAndItsRule() throws IOException {
-    Path jar = JarOfBackend.write(folder.resolve("wrong.jar"), "S3_DELETIONS_GO_FIRST");
-    Path json = folder.resolve("report.json");
+    Path jar = JarOfBackend.write(directory.resolve("wrong.jar"), "S3_DELETIONS_GO_FIRST");
+    Path json = directory.resolve("report.json");
 
     int exit = run("storage", "--jar", jar, "--json", json, "--level", "smoke", "--power-cuts=0");
 
@@ -98,7 +98,8 @@ final class RunnerTest {
   @Test
   void backendWithLossyBarrierIsDetectedByKill() throws IOException {
     Path jar =
-        JarOfBackend.write(folder.resolve("forgetful.jar"), "S4_A_BARRIER_MISSES_THE_LAST_COMMIT");
+        JarOfBackend.write(
+            directory.resolve("forgetful.jar"), "S4_A_BARRIER_MISSES_THE_LAST_COMMIT");
 
     int exit = run("storage", "--jar", jar, "--seed", 7, "--power-cuts=0");
 
@@ -112,7 +113,8 @@ final class RunnerTest {
   @Test
   void backendThatDoesNotSyncItsDirectoryBreaksS4() throws IOException {
     assumeThat(PowerCuts.areAvailable()).as("strace can be used").isTrue();
-    Path jar = JarOfBackend.write(folder.resolve("unsynced.jar"), "S4_THE_DIRECTORY_IS_NOT_SYNCED");
+    Path jar =
+        JarOfBackend.write(directory.resolve("unsynced.jar"), "S4_THE_DIRECTORY_IS_NOT_SYNCED");
 
     int exit = run("storage", "--jar", jar, "--seed", 7, "--power-cuts=20");
 
@@ -132,14 +134,15 @@ final class RunnerTest {
 
   @Test
   void startFailureIsOneLine() throws IOException {
-    Path noise = Files.writeString(folder.resolve("noise.jar"), "this is not a jar");
-    Path empty = Files.createDirectories(folder.resolve("empty"));
-    Path right = JarOfBackend.write(folder.resolve("right.jar"), null);
-    Path foreign = JarOfBackend.write(folder.resolve("other.jar"), "P2_MADE_FOR_ANOTHER_VERSION");
-    Path lost = JarOfBackend.write(folder.resolve("lost.jar"), null, "com.example.Nowhere");
+    Path noise = Files.writeString(directory.resolve("noise.jar"), "this is not a jar");
+    Path empty = Files.createDirectories(directory.resolve("empty"));
+    Path right = JarOfBackend.write(directory.resolve("right.jar"), null);
+    Path foreign =
+        JarOfBackend.write(directory.resolve("other.jar"), "P2_MADE_FOR_ANOTHER_VERSION");
+    Path lost = JarOfBackend.write(directory.resolve("lost.jar"), null, "com.example.Nowhere");
 
     refused("'--jar' is required", "storage");
-    refused("cannot read '", "storage", "--jar", folder.resolve("absent.jar"));
+    refused("cannot read '", "storage", "--jar", directory.resolve("absent.jar"));
     refused("is not a jar", "storage", "--jar", noise);
     refused("has no jars", "storage", "--jar", empty);
     refused(
@@ -164,7 +167,7 @@ final class RunnerTest {
         "--fixture",
         IncompleteFixture.class.getName());
     refused("unknown kit 'stores'; the kits are [", "stores");
-    refused("cannot write the report to", "storage", "--jar", right, "--html", folder);
+    refused("cannot write the report to", "storage", "--jar", right, "--html", directory);
     refused("cannot write the report to", "storage", "--jar", right, "--json", noise + "/x.json");
     refused("option '--fixture' is required", "consensus", "--jar", right);
     refused("no class 'com.example.Nowhere'", "consensus", "--fixture", "com.example.Nowhere");
