@@ -111,7 +111,7 @@ final class KeyState {
    * @param when the possible revisions
    */
   List<KeyState> after(Operation operation, When when, SearchPruning searchPruning) {
-    Object response = operation.outcome() instanceof Outcome.Ok(Object answered) ? answered : null;
+    Object response = operation.outcome() instanceof Outcome.Ok(Object result) ? result : null;
     if (when.known() != 0 && when.known() < revision) {
       return List.of();
     }
@@ -137,8 +137,8 @@ final class KeyState {
     for (boolean succeeded : new boolean[] {true, false}) {
       Boolean holds = holds(txn);
       boolean canBe = holds == null || holds == succeeded;
-      boolean asAnswered = response == null || response.succeeded() == succeeded;
-      if (canBe && asAnswered) {
+      boolean matchesResponse = response == null || response.succeeded() == succeeded;
+      if (canBe && matchesResponse) {
         Step step = new Step(this, when, searchPruning);
         step.execute(
             succeeded ? txn.success() : txn.failure(),

@@ -55,7 +55,7 @@ public final class OrderedCheck {
 
   // These two maps hold each operation's expected response and log index. Neither map is iterated,
   // so their order does not matter.
-  private final Map<Long, Object> answers = new HashMap<>();
+  private final Map<Long, Object> modelResults = new HashMap<>();
   private final Map<Long, Long> indexes = new HashMap<>();
 
   /**
@@ -100,7 +100,7 @@ public final class OrderedCheck {
     OrderedCheck check = new OrderedCheck(clusterId, log, operations);
     check.replay();
     check.noteReturns();
-    check.compareAnswers();
+    check.compareResponses();
     check.compareTimes();
     return new Found(check.model, check.violations);
   }
@@ -120,7 +120,7 @@ public final class OrderedCheck {
       last = entry.index();
       long before = model.revision();
       Command<?> command = entry.command();
-      Object answer =
+      Object result =
           command == null
               ? null
               : model.apply(command, entry.identity(), entry.index(), entry.term());
@@ -148,14 +148,14 @@ public final class OrderedCheck {
                   + " and "
                   + entry.index());
         }
-        if (answer != null) {
-          answers.putIfAbsent(entry.operation(), answer);
+        if (result != null) {
+          modelResults.putIfAbsent(entry.operation(), result);
         }
       }
     }
   }
 
-  private void compareAnswers() {
+  private void compareResponses() {
     for (Operation operation : operations) {
       comparePermission(operation);
       switch (operation.outcome()) {
@@ -201,16 +201,16 @@ public final class OrderedCheck {
   }
 
   private void compareWrite(Operation operation, Object response) {
-    Object expected = answers.get(operation.number());
+    Object expected = modelResults.get(operation.number());
     if (expected == null) {
       violated("G3", "succeeded but is not in the log: " + operation);
-    } else if (!sameAnswer(operation, expected, response)) {
+    } else if (!sameResponse(operation, expected, response)) {
       violated("A", "expected " + expected + " for " + operation);
     }
   }
 
   private void compareRefusal(Operation operation, Reason reason) {
-    Object expected = answers.get(operation.number());
+    Object expected = modelResults.get(operation.number());
     if (expected == null) {
       if (operation.call().isRead()) {
         compareRefusedRead(operation, reason);
@@ -273,7 +273,7 @@ public final class OrderedCheck {
               Call.KeepAlive _ ->
               throw new IllegalArgumentException("not a read");
         };
-    if (!sameAnswer(operation, expected, response)) {
+    if (!sameResponse(operation, expected, response)) {
       violated(
           operation.call().isSerializable() ? "G2" : "A",
           "expected " + expected + " for " + operation);
@@ -390,7 +390,7 @@ public final class OrderedCheck {
   }
 
   /** Compares two responses, ignoring the member and the term, which the model cannot know. */
-  private static boolean sameAnswer(Operation operation, Object expected, Object response) {
+  private static boolean sameResponse(Operation operation, Object expected, Object response) {
     if (expected instanceof Reason) {
       return false;
     }

@@ -270,12 +270,12 @@ final class SearchPruning {
     }
   }
 
-  private void notePuts(TxnRequest txn, boolean answered) {
+  private void notePuts(TxnRequest txn, boolean completed) {
     for (List<io.cairn.spi.store.Operation> branch : List.of(txn.success(), txn.failure())) {
       for (io.cairn.spi.store.Operation operation : branch) {
         switch (operation) {
-          case PutRequest request -> notePut(request, answered);
-          case TxnRequest nested -> notePuts(nested, answered);
+          case PutRequest request -> notePut(request, completed);
+          case TxnRequest nested -> notePuts(nested, completed);
           case RangeRequest _,
               io.cairn.spi.store.DeleteRequest _,
               io.cairn.spi.store.Operation.Missing _ -> {}
@@ -284,13 +284,13 @@ final class SearchPruning {
     }
   }
 
-  private void notePut(PutRequest request, boolean answered) {
+  private void notePut(PutRequest request, boolean completed) {
     Valued valued = new Valued(request.key(), request.value());
     if (!request.ignoreValue()) {
       if (!put.add(valued)) {
         putAgain.add(valued);
       }
-    } else if (!answered) {
+    } else if (!completed) {
       keptValues.add(request.key());
     }
   }

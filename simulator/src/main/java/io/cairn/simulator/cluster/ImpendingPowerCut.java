@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("simulation")
 final class ImpendingPowerCut {
   /** How long a planned power failure waits for a disk operation. */
-  private static final long PATIENCE_NANOS = 400_000_000;
+  private static final long DELAY_NANOS_MAX = 400_000_000;
 
   private final EventQueue queue;
   private final String member;
@@ -44,7 +44,7 @@ final class ImpendingPowerCut {
           queue.after(0, member + " is cleaned up", clearAway);
         });
     cancelTimer();
-    atLast = queue.after(PATIENCE_NANOS, member + " loses power", otherwise);
+    atLast = queue.after(DELAY_NANOS_MAX, member + " loses power", otherwise);
   }
 
   /** Cancels the power failure. */

@@ -95,19 +95,19 @@ final class SimulatedDirectory {
    * Opens the engine of a directory. On the simulated disk, a placeholder file stands for the
    * engine's content.
    */
-  StorageEngine openEngine(String folder) {
-    String file = folder + "/ENGINE";
+  StorageEngine openEngine(String directory) {
+    String file = directory + "/ENGINE";
     try {
       if (!disk.exists(file)) {
         disk.create(file).close();
-        disk.syncDirectory(folder);
-        engines.clear(folder);
+        disk.syncDirectory(directory);
+        engines.clear(directory);
       }
     } catch (IOException e) {
-      throw new StorageException.Failed("cannot create an engine in '" + folder + "'", e);
+      throw new StorageException.Failed("cannot create an engine in '" + directory + "'", e);
     }
-    StorageEngine opened = engines.open(folder);
-    open.put(folder, opened);
+    StorageEngine opened = engines.open(directory);
+    open.put(directory, opened);
     return opened;
   }
 

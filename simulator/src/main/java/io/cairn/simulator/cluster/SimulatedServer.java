@@ -93,23 +93,23 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
       core.observe(member.log());
     }
     List<KnownLog> log = engine instanceof KnownLog known ? List.of(known) : List.of();
-    EngineDirectories folders =
+    EngineDirectories engines =
         new EngineDirectories(
             directory.disk(),
-            folder -> new AuditedEngine(directory.openEngine(folder), member, cluster.invariants()),
+            path -> new AuditedEngine(directory.openEngine(path), member, cluster.invariants()),
             () -> truncatedIndex(engine, log));
-    if (member.rebuild().fetches(life, folders, engine, network)) {
+    if (member.rebuild().fetches(life, engines, engine, network)) {
       return null;
     }
-    folders.keepIndexImage(identity);
-    StorageEngine storage = folders.open();
+    engines.keepIndexImage(identity);
+    StorageEngine storage = engines.open();
     Consensus observed = new ObservedConsensus(engine, member, cluster);
     SimulatedAccess access = SimulatedAccess.of(life, random.split("access"));
     Kernel kernel =
         Kernel.open(
             kernelOptions(knobs, member, start),
             new Kernel.Parts(
-                storage, folders, observed, network, access.control(), access.authenticator()),
+                storage, engines, observed, network, access.control(), access.authenticator()),
             new Kernel.Environment(
                 life,
                 life,

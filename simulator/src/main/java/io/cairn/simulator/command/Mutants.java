@@ -190,9 +190,9 @@ final class Mutants {
 
   /** Compiles the patched sources. */
   private Path compile(Mutant mutant) throws IOException {
-    Path folder = root.resolve("simulator/target/mutants").resolve(mutant.name());
-    Path sources = folder.resolve("sources");
-    Path classes = Files.createDirectories(folder.resolve("classes"));
+    Path directory = root.resolve("simulator/target/mutants").resolve(mutant.name());
+    Path sources = directory.resolve("sources");
+    Path classes = Files.createDirectories(directory.resolve("classes"));
     List<Path> changed = new ArrayList<>();
     for (Map.Entry<String, String> file : apply(mutant).entrySet()) {
       Path copy = sources.resolve(file.getKey());
@@ -301,7 +301,7 @@ final class Mutants {
                 Long.toString(to))
             .redirectErrorStream(true)
             .start();
-    String last = "no answer";
+    String last = "no output";
     try (BufferedReader reader =
         new BufferedReader(
             new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {

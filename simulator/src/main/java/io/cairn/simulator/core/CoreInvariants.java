@@ -120,7 +120,7 @@ final class CoreInvariants {
     if (decisions != null && start != null) {
       decisions.readAnswered(member.id, start, index);
     }
-    reach("read answered");
+    reach("read served");
     check(index >= readsBegun.getOrDefault(origin, 0L), () -> "I9 read " + origin + " is stale");
   }
 

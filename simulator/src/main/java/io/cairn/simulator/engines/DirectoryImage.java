@@ -20,7 +20,7 @@ final class DirectoryImage {
   private static final int READINGS_MAX = 1000;
 
   /** The placeholder content that identifies an entry as a subdirectory. */
-  private static final byte[] FOLDER = new byte[0];
+  private static final byte[] DIRECTORY = new byte[0];
 
   /** Maps each relative path to its content. A directory sorts before the files in it. */
   private final Map<Path, byte[]> entries;
@@ -36,10 +36,10 @@ final class DirectoryImage {
    *
    * @throws IOException if the files keep changing, or if a file cannot be read
    */
-  static DirectoryImage of(Path folder) throws IOException {
-    DirectoryImage last = read(folder);
+  static DirectoryImage of(Path directory) throws IOException {
+    DirectoryImage last = read(directory);
     for (int readings = 1; readings < READINGS_MAX; readings++) {
-      DirectoryImage next = read(folder);
+      DirectoryImage next = read(directory);
       if (next.holdsTheSameAs(last)) {
         return next;
       }
@@ -47,15 +47,16 @@ final class DirectoryImage {
     }
     throw new IOException(
         "the files in '%s' keep changing: they differed in each of %d reads"
-            .formatted(folder, READINGS_MAX));
+            .formatted(directory, READINGS_MAX));
   }
 
-  private static DirectoryImage read(Path folder) throws IOException {
+  private static DirectoryImage read(Path directory) throws IOException {
     Map<Path, byte[]> entries = new TreeMap<>();
-    for (Path path : paths(folder)) {
+    for (Path path : paths(directory)) {
       try {
         entries.put(
-            folder.relativize(path), Files.isDirectory(path) ? FOLDER : Files.readAllBytes(path));
+            directory.relativize(path),
+            Files.isDirectory(path) ? DIRECTORY : Files.readAllBytes(path));
       } catch (NoSuchFileException e) {
         // The file was removed after the listing; the next read will notice that.
       }
@@ -63,10 +64,10 @@ final class DirectoryImage {
     return new DirectoryImage(entries);
   }
 
-  private static List<Path> paths(Path folder) throws IOException {
+  private static List<Path> paths(Path directory) throws IOException {
     while (true) {
-      try (Stream<Path> walk = Files.walk(folder)) {
-        return walk.filter(path -> !path.equals(folder)).sorted().toList();
+      try (Stream<Path> walk = Files.walk(directory)) {
+        return walk.filter(path -> !path.equals(directory)).sorted().toList();
       } catch (UncheckedIOException e) {
         if (!(e.getCause() instanceof NoSuchFileException)) {
           throw e.getCause();
@@ -81,17 +82,17 @@ final class DirectoryImage {
         && entries.entrySet().stream()
             .allMatch(entry -> {
               byte[] there = other.entries.get(entry.getKey());
-              return (entry.getValue() == FOLDER) == (there == FOLDER)
+              return (entry.getValue() == DIRECTORY) == (there == DIRECTORY)
                   && Arrays.equals(entry.getValue(), there);
             });
   }
 
   /** Writes the content into an empty directory. */
   @SuppressWarnings("ReferenceEquality") // A directory is marked by the identity of its array.
-  void writeTo(Path folder) throws IOException {
+  void writeTo(Path directory) throws IOException {
     for (Map.Entry<Path, byte[]> entry : entries.entrySet()) {
-      Path path = folder.resolve(entry.getKey());
-      if (entry.getValue() == FOLDER) {
+      Path path = directory.resolve(entry.getKey());
+      if (entry.getValue() == DIRECTORY) {
         Files.createDirectory(path);
       } else {
         Files.write(path, entry.getValue());

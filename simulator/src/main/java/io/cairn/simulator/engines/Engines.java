@@ -19,10 +19,10 @@ public interface Engines {
    * @return the engine. If the process does not close it, {@link #processDied} releases it
    * @throws StorageException if the engine's backend throws it
    */
-  StorageEngine open(String folder);
+  StorageEngine open(String directory);
 
   /** Empties a directory. Everything in the directory must be closed. */
-  void clear(String folder);
+  void clear(String directory);
 
   /**
    * Simulates a crash of the process: every directory keeps the content that a crash would leave.

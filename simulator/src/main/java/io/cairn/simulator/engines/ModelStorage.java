@@ -39,17 +39,17 @@ final class ModelStorage implements Storage {
     }
 
     @Override
-    public StorageEngine open(String folder) {
-      ModelEngine closed = engines.get(folder);
+    public StorageEngine open(String directory) {
+      ModelEngine closed = engines.get(directory);
       ModelEngine opened =
           closed == null ? new ModelEngine(queue, tables, BARRIER_NANOS) : closed.reopen();
-      engines.put(folder, opened);
+      engines.put(directory, opened);
       return opened;
     }
 
     @Override
-    public void clear(String folder) {
-      engines.remove(folder);
+    public void clear(String directory) {
+      engines.remove(directory);
     }
 
     @Override
@@ -67,7 +67,7 @@ final class ModelStorage implements Storage {
     @Override
     public Engines copy() {
       TreeMap<String, ModelEngine> now = new TreeMap<>();
-      engines.forEach((folder, engine) -> now.put(folder, engine.reopen()));
+      engines.forEach((directory, engine) -> now.put(directory, engine.reopen()));
       return new Models(queue, tables, now);
     }
   }

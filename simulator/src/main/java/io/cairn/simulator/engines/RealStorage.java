@@ -41,10 +41,10 @@ final class RealStorage implements Storage {
 
   @Override
   public Engines onNewDisk(EventQueue queue, List<Table> tables) {
-    return new Folders(queue, tables, new TreeMap<>());
+    return new Directories(queue, tables, new TreeMap<>());
   }
 
-  private final class Folders implements Engines {
+  private final class Directories implements Engines {
     private final EventQueue queue;
     private final List<Table> tables;
 
@@ -54,26 +54,26 @@ final class RealStorage implements Storage {
     /** The directories that the running process uses. */
     private final Map<String, InUse> inUse = new TreeMap<>();
 
-    Folders(EventQueue queue, List<Table> tables, Map<String, DirectoryImage> images) {
+    Directories(EventQueue queue, List<Table> tables, Map<String, DirectoryImage> images) {
       this.queue = queue;
       this.tables = tables;
       this.images = images;
     }
 
     @Override
-    public StorageEngine open(String folder) {
-      @Nullable InUse used = inUse.get(folder);
+    public StorageEngine open(String directory) {
+      @Nullable InUse used = inUse.get(directory);
       if (used == null) {
-        used = new InUse(images.getOrDefault(folder, DirectoryImage.EMPTY));
-        inUse.put(folder, used);
+        used = new InUse(images.getOrDefault(directory, DirectoryImage.EMPTY));
+        inUse.put(directory, used);
       }
       return used.open(queue, tables);
     }
 
     @Override
-    public void clear(String folder) {
-      images.remove(folder);
-      @Nullable InUse used = inUse.remove(folder);
+    public void clear(String directory) {
+      images.remove(directory);
+      @Nullable InUse used = inUse.remove(directory);
       if (used != null) {
         used.end();
       }
@@ -81,7 +81,7 @@ final class RealStorage implements Storage {
 
     @Override
     public int processDied(Rng rng) {
-      inUse.forEach((folder, used) -> images.put(folder, used.end()));
+      inUse.forEach((directory, used) -> images.put(directory, used.end()));
       inUse.clear();
       return 0; // A real engine does not report lost commits.
     }
@@ -89,20 +89,20 @@ final class RealStorage implements Storage {
     @Override
     public Engines copy() {
       TreeMap<String, DirectoryImage> now = new TreeMap<>(images);
-      inUse.forEach((folder, used) -> now.put(folder, used.image()));
-      return new Folders(queue, tables, now);
+      inUse.forEach((directory, used) -> now.put(directory, used.image()));
+      return new Directories(queue, tables, now);
     }
   }
 
   /** A real directory, and the engines opened in it. */
   private final class InUse {
-    private final Path folder;
+    private final Path directory;
     private final List<AbandonableEngine> opened = new ArrayList<>();
 
     InUse(DirectoryImage holds) {
       try {
-        folder = ScratchDirectories.create();
-        holds.writeTo(folder);
+        directory = ScratchDirectories.create();
+        holds.writeTo(directory);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -113,7 +113,7 @@ final class RealStorage implements Storage {
           new AbandonableEngine(
               backend.open(
                   new StorageOptions(
-                      folder, tables, MEMORY_BYTES_MAX, NativeLibraries.directory())),
+                      directory, tables, MEMORY_BYTES_MAX, NativeLibraries.directory())),
               tables,
               queue);
       opened.add(engine);
@@ -123,7 +123,7 @@ final class RealStorage implements Storage {
     /** Reads the content of the directory without closing its engines. */
     DirectoryImage image() {
       try {
-        return DirectoryImage.of(folder);
+        return DirectoryImage.of(directory);
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -136,7 +136,7 @@ final class RealStorage implements Storage {
     DirectoryImage end() {
       DirectoryImage image = image();
       opened.forEach(AbandonableEngine::abandon);
-      TemporaryFolders.delete(folder);
+      TemporaryFolders.delete(directory);
       return image;
     }
   }

@@ -321,13 +321,13 @@ final class NetworkEnd implements PeerNetwork {
 
   @Override
   public CompletionStage<Bytes> request(long other, Bytes request, long timeoutNanos) {
-    CompletableFuture<Bytes> answer = new CompletableFuture<>();
+    CompletableFuture<Bytes> result = new CompletableFuture<>();
     network.queue.after(
-        timeoutNanos, "request timeout", () -> life.enter(() -> fail(answer, other)));
+        timeoutNanos, "request timeout", () -> life.enter(() -> fail(result, other)));
     Peer peer = peers.get(other);
     Connection connection = peer == null ? null : peer.connection;
     if (connection == null || !network.passes(member, other)) {
-      return answer;
+      return result;
     }
     network.queue.after(
         network.delay(network.wireOf(member, other)),
@@ -342,14 +342,14 @@ final class NetworkEnd implements PeerNetwork {
               responding
                   .respond(member, request)
                   .whenComplete(
-                      (response, failure) -> target.answer(this, answer, response, failure)));
+                      (response, failure) -> target.sendResponse(this, result, response, failure)));
         });
-    return answer;
+    return result;
   }
 
-  private void answer(
+  private void sendResponse(
       NetworkEnd asker,
-      CompletableFuture<Bytes> answer,
+      CompletableFuture<Bytes> result,
       @Nullable Bytes response,
       @Nullable Throwable failure) {
     if (!life.isAlive() || !network.passes(member, asker.member)) {
@@ -361,16 +361,16 @@ final class NetworkEnd implements PeerNetwork {
         () ->
             asker.life.enter(() -> {
               if (response != null) {
-                answer.complete(response);
+                result.complete(response);
               } else {
-                answer.completeExceptionally(
-                    failure == null ? new IllegalStateException("no answer") : failure);
+                result.completeExceptionally(
+                    failure == null ? new IllegalStateException("no response") : failure);
               }
             }));
   }
 
-  private static void fail(CompletableFuture<Bytes> answer, long other) {
-    answer.completeExceptionally(new TimeoutException("no response from member " + other));
+  private static void fail(CompletableFuture<Bytes> result, long other) {
+    result.completeExceptionally(new TimeoutException("no response from member " + other));
   }
 
   @Override
@@ -379,8 +379,8 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   @Override
-  public void respond(Responder answering) {
-    responder = answering;
+  public void respond(Responder responder) {
+    this.responder = responder;
   }
 
   @Override
@@ -452,8 +452,8 @@ final class NetworkEnd implements PeerNetwork {
               other.life.enter(() ->
                   serve
                       .apply(other)
-                      .whenComplete(
-                          (message, failure) -> other.answer(this, result, message, failure))));
+                      .whenComplete((message, failure) ->
+                          other.sendResponse(this, result, message, failure))));
     }
     return result;
   }

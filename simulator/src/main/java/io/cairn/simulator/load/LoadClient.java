@@ -26,7 +26,7 @@ public final class LoadClient {
   private static final long MILLI = 1_000_000;
 
   /** The client's timeout, which is longer than the request timeout of any member. */
-  private static final long PATIENCE_NANOS = 12_000 * MILLI;
+  private static final long TIMEOUT_NANOS = 12_000 * MILLI;
 
   private final SimulatedCluster cluster;
   private final EventQueue queue;
@@ -41,7 +41,7 @@ public final class LoadClient {
 
   // The timers that detect a call's timeout and a lost connection. Both are cancelled when the call
   // completes.
-  private EventQueue.@Nullable Event patience;
+  private EventQueue.@Nullable Event timeout;
   private EventQueue.@Nullable Event connection;
 
   /** Creates a client without starting it. */
@@ -114,9 +114,9 @@ public final class LoadClient {
     pending = operation;
     MemberLife life = member.life();
     queue.fold(operation);
-    patience =
+    timeout =
         queue.after(
-            PATIENCE_NANOS,
+            TIMEOUT_NANOS,
             "client gives up",
             () -> finish(operation, new Outcome.Unknown("gave up")));
     queue.after(
@@ -154,8 +154,8 @@ public final class LoadClient {
     AnswerRoom room = rng.below(2) == 0 ? AnswerRoom.UNBOUNDED : new ScarceMemory();
     Caller caller = credentials.caller(false, task -> member.call(operation, task), room);
     long calledAt = cluster.kernelDecisions().now();
-    CompletionStage<?> answer = send(member, caller, call);
-    answer.whenComplete((response, failure) -> {
+    CompletionStage<?> result = send(member, caller, call);
+    result.whenComplete((response, failure) -> {
       if (response != null) {
         cluster.kernelDecisions().answers(member, call, calledAt, response);
       }
@@ -207,7 +207,7 @@ public final class LoadClient {
       return;
     }
     pending = 0;
-    cancel(patience);
+    cancel(timeout);
     cancel(connection);
     recorder.returned(operation, outcome, queue.now());
     credentials.note(outcome);

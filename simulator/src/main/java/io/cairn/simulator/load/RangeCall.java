@@ -90,8 +90,8 @@ final class RangeCall {
           .thenCompose(stream -> join(stream).whenComplete((_, _) -> stream.close()));
     }
     return kv.rangeOfAnyLength(caller, request)
-        .thenCompose(answer ->
-            switch (answer) {
+        .thenCompose(result ->
+            switch (result) {
               case RangeResult whole -> CompletableFuture.completedStage(whole);
               case LongRangeResult parts ->
                   join(parts, parts.fieldBytes()).whenComplete((_, _) -> parts.close());

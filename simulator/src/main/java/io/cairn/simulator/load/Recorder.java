@@ -58,7 +58,7 @@ public final class Recorder {
             call,
             nowNanos,
             Operation.NEVER,
-            new Outcome.Unknown("no answer")));
+            new Outcome.Unknown("no response")));
     return number;
   }
 

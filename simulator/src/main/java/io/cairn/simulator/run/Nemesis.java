@@ -317,8 +317,8 @@ final class Nemesis {
     List.copyOf(alarmed).forEach(about -> alarm(member, about, false));
   }
 
-  private void startWhenAdded(long number, CompletionStage<ClusterService.Added> answer) {
-    answer.whenComplete((added, _) -> {
+  private void startWhenAdded(long number, CompletionStage<ClusterService.Added> response) {
+    response.whenComplete((added, _) -> {
       if (added != null) {
         coverageCounters.count("members added");
         long id = added.member().id();
@@ -338,8 +338,8 @@ final class Nemesis {
     });
   }
 
-  private void note(String what, CompletionStage<?> answer) {
-    answer.whenComplete(
+  private void note(String what, CompletionStage<?> response) {
+    response.whenComplete(
         (done, _) -> coverageCounters.count(what + (done == null ? " refused" : "")));
   }
 }

@@ -49,9 +49,9 @@ final class Review {
   /**
    * Checks a history and updates the coverage counters.
    *
-   * @param mustBeAnswered the number of initial calls that must have a response
+   * @param mustComplete the number of initial calls that must have a response
    */
-  static List<Violation> run(History history, int mustBeAnswered, CoverageCounters reached) {
+  static List<Violation> run(History history, int mustComplete, CoverageCounters reached) {
     boolean searched = history.operations().size() <= SEARCHED_OPERATIONS_MAX;
     Checks.Found found =
         Checks.run(SimulatedCluster.CLUSTER_ID, history, searched ? SEARCH_STEPS : 0);
@@ -59,10 +59,10 @@ final class Review {
       reached.count("histories too long to search");
     }
     List<Violation> violations = new ArrayList<>(found.violations());
-    if (mustBeAnswered > 0) {
+    if (mustComplete > 0) {
       reached.count("runs with healthy members");
       history.operations().stream()
-          .filter(operation -> operation.number() <= mustBeAnswered && hasNoAnswer(operation))
+          .filter(operation -> operation.number() <= mustComplete && hasNoResponse(operation))
           .map(operation -> new Violation("L7", "no response to " + operation))
           .forEach(violations::add);
     }
@@ -71,7 +71,7 @@ final class Review {
     return violations;
   }
 
-  private static boolean hasNoAnswer(Operation operation) {
+  private static boolean hasNoResponse(Operation operation) {
     return operation.outcome() instanceof Outcome.Unknown(String why)
         && !why.equals(LEADER_CHANGED);
   }

@@ -72,7 +72,7 @@ public final class Simulation {
    * The number of initial calls that must get a response, because they were made while all members
    * were healthy.
    */
-  private int mustBeAnswered;
+  private int mustComplete;
 
   private Simulation(Plan plan, Parts parts) {
     this.plan = plan;
@@ -117,8 +117,8 @@ public final class Simulation {
       cluster.outside().allowFaults(false);
       clients.forEach(LoadClient::stop);
       if (Plan.leaveMembersHealthy(plan.faults())) {
-        awaitAnswers("L7");
-        mustBeAnswered = recorder.operationCount();
+        awaitResponses("L7");
+        mustComplete = recorder.operationCount();
       }
       if (repairs.canProceed()) {
         heal();
@@ -142,7 +142,7 @@ public final class Simulation {
     watchers.forEach(WatchingClient::stop);
     History history = history();
     if (violations.isEmpty()) {
-      violations.addAll(Review.run(history, mustBeAnswered, cluster.reached()));
+      violations.addAll(Review.run(history, mustComplete, cluster.reached()));
     }
     for (SimulatedMember member : cluster.members().values()) {
       member.crash(false);
@@ -283,10 +283,10 @@ public final class Simulation {
           80,
           _ -> new Call.Range(RangeRequest.of(KeyRange.single(Bytes.utf8("probe")))));
     }
-    awaitAnswers("L4");
+    awaitResponses("L4");
   }
 
-  private void awaitAnswers(String bound) {
+  private void awaitResponses(String bound) {
     await(
         bound,
         "a call never completes",

@@ -12,7 +12,7 @@ import java.util.List;
 
 /** Writes the information needed to debug a failed run. */
 public final class Findings {
-  private static final Path FOLDER = Path.of("target", "simulations");
+  private static final Path DIRECTORY = Path.of("target", "simulations");
   private static final int SHOWN = 5;
 
   private Findings() {}
@@ -30,11 +30,11 @@ public final class Findings {
     for (Violation violation : outcome.violations().stream().limit(SHOWN).toList()) {
       lines.add("  " + violation);
     }
-    Files.createDirectories(FOLDER);
-    Path schedule = FOLDER.resolve(seed + ".schedule");
+    Files.createDirectories(DIRECTORY);
+    Path schedule = DIRECTORY.resolve(seed + ".schedule");
     Files.write(schedule, outcome.plan().format());
-    Files.write(FOLDER.resolve(seed + ".trace"), outcome.trace());
-    Files.write(FOLDER.resolve(seed + ".history"), HistoryText.format(outcome.history()));
+    Files.write(DIRECTORY.resolve(seed + ".trace"), outcome.trace());
+    Files.write(DIRECTORY.resolve(seed + ".history"), HistoryText.format(outcome.history()));
     lines.add("  see " + schedule + ", and .trace and .history files in the same directory");
     return lines;
   }

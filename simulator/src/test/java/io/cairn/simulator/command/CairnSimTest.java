@@ -29,8 +29,8 @@ final class CairnSimTest {
   }
 
   @Test
-  void malformedFilesAreNamed(@TempDir Path folder) throws IOException {
-    String file = Files.writeString(folder.resolve("notes.txt"), "at 5\n").toString();
+  void malformedFilesAreNamed(@TempDir Path directory) throws IOException {
+    String file = Files.writeString(directory.resolve("notes.txt"), "at 5\n").toString();
 
     assertRefused("cannot read '" + file + "'", "replay", file);
     assertRefused("invalid line in a history: 'at 5'", "check", file);

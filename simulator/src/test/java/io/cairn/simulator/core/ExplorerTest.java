@@ -30,7 +30,7 @@ final class ExplorerTest {
             "leader elected",
             "stale leader notified",
             "proposal applied",
-            "read answered");
+            "read served");
   }
 
   @Test

@@ -58,7 +58,7 @@ final class RandomClusterTest {
             "log cut off",
             "stale leader notified",
             "proposal applied",
-            "read answered",
+            "read served",
             "snapshot installed");
   }
 }

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 final class ScenarioTest {
   static Stream<String> scenarios() throws IOException, URISyntaxException {
-    URL folder = ScenarioTest.class.getResource("/scenarios");
-    assertThat(folder).isNotNull();
-    try (Stream<Path> files = Files.list(Path.of(folder.toURI()))) {
+    URL directory = ScenarioTest.class.getResource("/scenarios");
+    assertThat(directory).isNotNull();
+    try (Stream<Path> files = Files.list(Path.of(directory.toURI()))) {
       List<String> names =
           files
               .map(file -> file.getFileName().toString())

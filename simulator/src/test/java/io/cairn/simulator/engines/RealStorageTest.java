@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 final class RealStorageTest {
   private static final Table TABLE = new Table("any", Table.KeyOrder.ANY);
-  private static final String FOLDER = "member/engine-0";
+  private static final String DIRECTORY = "member/engine-0";
   static final List<StorageBackend> BACKENDS =
       List.of(new RocksDbBackend(), new SqliteBackend(), new LmdbBackend());
 
@@ -59,7 +59,7 @@ final class RealStorageTest {
   @FieldSource("BACKENDS")
   void commitsBeforeBarrierSurviveKill(StorageBackend backend) {
     Engines engines = engines(backend);
-    StorageEngine engine = engines.open(FOLDER);
+    StorageEngine engine = engines.open(DIRECTORY);
     put(engine, "covered");
     engine.barrier();
     put(engine, "later");
@@ -68,7 +68,7 @@ final class RealStorageTest {
 
     engines.processDied(rng);
 
-    assertThat(keys(engines.open(FOLDER))).startsWith("covered");
+    assertThat(keys(engines.open(DIRECTORY))).startsWith("covered");
     engines.processDied(rng);
   }
 
@@ -76,25 +76,25 @@ final class RealStorageTest {
   @Test
   void killLosesUnwrittenEngineMemory() {
     Engines engines = engines(new RocksDbBackend());
-    StorageEngine engine = engines.open(FOLDER);
+    StorageEngine engine = engines.open(DIRECTORY);
     put(engine, "covered");
     engine.barrier();
     put(engine, "later");
 
     engines.processDied(rng);
 
-    assertThat(keys(engines.open(FOLDER))).containsExactly("covered");
+    assertThat(keys(engines.open(DIRECTORY))).containsExactly("covered");
     engines.processDied(rng);
   }
 
   @Test
   void closedEngineCanBeReopened() {
     Engines engines = engines(new LmdbBackend());
-    StorageEngine engine = engines.open(FOLDER);
+    StorageEngine engine = engines.open(DIRECTORY);
     put(engine, "a");
     engine.close();
 
-    StorageEngine again = engines.open(FOLDER);
+    StorageEngine again = engines.open(DIRECTORY);
 
     assertThat(keys(again)).containsExactly("a");
     engines.processDied(rng);
@@ -103,37 +103,37 @@ final class RealStorageTest {
   @Test
   void copyIsIndependent() {
     Engines engines = engines(new LmdbBackend());
-    put(engines.open(FOLDER), "both");
+    put(engines.open(DIRECTORY), "both");
     engines.processDied(rng);
 
     Engines copy = engines.copy();
-    put(engines.open(FOLDER), "original");
-    put(copy.open(FOLDER), "copy");
+    put(engines.open(DIRECTORY), "original");
+    put(copy.open(DIRECTORY), "copy");
     engines.processDied(rng);
     copy.processDied(rng);
 
-    assertThat(keys(engines.open(FOLDER))).containsExactly("both", "original");
-    assertThat(keys(copy.open(FOLDER))).containsExactly("both", "copy");
+    assertThat(keys(engines.open(DIRECTORY))).containsExactly("both", "original");
+    assertThat(keys(copy.open(DIRECTORY))).containsExactly("both", "copy");
     engines.processDied(rng);
     copy.processDied(rng);
   }
 
   @Test
-  void aFolderThatWasClearedIsEmpty() {
+  void aDirectoryThatWasClearedIsEmpty() {
     Engines engines = engines(new LmdbBackend());
-    put(engines.open(FOLDER), "a");
+    put(engines.open(DIRECTORY), "a");
     engines.processDied(rng);
 
-    engines.clear(FOLDER);
+    engines.clear(DIRECTORY);
 
-    assertThat(keys(engines.open(FOLDER))).isEmpty();
+    assertThat(keys(engines.open(DIRECTORY))).isEmpty();
     engines.processDied(rng);
   }
 
   @Test
   void nothingIsLeftInTheFileSystemWhenNoProcessRuns() throws IOException {
     Engines engines = engines(new LmdbBackend());
-    put(engines.open(FOLDER), "a");
+    put(engines.open(DIRECTORY), "a");
     Path root = ScratchDirectories.create().getParent();
 
     engines.processDied(rng);
@@ -144,7 +144,7 @@ final class RealStorageTest {
   }
 
   @Test
-  void anImageHoldsFoldersAndFilesOfAnyLength(@TempDir Path from, @TempDir Path to)
+  void anImageHoldsDirectoriesAndFilesOfAnyLength(@TempDir Path from, @TempDir Path to)
       throws IOException {
     Files.createDirectories(from.resolve("a/b"));
     Files.createFile(from.resolve("a/empty"));

@@ -31,9 +31,9 @@ final class SimulationTest {
   }
 
   static Stream<String> schedules() throws IOException, URISyntaxException {
-    URL folder = SimulationTest.class.getResource("/schedules");
-    assertThat(folder).isNotNull();
-    try (Stream<Path> files = Files.list(Path.of(folder.toURI()))) {
+    URL directory = SimulationTest.class.getResource("/schedules");
+    assertThat(directory).isNotNull();
+    try (Stream<Path> files = Files.list(Path.of(directory.toURI()))) {
       return files.map(file -> file.getFileName().toString()).sorted().toList().stream();
     }
   }
