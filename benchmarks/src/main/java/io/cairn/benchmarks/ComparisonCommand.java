@@ -125,7 +125,7 @@ final class ComparisonCommand implements Callable<Integer> {
       names = {"--directory", "--folder"},
       paramLabel = "PATH",
       description = "The directory for data (the temporary directory).")
-  Path folder = Path.of(System.getProperty("java.io.tmpdir"));
+  Path directory = Path.of(System.getProperty("java.io.tmpdir"));
 
   @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures as JSON.")
   @Nullable Path jsonFile;
@@ -145,8 +145,8 @@ final class ComparisonCommand implements Callable<Integer> {
     Contender etcd =
         contender(
             "etcd", etcdProgram, etcdFlags, "install Debian's etcd-server, or name the program");
-    if (!Files.isDirectory(folder)) {
-      throw new UsageException("the directory '" + folder + "' does not exist");
+    if (!Files.isDirectory(directory)) {
+      throw new UsageException("the directory '" + directory + "' does not exist");
     }
     String usual = members == 1 ? Row.USUAL : Row.OF_CLUSTERS;
     List<Row> rows = Row.parse(rowNames != null ? rowNames : List.of(usual.split(",", -1)));
@@ -159,14 +159,14 @@ final class ComparisonCommand implements Callable<Integer> {
             within("--many-keys", manyKeys, 10_000, Workload.KEYS_MAX - 1),
             within("--members", members, 1, MEMBERS_MAX),
             Duration.ofMillis(within("--round-trip", roundTripMillis, 0, 500)),
-            folder);
+            directory);
     int rounds = within("--repetitions", repetitions, 1, 1_000);
     int startRounds = within("--starts", starts, 1, 1_000);
     Map<String, String> circumstances = new LinkedHashMap<>();
     circumstances.put("Date", Instant.now().truncatedTo(ChronoUnit.SECONDS).toString());
     circumstances.put("Command", "`benchmarks/compare " + String.join(" ", arguments) + "`");
     circumstances.put("Members of each server", Integer.toString(members));
-    circumstances.put("Machine", Machine.here(folder).line());
+    circumstances.put("Machine", Machine.here(directory).line());
     circumstances.put("Cairn", cairn.version());
     circumstances.put("etcd", etcd.version());
     circumstances.put("Load average before the run", Machine.load());

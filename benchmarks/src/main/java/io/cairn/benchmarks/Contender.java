@@ -24,8 +24,8 @@ record Contender(String name, Path program, List<String> arguments) {
       Path file = Path.of(name);
       return Files.isExecutable(file) ? Optional.of(file.toAbsolutePath()) : Optional.empty();
     }
-    for (String folder : System.getenv().getOrDefault("PATH", "/usr/bin:/bin").split(":", -1)) {
-      Path file = Path.of(folder, name);
+    for (String directory : System.getenv().getOrDefault("PATH", "/usr/bin:/bin").split(":", -1)) {
+      Path file = Path.of(directory, name);
       if (Files.isExecutable(file)) {
         return Optional.of(file.toAbsolutePath());
       }

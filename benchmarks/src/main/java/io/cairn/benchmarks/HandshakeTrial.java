@@ -45,8 +45,8 @@ final class HandshakeTrial implements Trial {
       throws IOException, InterruptedException {
     Identity identity =
         new Identity(
-            Files.createTempFile(settings.folder(), "comparison-", ".crt").toFile(),
-            Files.createTempFile(settings.folder(), "comparison-", ".key").toFile());
+            Files.createTempFile(settings.directory(), "comparison-", ".crt").toFile(),
+            Files.createTempFile(settings.directory(), "comparison-", ".key").toFile());
     try {
       String certificate = identity.certificate().toString();
       String key = identity.key().toString();

@@ -11,11 +11,11 @@ import java.util.Locale;
 /** The machine on which the figures were measured. */
 record Machine(
     String processor, int cores, double memoryGibibytes, String system, String disk, String java) {
-  /** Describes this machine and the disk that holds {@code folder}. */
-  static Machine here(Path folder) throws IOException {
+  /** Describes this machine and the disk that holds {@code directory}. */
+  static Machine here(Path directory) throws IOException {
     double kibibytes =
         Double.parseDouble(field("/proc/meminfo", "MemTotal").replace("kB", "").strip());
-    FileStore store = Files.getFileStore(folder);
+    FileStore store = Files.getFileStore(directory);
     return new Machine(
         field("/proc/cpuinfo", "model name"),
         Runtime.getRuntime().availableProcessors(),

@@ -25,7 +25,7 @@ final class MemberProcess {
 
   private final Contender contender;
   private final String name;
-  private final Path folder;
+  private final Path directory;
   private final String schema;
   private final @Nullable SlowDisk disk;
   private final InetSocketAddress endpoint;
@@ -45,7 +45,7 @@ final class MemberProcess {
       throws IOException {
     this.contender = contender;
     this.name = name;
-    this.folder = Files.createDirectory(parent.resolve(name));
+    this.directory = Files.createDirectory(parent.resolve(name));
     this.schema = PostgresLog.schemaOf(parent);
     this.disk = syncDelay.isZero() ? null : new SlowDisk(syncDelay);
     try (ServerSocket client = new ServerSocket(0, 1, LOOPBACK);
@@ -83,7 +83,7 @@ final class MemberProcess {
 
   /** The member's data directory. */
   Path data() {
-    return folder.resolve("data");
+    return directory.resolve("data");
   }
 
   /**
@@ -182,6 +182,6 @@ final class MemberProcess {
   }
 
   private Path log() {
-    return folder.resolve("log");
+    return directory.resolve("log");
   }
 }

@@ -52,7 +52,7 @@ final class ServerProcess implements AutoCloseable {
   private static final int TOKEN = 2;
 
   private final Contender contender;
-  private final Path folder;
+  private final Path directory;
   private final Duration roundTrip;
   private final List<MemberProcess> members = new ArrayList<>();
   private final Thread guard = new Thread(this::killAndDelete);
@@ -62,11 +62,11 @@ final class ServerProcess implements AutoCloseable {
   private ServerProcess(Contender contender, Trial.Settings settings, Duration syncDelay)
       throws IOException {
     this.contender = contender;
-    this.folder =
-        Files.createTempDirectory(settings.folder(), "comparison-" + contender.name() + "-");
+    this.directory =
+        Files.createTempDirectory(settings.directory(), "comparison-" + contender.name() + "-");
     this.roundTrip = settings.roundTrip();
     for (int i = 0; i < settings.members(); i++) {
-      members.add(new MemberProcess(contender, "m" + i, folder, syncDelay, roundTrip));
+      members.add(new MemberProcess(contender, "m" + i, directory, syncDelay, roundTrip));
     }
     Runtime.getRuntime().addShutdownHook(guard);
   }
@@ -163,11 +163,12 @@ final class ServerProcess implements AutoCloseable {
    */
   double join() throws IOException, InterruptedException {
     long begun = System.nanoTime();
-    MemberProcess added = new MemberProcess(contender, "joiner", folder, Duration.ZERO, roundTrip);
+    MemberProcess added =
+        new MemberProcess(contender, "joiner", directory, Duration.ZERO, roundTrip);
     byte[] asLearner = Fields.of(ADD_AS_LEARNER, 1);
     byte[] request = concatenated(Fields.of(ADD_PEER_URL, added.peerUrl()), asLearner);
-    byte[] answer = askUntilItWorks("/etcdserverpb.Cluster/MemberAdd", request, begun);
-    long id = Fields.parse(answer).message(ADDED_MEMBER).number(MEMBER_ID);
+    byte[] response = askUntilItWorks("/etcdserverpb.Cluster/MemberAdd", request, begun);
+    long id = Fields.parse(response).message(ADDED_MEMBER).number(MEMBER_ID);
     String cluster =
         Stream.concat(members.stream(), Stream.of(added))
             .map(MemberProcess::asInitial)
@@ -352,17 +353,17 @@ final class ServerProcess implements AutoCloseable {
     try {
       delete();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot delete '" + folder + "'", e);
+      throw new UncheckedIOException("cannot delete '" + directory + "'", e);
     }
   }
 
   private void delete() throws IOException {
     Optional<PostgresLog> database = PostgresLog.of(contender);
     if (database.isPresent()) {
-      database.get().drop(PostgresLog.schemaOf(folder));
+      database.get().drop(PostgresLog.schemaOf(directory));
     }
     List<Path> all;
-    try (Stream<Path> paths = Files.walk(folder)) {
+    try (Stream<Path> paths = Files.walk(directory)) {
       all = paths.sorted(Comparator.reverseOrder()).toList();
     }
     for (Path path : all) {

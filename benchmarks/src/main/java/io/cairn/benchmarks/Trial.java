@@ -23,7 +23,7 @@ interface Trial {
    * @param manyKeys the number of keys for measurements on a large store
    * @param members how many members each server has
    * @param roundTrip the time that is added to a round trip between members
-   * @param folder the parent of the data directories
+   * @param directory the parent of the data directories
    */
   record Settings(
       double seconds,
@@ -32,7 +32,7 @@ interface Trial {
       int manyKeys,
       int members,
       Duration roundTrip,
-      Path folder) {}
+      Path directory) {}
 
   /** How long a load runs before it is measured. */
   double SETTLE_SECONDS = 0.5;

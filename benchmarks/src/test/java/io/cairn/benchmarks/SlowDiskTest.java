@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @EnabledOnOs(OS.LINUX)
 final class SlowDiskTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @BeforeAll
   static void requireLinux519() {
@@ -44,6 +44,6 @@ final class SlowDiskTest {
 
   private ProcessBuilder write(String conversion) {
     return new ProcessBuilder(
-        "dd", "if=/dev/zero", "of=" + folder.resolve("file"), "count=1", conversion);
+        "dd", "if=/dev/zero", "of=" + directory.resolve("file"), "count=1", conversion);
   }
 }

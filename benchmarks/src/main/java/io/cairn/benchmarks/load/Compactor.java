@@ -21,7 +21,7 @@ final class Compactor implements HttpConnection.Receiver, AutoCloseable {
   private final byte[] compactHeaders;
   private State state = State.RESTING;
   private long restsUntil;
-  private byte[] answer = new byte[0];
+  private byte[] response = new byte[0];
   private long compactedTo;
   private long begun;
   private long failed;
@@ -45,7 +45,7 @@ final class Compactor implements HttpConnection.Receiver, AutoCloseable {
   void turn(long now) throws IOException {
     if (state == State.RESTING && now - restsUntil >= 0) {
       state = State.LEARNING_THE_REVISION;
-      answer = new byte[0];
+      response = new byte[0];
       connection.call(rangeHeaders, requests.buffer(), requests.probe());
       connection.flush();
     }
@@ -69,15 +69,15 @@ final class Compactor implements HttpConnection.Receiver, AutoCloseable {
   @Override
   public void data(int stream, byte[] bytes, int from, int length) {
     if (state == State.LEARNING_THE_REVISION) {
-      int had = answer.length;
-      answer = Arrays.copyOf(answer, had + length);
-      System.arraycopy(bytes, from, answer, had, length);
+      int had = response.length;
+      response = Arrays.copyOf(response, had + length);
+      System.arraycopy(bytes, from, response, had, length);
     }
   }
 
   @Override
   public void ended(int stream, boolean succeeded) {
-    long revision = state == State.LEARNING_THE_REVISION && succeeded ? revision(answer) : 0;
+    long revision = state == State.LEARNING_THE_REVISION && succeeded ? revision(response) : 0;
     if (revision > compactedTo) {
       compactedTo = revision;
       begun++;
@@ -99,15 +99,15 @@ final class Compactor implements HttpConnection.Receiver, AutoCloseable {
    * Reads the revision from the response header. The header is the first field of a response and
    * contains only numbers.
    */
-  static long revision(byte[] answer) {
+  static long revision(byte[] response) {
     int at = GRPC_PREFIX + 1;
-    int end = at + 1 + answer[at];
+    int end = at + 1 + response[at];
     at++;
     while (at < end) {
-      int field = answer[at++] >>> 3;
+      int field = response[at++] >>> 3;
       long value = 0;
       for (int shift = 0; ; shift += 7) {
-        byte b = answer[at++];
+        byte b = response[at++];
         value |= (long) (b & 0x7f) << shift;
         if (b >= 0) {
           break;

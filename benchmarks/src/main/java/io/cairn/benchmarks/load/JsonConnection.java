@@ -67,7 +67,7 @@ final class JsonConnection implements Connection {
     if (out.remaining() < needed) {
       out =
           ByteBuffer.allocate(
-              needed); // The buffer is empty, because the last request has been answered.
+              needed); // The buffer is empty, because the last request has completed.
     }
     out.put(headers).put(number).put(END_OF_HEAD).put(body, 0, length);
     int stream = nextStream;

@@ -43,7 +43,7 @@ public final class LoadGenerator implements AutoCloseable {
 
   private long asked;
   private long askedMax = Long.MAX_VALUE;
-  private long answered;
+  private long completed;
   private long refused;
   private String lastFailure = "";
   private boolean measuring;
@@ -92,7 +92,7 @@ public final class LoadGenerator implements AutoCloseable {
         InetSocketAddress endpoint = endpoints.get(i % endpoints.size());
         senders.add(
             new RequestSender(
-                endpoint, selector, workload.operation(), token, requests, this::answered));
+                endpoint, selector, workload.operation(), token, requests, this::completed));
       }
       compactor =
           workload.compacting() ? new Compactor(endpoints.getFirst(), selector, requests) : null;
@@ -214,8 +214,8 @@ public final class LoadGenerator implements AutoCloseable {
     }
   }
 
-  private void answered(RequestSender sender, boolean succeeded, long nanos) {
-    answered++;
+  private void completed(RequestSender sender, boolean succeeded, long nanos) {
+    completed++;
     lately.add(nanos);
     if (measuring) {
       latencies.add(nanos);
@@ -239,21 +239,21 @@ public final class LoadGenerator implements AutoCloseable {
   private void loop(long nanos, long count) throws IOException {
     long begun = System.nanoTime();
     long nextReport = begun + SECOND;
-    long lastReported = answered;
-    long wanted = count == Long.MAX_VALUE ? count : answered + count;
+    long lastReported = completed;
+    long wanted = count == Long.MAX_VALUE ? count : completed + count;
     long now = begun;
-    while (answered < wanted && now - begun < nanos) {
+    while (completed < wanted && now - begun < nanos) {
       turn(now);
       now = System.nanoTime();
       if (now - nextReport >= 0) {
         progress.accept(
             (measuring ? "measuring: " : "warming up: ")
-                + (answered - lastReported)
+                + (completed - lastReported)
                 + " requests in the last second, p99 "
                 + Math.round(lately.micros(0.99))
                 + " us"
                 + (failed() == 0 ? "" : ", failed so far: " + failed() + " " + lastFailure()));
-        lastReported = answered;
+        lastReported = completed;
         lately = new Latencies();
         nextReport += SECOND;
       }
@@ -264,7 +264,7 @@ public final class LoadGenerator implements AutoCloseable {
     if (compactor != null) {
       compactor.turn(now);
     }
-    long answeredBefore = answered;
+    long completedBefore = completed;
     selector.select(TURN_MILLIS_MAX);
     for (SelectionKey key : selector.selectedKeys()) {
       Connection connection = (Connection) key.attachment();
@@ -274,7 +274,7 @@ public final class LoadGenerator implements AutoCloseable {
       connection.flush();
     }
     selector.selectedKeys().clear();
-    if (measuring && answered > answeredBefore) {
+    if (measuring && completed > completedBefore) {
       heard(System.nanoTime());
     }
   }

@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * The measurements of a run.
  *
- * @param requests the number of answered requests
+ * @param requests the number of completed requests
  * @param seconds the duration of the measurement
  * @param p50Micros the median latency
  * @param p99Micros the latency that 99 % do not exceed

@@ -18,7 +18,7 @@ final class RequestSender implements HttpConnection.Receiver, AutoCloseable {
      * Called when a response has arrived for {@code sender}. The latency of the request was {@code
      * nanos}.
      */
-    void answered(RequestSender sender, boolean succeeded, long nanos);
+    void completed(RequestSender sender, boolean succeeded, long nanos);
   }
 
   private static final long OVER = Long.MIN_VALUE;
@@ -83,7 +83,7 @@ final class RequestSender implements HttpConnection.Receiver, AutoCloseable {
     while (oldest < next && begun[oldest & (begun.length - 1)] == OVER) {
       oldest++;
     }
-    listener.answered(this, succeeded, nanos);
+    listener.completed(this, succeeded, nanos);
   }
 
   @Override

@@ -40,13 +40,13 @@ public final class UnaryCall {
       throws IOException {
     ByteBuffer framed = ByteBuffer.allocate(GRPC_PREFIX + message.length);
     framed.put((byte) 0).putInt(message.length).put(message);
-    Answer answer = new Answer();
+    Response response = new Response();
     long begun = System.nanoTime();
     try (Selector selector = Selector.open();
-        HttpConnection connection = new HttpConnection(server, selector, answer)) {
+        HttpConnection connection = new HttpConnection(server, selector, response)) {
       connection.call(connection.headers(path, token), framed.array(), framed.capacity());
       connection.flush();
-      while (!answer.over) {
+      while (!response.over) {
         if (System.nanoTime() - begun > secondsMax * 1e9) {
           throw new IOException("no response from " + server + " to " + path);
         }
@@ -59,15 +59,15 @@ public final class UnaryCall {
         }
         selector.selectedKeys().clear();
       }
-      if (!answer.succeeded) {
+      if (!response.succeeded) {
         throw new IOException(path + " failed: " + connection.lastFailure());
       }
     }
-    byte[] all = answer.bytes.toByteArray();
+    byte[] all = response.bytes.toByteArray();
     return Arrays.copyOfRange(all, GRPC_PREFIX, all.length);
   }
 
-  private static final class Answer implements HttpConnection.Receiver {
+  private static final class Response implements HttpConnection.Receiver {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private boolean over;
     private boolean succeeded;

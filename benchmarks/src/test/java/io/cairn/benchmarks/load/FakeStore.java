@@ -101,29 +101,31 @@ final class FakeStore implements AutoCloseable {
         .build();
   }
 
-  private <T> void answer(StreamObserver<T> answers, T answer) {
-    answers.onNext(answer);
-    answers.onCompleted();
+  private <T> void respond(StreamObserver<T> responses, T response) {
+    responses.onNext(response);
+    responses.onCompleted();
   }
 
   private final class Auth extends AuthGrpc.AuthImplBase {
     @Override
     public void authenticate(
-        AuthenticateRequest login, StreamObserver<AuthenticateResponse> answers) {
+        AuthenticateRequest login, StreamObserver<AuthenticateResponse> responses) {
       synchronized (FakeStore.this) {
         String token = "token of " + login.getName();
-        answer(
-            answers, AuthenticateResponse.newBuilder().setHeader(header()).setToken(token).build());
+        respond(
+            responses,
+            AuthenticateResponse.newBuilder().setHeader(header()).setToken(token).build());
       }
     }
   }
 
   private final class Kv extends KVGrpc.KVImplBase {
     @Override
-    public void put(PutRequest put, StreamObserver<PutResponse> answers) {
+    public void put(PutRequest put, StreamObserver<PutResponse> responses) {
       synchronized (FakeStore.this) {
         if (put.getValue().isEmpty()) {
-          answers.onError(Status.INVALID_ARGUMENT.withDescription("no value").asRuntimeException());
+          responses.onError(
+              Status.INVALID_ARGUMENT.withDescription("no value").asRuntimeException());
           return;
         }
         revision++;
@@ -137,51 +139,53 @@ final class FakeStore implements AutoCloseable {
                   .addEvents(Event.newBuilder().setKv(record))
                   .build());
         }
-        answer(answers, PutResponse.newBuilder().setHeader(header()).build());
+        respond(responses, PutResponse.newBuilder().setHeader(header()).build());
       }
     }
 
     @Override
-    public void range(RangeRequest range, StreamObserver<RangeResponse> answers) {
+    public void range(RangeRequest range, StreamObserver<RangeResponse> responses) {
       synchronized (FakeStore.this) {
         KeyValue.Builder record = KeyValue.newBuilder().setKey(range.getKey());
         record.setValue(lastValue);
-        answer(
-            answers,
+        respond(
+            responses,
             RangeResponse.newBuilder().setHeader(header()).addKvs(record).setCount(1).build());
       }
     }
 
     @Override
-    public void txn(TxnRequest txn, StreamObserver<TxnResponse> answers) {
+    public void txn(TxnRequest txn, StreamObserver<TxnResponse> responses) {
       synchronized (FakeStore.this) {
         revision++;
-        answer(answers, TxnResponse.newBuilder().setHeader(header()).setSucceeded(true).build());
+        respond(responses, TxnResponse.newBuilder().setHeader(header()).setSucceeded(true).build());
       }
     }
 
     @Override
-    public void compact(CompactionRequest compaction, StreamObserver<CompactionResponse> answers) {
+    public void compact(
+        CompactionRequest compaction, StreamObserver<CompactionResponse> responses) {
       synchronized (FakeStore.this) {
         if (compaction.getRevision() > revision || compaction.getRevision() <= compactedTo) {
-          answers.onError(Status.OUT_OF_RANGE.asRuntimeException());
+          responses.onError(Status.OUT_OF_RANGE.asRuntimeException());
           return;
         }
         compactedTo = compaction.getRevision();
-        answer(answers, CompactionResponse.newBuilder().setHeader(header()).build());
+        respond(responses, CompactionResponse.newBuilder().setHeader(header()).build());
       }
     }
   }
 
   private final class Watch extends WatchGrpc.WatchImplBase {
     @Override
-    public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> answers) {
+    public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> responses) {
       return new StreamObserver<>() {
         @Override
         public void onNext(WatchRequest request) {
           synchronized (FakeStore.this) {
-            watchers.add(answers);
-            answers.onNext(WatchResponse.newBuilder().setHeader(header()).setCreated(true).build());
+            watchers.add(responses);
+            responses.onNext(
+                WatchResponse.newBuilder().setHeader(header()).setCreated(true).build());
           }
         }
 
@@ -197,7 +201,7 @@ final class FakeStore implements AutoCloseable {
 
         private void gone() {
           synchronized (FakeStore.this) {
-            watchers.remove(answers);
+            watchers.remove(responses);
           }
         }
       };

@@ -17,14 +17,14 @@ final class FieldsTest {
   private static final double SECONDS_MAX = 30;
 
   @Test
-  void fieldsOfAnAnswerAreRead() {
-    MemberAddResponse answer =
+  void fieldsOfAResponseAreRead() {
+    MemberAddResponse response =
         MemberAddResponse.newBuilder()
             .setHeader(ResponseHeader.newBuilder().setMemberId(-1).setRevision(300))
             .setMember(Member.newBuilder().setID(1L << 63).addPeerURLs("http://127.0.0.1:1"))
             .build();
 
-    Fields fields = Fields.parse(answer.toByteArray());
+    Fields fields = Fields.parse(response.toByteArray());
 
     assertThat(fields.message(1).number(2)).isEqualTo(-1);
     assertThat(fields.message(1).number(3)).isEqualTo(300);
@@ -42,15 +42,15 @@ final class FieldsTest {
   }
 
   @Test
-  void singleCallIsAnsweredOrRefused() throws IOException {
+  void singleCallSucceedsOrIsRefused() throws IOException {
     try (FakeStore store = new FakeStore()) {
       byte[] request = RangeRequest.newBuilder().build().toByteArray();
 
-      byte[] answer =
+      byte[] response =
           UnaryCall.ask(
               store.endpoints().getFirst(), "/etcdserverpb.KV/Range", request, SECONDS_MAX);
 
-      assertThat(Fields.parse(answer).message(1).number(3)).isEqualTo(store.revision());
+      assertThat(Fields.parse(response).message(1).number(3)).isEqualTo(store.revision());
       assertThatThrownBy(() ->
               UnaryCall.ask(
                   store.endpoints().getFirst(), "/etcdserverpb.KV/None", request, SECONDS_MAX))

@@ -40,7 +40,7 @@ final class JsonLoadTest {
   void serve() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setExecutor(threads);
-    server.createContext("/v3/kv/", this::answer);
+    server.createContext("/v3/kv/", this::respond);
     server.start();
   }
 
@@ -50,7 +50,7 @@ final class JsonLoadTest {
     threads.close();
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void respond(HttpExchange exchange) throws IOException {
     requests.add(
         exchange.getRequestURI()
             + " "

@@ -43,7 +43,7 @@ final class LoadGeneratorTest {
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
       names = {"JSONPUT", "JSONGET"})
-  void everyOperationIsAnsweredAsOftenAsAsked(Operation operation) throws IOException {
+  void everyOperationCompletesAsOftenAsRequested(Operation operation) throws IOException {
     try (FakeStore store = new FakeStore()) {
       LoadResult result = count(store, Workload.of(operation, 50, 1_000), 5_000);
 
@@ -102,7 +102,7 @@ final class LoadGeneratorTest {
   }
 
   @Test
-  void silenceIsTheLongestTimeBetweenAnswers() throws IOException {
+  void silenceIsTheLongestTimeBetweenResponses() throws IOException {
     try (FakeStore store = new FakeStore()) {
       LoadResult result = count(store, Workload.of(Operation.PUT, 1, 100), 200);
 
@@ -112,7 +112,7 @@ final class LoadGeneratorTest {
   }
 
   @Test
-  void serverThatNeverAnswersIsSilentThroughout() throws IOException {
+  void serverThatNeverRespondsIsSilentThroughout() throws IOException {
     try (FakeStore store = new FakeStore(builder -> builder.intercept(SILENT));
         LoadGenerator generator = generator(store, Workload.of(Operation.PUT, 4, 100))) {
       LoadResult result = generator.run(0, 0.2);
