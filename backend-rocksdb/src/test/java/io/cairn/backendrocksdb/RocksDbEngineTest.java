@@ -456,14 +456,14 @@ final class RocksDbEngineTest {
         for (int i = 0; i < RECORDS; i++) {
           keys.add(key(i));
         }
-        int[] answered = new int[1];
+        int[] matches = new int[1];
         view.get(
             TABLE,
             keys,
             (position, value) -> {
-              answered[0] += value.equals(value(position)) ? 1 : 0;
+              matches[0] += value.equals(value(position)) ? 1 : 0;
             });
-        found = answered[0];
+        found = matches[0];
       } else {
         try (Cursor cursor = view.scan(TABLE, Bytes.EMPTY, Bytes.EMPTY)) {
           while (cursor.next()) {
