@@ -243,6 +243,11 @@ public final class SimulatedDisk implements Disk {
   }
 
   private void change(NameChange change) {
+    if (goesOn.getAsBoolean()) {
+      // A directory change is never deferred. It must not outlive a sync that its task has waited
+      // for.
+      names.values().forEach(content -> content.settle(queue.now()));
+    }
     operation();
     change.apply(names);
     nameChanges.add(change);

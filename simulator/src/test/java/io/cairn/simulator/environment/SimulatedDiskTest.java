@@ -3,6 +3,7 @@ package io.cairn.simulator.environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.cairn.consensusraft.core.Effects.Persist;
 import io.cairn.consensusraft.core.Entry;
@@ -81,6 +82,30 @@ final class SimulatedDiskTest {
     }
 
     assertThat(left).containsExactly("ab", "ad", "cb", "cd");
+  }
+
+  @Test
+  void renameNeverSurvivesWithoutTheSyncBeforeIt() throws IOException {
+    for (long seed = 0; seed < 40; seed++) {
+      SimulatedDisk disk = disk(seed);
+      disk.syncsAreInvisibleWhile(() -> true);
+      DiskFile file = disk.create("d/temporary");
+      queue.at(
+          queue.now(),
+          "replace",
+          () ->
+              assertDoesNotThrow(() -> {
+                write(file, 0, "new");
+                file.sync();
+                disk.rename("d/temporary", "d/f");
+                disk.syncDirectory("d");
+              }));
+      queue.at(queue.now() + 1, "power", disk::powerFailed);
+
+      queue.runUntil(queue.now() + 1_000_000_000);
+
+      assertThat(read(disk, "d/f")).isEqualTo("new");
+    }
   }
 
   @Test
