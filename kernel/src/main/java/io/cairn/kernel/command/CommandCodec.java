@@ -65,7 +65,7 @@ public final class CommandCodec {
     out.number(1, requestId);
     out.text(2, identity.user());
     out.number(3, identity.revision());
-    identity.roles().forEach(role -> out.text(4, role));
+    identity.roles().forEach(role -> out.presentBytes(4, Bytes.utf8(role)));
     if (field > HEADER) {
       out.open(field, body);
       CommandBodies.write(out, command);
@@ -136,7 +136,7 @@ public final class CommandCodec {
             + textSize(2, identity.user())
             + numberSize(3, identity.revision());
     for (String role : identity.roles()) {
-      size += textSize(4, role);
+      size += messageSize(4, Bytes.utf8(role).length());
     }
     return size;
   }

@@ -96,7 +96,7 @@ final class CommandCodecTest {
           user.isEmpty()
               ? Identity.ANONYMOUS
               : new Identity(
-                  user, commands.number(), user.length() % 2 == 0 ? List.of() : List.of("a", user));
+                  user, commands.number(), user.length() % 2 == 0 ? List.of() : List.of("", user));
 
       Bytes encoded = CommandCodec.encode(id, identity, command);
       Envelope decoded = CommandCodec.decode(encoded);
