@@ -196,11 +196,14 @@ public final class MaintenanceFacade implements MaintenanceService {
   }
 
   /**
-   * Computes the same hash as {@link #hashKv}, for a comparison between members. This method also
-   * works on a learner.
+   * Reads and hashes the data, for a comparison between members. This method also works on a
+   * learner.
+   *
+   * <p>The stored hash of a compaction is never used. If the store is empty, it can differ from the
+   * hash of a member that has not applied that compaction yet ({@link RecordHasher}).
    */
   CompletableFuture<KvHash> hashForComparison(long revision) {
-    return parts.metrics().revisionHash(() -> hashKvAt(Caller.LOCAL, revision));
+    return parts.metrics().revisionHash(() -> computeHash(Caller.LOCAL, revision));
   }
 
   /**
@@ -240,6 +243,10 @@ public final class MaintenanceFacade implements MaintenanceService {
     if (known != null && revision > 0) {
       return CompletableFuture.completedFuture(hashResponse(known));
     }
+    return computeHash(caller, revision);
+  }
+
+  private CompletableFuture<KvHash> computeHash(Caller caller, long revision) {
     State state = context.statePublisher().state();
     if (revision < 0) {
       return CompletableFuture.completedFuture(

@@ -13,6 +13,7 @@ import io.cairn.kernel.virtual.MemoryEngines;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Member;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
@@ -230,10 +231,28 @@ final class HistoryComparisonTest {
         .configuration(new Configuration(others, List.of(TestMember.LEADER)));
 
     assertThat(leader.done(leader.kernel.findDifferingMembers())).isEmpty();
+    assertThat(askForContentHash(revision)).isEqualTo(new PeerResponse.CompactionHash(hash, -1));
+  }
+
+  @Test
+  void compactionOfAnEmptyStoreIsNotMistakenForADivergence() {
+    compact();
+    leader.delete(KeyRange.ALL);
+    long revision = leader.revision();
+    var before = leader.hash(revision);
+    leader.compact(revision, true);
+
+    // As in etcd, the stored hash differs although both of its revisions are the same.
+    assertThat(leader.hash(revision).compactRevision()).isEqualTo(before.compactRevision());
+    assertThat(leader.hash(revision).hash()).isNotEqualTo(before.hash());
+    assertThat(askForContentHash(revision))
+        .isEqualTo(new PeerResponse.CompactionHash(leader.hash(0).hash(), revision));
+  }
+
+  private PeerResponse askForContentHash(long revision) {
     LocalNetwork.Endpoint asking = network.join(9, "http://127.0.0.9:2380");
     asking.reach(TestMember.LEADER, List.of("http://127.0.0.1:2380"));
-    PeerRequest question = new PeerRequest.ContentHash(revision);
-    assertThat(leader.done(new PeerCalls(asking).ask(TestMember.LEADER, question, 1_000_000)))
-        .isEqualTo(new PeerResponse.CompactionHash(hash, -1));
+    PeerRequest request = new PeerRequest.ContentHash(revision);
+    return leader.done(new PeerCalls(asking).ask(TestMember.LEADER, request, 1_000_000));
   }
 }
