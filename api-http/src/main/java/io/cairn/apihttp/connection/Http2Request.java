@@ -23,6 +23,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -47,6 +48,9 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   /** The headers that are allowed in HTTP/1.1 but forbidden in HTTP/2 (RFC 9113, 8.2.2). */
   private static final Set<String> OF_HTTP1 =
       Set.of("connection", "keep-alive", "proxy-connection", "transfer-encoding", "upgrade");
+
+  private static final Set<String> PSEUDO_HEADERS =
+      Set.of(":method", ":scheme", ":authority", ":path");
 
   private final Http2Stream stream;
   private final ServedRequest served;
@@ -92,24 +96,32 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
    * Converts HTTP/2 header fields to a request. Returns null if the request is malformed (RFC 9113,
    * 8.1.1).
    */
-  private static @Nullable HttpRequest requestOf(List<HeaderField> fields) {
-    String method = HeaderField.find(fields, ":method");
-    String path = HeaderField.find(fields, ":path");
-    if (method == null || path == null || path.chars().anyMatch(next -> next <= ' ')) {
+  static @Nullable HttpRequest requestOf(List<HeaderField> fields) {
+    Map<String, String> pseudo = new HashMap<>();
+    for (HeaderField field : fields) {
+      if (!PSEUDO_HEADERS.contains(field.name())
+          || pseudo.putIfAbsent(field.name(), field.value()) != null) {
+        break;
+      }
+    }
+    String method = pseudo.get(":method");
+    String path = pseudo.getOrDefault(":path", "");
+    if (method == null
+        || !pseudo.containsKey(":scheme")
+        || path.isEmpty()
+        || path.chars().anyMatch(next -> next <= ' ')) {
       return null;
     }
     try {
       HttpRequest request =
           new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.valueOf(method), path);
-      for (HeaderField field : fields) {
-        if (OF_HTTP1.contains(field.name())) {
+      for (HeaderField field : fields.subList(pseudo.size(), fields.size())) {
+        if (!isRegular(field)) {
           return null;
         }
-        if (!field.name().startsWith(":")) {
-          request.headers().add(field.name(), field.value());
-        }
+        request.headers().add(field.name(), field.value());
       }
-      String authority = HeaderField.find(fields, ":authority");
+      String authority = pseudo.get(":authority");
       if (authority != null) {
         request.headers().set(HttpHeaderNames.HOST, authority);
       }
@@ -117,6 +129,15 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
     } catch (IllegalArgumentException invalidCharacters) {
       return null;
     }
+  }
+
+  /** Whether a field may follow the pseudo-headers (RFC 9113, 8.2 and 8.3). */
+  private static boolean isRegular(HeaderField field) {
+    String name = field.name();
+    return !name.startsWith(":")
+        && name.chars().noneMatch(Character::isUpperCase)
+        && !OF_HTTP1.contains(name)
+        && (!name.equals("te") || field.value().equalsIgnoreCase("trailers"));
   }
 
   @Override
