@@ -260,8 +260,8 @@ public final class ReplicatedState implements StateMachine {
             return installed[0];
           });
       journal.restart(appliedIndex);
+      pins.installing(point.compactRevision());
       statePublisher.show(installed[0]);
-      pins.installed(point.compactRevision());
       former.retire();
     }
     flush.installed(dropped);

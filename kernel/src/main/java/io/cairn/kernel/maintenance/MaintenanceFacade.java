@@ -220,17 +220,16 @@ public final class MaintenanceFacade implements MaintenanceService {
           }
           return view.keys();
         };
-    return reads
-        .read(
-            Caller.Call.ENDLESS,
-            view ->
-                HistoryHash.beforeFreeing(
-                    view,
-                    indexes,
-                    compaction.former(),
-                    compaction.revision(),
-                    COMPACTION_HASH_BYTES_MAX))
-        .thenAccept(compactionHashes::add);
+    EngineScan.Opener<HistoryHash.Outcome> opener =
+        view -> {
+          if (context.statePublisher().state().store() != compaction.store()) {
+            // A snapshot has replaced the engine, so the view may lack the records.
+            throw new StoreException(new Reason.Compacted(compaction.revision()));
+          }
+          return HistoryHash.beforeFreeing(
+              view, indexes, compaction.former(), compaction.revision(), COMPACTION_HASH_BYTES_MAX);
+        };
+    return reads.read(Caller.Call.ENDLESS, opener).thenAccept(compactionHashes::add);
   }
 
   /** Returns the history hashes that were stored at the most recent compactions. */

@@ -43,6 +43,10 @@ public final class RevisionPins {
   // one pin.
   private final Set<Pin> pins = new LinkedHashSet<>();
 
+  // The compact revision of the latest snapshot. It is written under the lock, before the
+  // snapshot's state is published.
+  private volatile long snapshotFloor = -1;
+
   /**
    * Creates an empty set of pins for the states that {@code statePublisher} publishes.
    *
@@ -62,9 +66,7 @@ public final class RevisionPins {
    */
   public Pin pin(long revision) {
     Pin pin = new Pin(revision, _ -> HELD_NANOS_MAX);
-    synchronized (this) {
-      pins.add(pin);
-    }
+    add(pin);
     // The compact revision is published before compaction looks for pins. So either compaction sees
     // this pin, or the new compact revision is visible here.
     long compactRevision = statePublisher.state().compactRevision();
@@ -90,9 +92,7 @@ public final class RevisionPins {
   public Pin pinAll(TimeLimit limit) {
     while (true) {
       Pin pin = new Pin(statePublisher.state().compactRevision(), limit);
-      synchronized (this) {
-        pins.add(pin);
-      }
+      add(pin);
       if (statePublisher.state().compactRevision() == pin.revision) {
         return pin;
       }
@@ -122,14 +122,22 @@ public final class RevisionPins {
   }
 
   /**
-   * Called when a snapshot from another member has been installed. Revokes the pins on revisions
-   * below the snapshot's compact revision.
+   * Revokes the pins below a snapshot's compact revision, including those that are created later.
+   * This must be called before the snapshot's state is published.
    */
-  public synchronized void installed(long compactRevision) {
+  public synchronized void installing(long compactRevision) {
+    snapshotFloor = compactRevision;
     pins.removeIf(pin -> {
       pin.kept &= pin.revision >= compactRevision;
       return !pin.kept;
     });
+  }
+
+  private synchronized void add(Pin pin) {
+    pin.kept = pin.revision >= snapshotFloor;
+    if (pin.kept) {
+      pins.add(pin);
+    }
   }
 
   /** Keeps a revision readable. Closing a pin is idempotent. */
@@ -169,7 +177,8 @@ public final class RevisionPins {
      */
     public void check() {
       if (!kept) {
-        throw new StoreException(new Reason.Compacted(statePublisher.state().compactRevision()));
+        long floor = Math.max(snapshotFloor, statePublisher.state().compactRevision());
+        throw new StoreException(new Reason.Compacted(floor));
       }
     }
 

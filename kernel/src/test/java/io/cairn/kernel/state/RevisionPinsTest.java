@@ -44,6 +44,20 @@ final class RevisionPinsTest {
   }
 
   @Test
+  void snapshotRevokesOlderPinsBeforeItIsPublished() {
+    puts(10, 1);
+    RevisionPins.Pin before = pins.pin(4);
+
+    pins.installing(7);
+
+    assertThat(before.isKept()).isFalse();
+    assertThat(pins.pin(6).isKept()).isFalse();
+    assertThat(pins.pinAll().isKept()).isFalse();
+    assertThat(pins.pin(7).isKept()).isTrue();
+    assertThat(pins.freeable(9)).isEqualTo(7);
+  }
+
+  @Test
   void pinIsGivenUpWhenItHasHeldRecordsForTooLong() {
     puts(10, 1);
     RevisionPins.Pin pin = pins.pin(4);
