@@ -96,14 +96,16 @@ final class ToolParts implements BackendSource {
           ArchiveSettings.of(settings)
               .orElseThrow(() -> new ToolException("required flag(s) \"archive-url\" not set"));
       ArchiveKeys keys = archive.readKeys();
-      return new Archive(archive.url().toString(), archive.open(archiveContextOf(settings)), keys);
+      PluginContext context =
+          archive.findPlugin().isPresent() ? contextWithTls(settings) : contextOf(settings);
+      return new Archive(archive.url().toString(), archive.open(context), keys);
     } catch (IOException | ConfigException | IllegalArgumentException | IllegalStateException e) {
       throw new ToolException(e.getMessage(), e);
     }
   }
 
   /** Adds the TLS provider, so that a tool verifies an archive's server as the member does. */
-  private static PluginContext archiveContextOf(Configuration settings) {
+  private static PluginContext contextWithTls(Configuration settings) {
     PluginContext basic = contextOf(settings);
     // The scheduler starts no thread until it is used.
     ThreadLanes lanes =

@@ -36,6 +36,15 @@ public final class ClientContexts {
   public static SSLContext read(
       Optional<? extends Credentials> credentials, Optional<Path> caFile, boolean skipsVerification)
       throws IOException {
+    return read(credentials, caFile, new SystemCas(System.getenv()), skipsVerification);
+  }
+
+  static SSLContext read(
+      Optional<? extends Credentials> credentials,
+      Optional<Path> caFile,
+      TrustedCas systemCas,
+      boolean skipsVerification)
+      throws IOException {
     KeyMaterial own = null;
     if (credentials.isPresent()) {
       Credentials files = credentials.get();
@@ -47,9 +56,7 @@ public final class ClientContexts {
     }
     return create(
         own,
-        caFile.isPresent()
-            ? PemFile.read(caFile.get()).trustedCas()
-            : new SystemCas(System.getenv()),
+        caFile.isPresent() ? PemFile.read(caFile.get()).trustedCas() : systemCas,
         skipsVerification);
   }
 

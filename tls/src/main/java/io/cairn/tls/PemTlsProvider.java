@@ -74,6 +74,7 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
             .certificate()
             .map(file -> new TlsOptions.Credentials.Files(file, files.key().orElseThrow())),
         files.caFile(),
+        systemCas,
         files.skipsVerification());
   }
 

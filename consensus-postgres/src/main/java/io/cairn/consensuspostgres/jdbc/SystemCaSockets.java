@@ -26,10 +26,15 @@ public final class SystemCaSockets extends WrappedFactory {
 
   private static SSLContext context(TlsProvider tls, Properties parameters) throws IOException {
     Optional<Path> certificate = file(parameters, "sslcert");
+    Optional<Path> key = file(parameters, "sslkey");
+    if (certificate.isPresent() != key.isPresent()
+        || parameters.getProperty("sslpassword") != null) {
+      throw new IOException(
+          "with sslrootcert=system, sslcert and sslkey must both name unencrypted PEM files");
+    }
     if (certificate.isEmpty()) {
       return tls.clientContext(List.of());
     }
-    Optional<Path> key = file(parameters, "sslkey").or(() -> certificate);
     return tls.clientContext(
         new TlsProvider.ClientFiles(certificate, key, Optional.empty(), false));
   }

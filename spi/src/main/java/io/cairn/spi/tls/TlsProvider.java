@@ -54,7 +54,7 @@ public interface TlsProvider {
    * default.
    *
    * <p>By default the JDK verifies the server's certificate. A provider with its own rules for
-   * certificates applies them here too.
+   * certificates overrides {@link #trustManager}.
    *
    * @param trustedCas the CAs to trust; if there are none, the provider's default CAs
    */

@@ -269,7 +269,7 @@ final class JournalIT {
 
       String system = PostgresServer.url(server.address()) + "?sslrootcert=system";
       failure(create(open(system))).hasMessageContaining("certification path");
-      failure(create(open(system + "&sslcert=" + cert))).hasMessageContaining("no TLS plugin");
+      failure(create(open(system + "&sslcert=" + cert))).hasMessageContaining("must both name");
       try (ServerProcess member =
           ServerProcess.startWithin(
               "export SSL_CERT_FILE='" + caFile + "'",
