@@ -11,6 +11,7 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -60,7 +61,8 @@ final class IdlePingsTest {
   @ValueSource(strings = {"grpc", "grpc-java"})
   void connectionWithoutTlsIsClosedAfterRapidPings(String transport) throws Exception {
     try (EmbeddedServer server = start(transport, "http");
-        Socket socket = new Socket(HOST, server.clientUrl().getPort())) {
+        Socket socket =
+            new Socket(InetAddress.getLoopbackAddress(), server.clientUrl().getPort())) {
       assertThat(goAwayAfterPings(socket)).contains("too_many_pings");
     }
   }
