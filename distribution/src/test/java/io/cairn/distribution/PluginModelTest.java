@@ -188,7 +188,7 @@ final class PluginModelTest {
     assertThatThrownBy(() -> start(smallest().with(new SqliteBackend())))
         .hasMessage("--backend must name a storage backend; the choices are [memory, sqlite]");
     assertThatThrownBy(() -> start(smallest(), "--consensus=paxos"))
-        .hasMessage("no consensus engine 'paxos'; the choices are [raft]");
+        .hasMessage("no consensus engine 'paxos'; there are [raft]");
     assertThat(data.resolve("member")).doesNotExist();
   }
 

@@ -45,7 +45,7 @@ final class SmallServerTest {
 
     assertThatThrownBy(() -> start("rocksdb"))
         .isInstanceOf(StartException.class)
-        .hasMessage("no storage backend 'rocksdb'; the choices are [lmdb]");
+        .hasMessage("no storage backend 'rocksdb'; there are [lmdb]");
   }
 
   private EmbeddedServer start(String backend) throws StartException {

@@ -134,8 +134,8 @@ public final class Plugins {
     List<Installed> candidates = candidates(choice);
     List<String> names = candidates.stream().map(Installed::name).toList();
     if (!name.isEmpty() && !names.contains(name)) {
-      throw new PluginException(
-          "no %s '%s'; the choices are %s".formatted(choice.noun(), name, names));
+      // Released programs match this text.
+      throw new PluginException("no %s '%s'; there are %s".formatted(choice.noun(), name, names));
     }
     if (names.isEmpty()) {
       throw new PluginException("this distribution has no " + choice.noun());

@@ -157,7 +157,7 @@ final class MigrateTest {
               "Error: --from and --to both name the backend 'lmdb'"),
           new Wrong(
               "migrate --data-dir D --from lmdb --to leveldb",
-              "Error: no storage backend 'leveldb'; the choices are [lmdb, memory, rocksdb,"
+              "Error: no storage backend 'leveldb'; there are [lmdb, memory, rocksdb,"
                   + " sqlite]"),
           new Wrong(
               "migrate --data-dir D --from lmdb --to memory",

@@ -46,8 +46,7 @@ record ToolRun(int exitCode, String out, String err) {
                   StorageBackend backend = BACKENDS.get(name.isEmpty() ? "rocksdb" : name);
                   if (backend == null) {
                     throw new ToolException(
-                        "no storage backend '%s'; the choices are %s"
-                            .formatted(name, BACKENDS.keySet()));
+                        "no storage backend '%s'; there are %s".formatted(name, BACKENDS.keySet()));
                   }
                   return backend;
                 },
