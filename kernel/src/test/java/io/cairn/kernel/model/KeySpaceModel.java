@@ -56,7 +56,7 @@ final class KeySpaceModel {
   /** A put of a key, or its deletion if {@code put} is null. */
   private record Change(long revision, Bytes key, @Nullable PutRequest put) {}
 
-  /** An operation that has passed its checks, and can no longer be refused. */
+  /** An operation that has passed all its checks. */
   private interface Step {
     OperationResult run(LongFunction<ResponseHeader> header);
   }
