@@ -26,11 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("simulation")
 final class SimulatedDirectory {
-  /**
-   * The segment size above which the segment's first records are known to be durable, because later
-   * records follow them.
-   */
-  private static final int COVERED_BYTES = 4_000;
+  /** The log is damaged only in a file that has this many bytes before its last append. */
+  private static final int COVERED_BYTES_MIN = 4_000;
 
   private final String name;
   private final EventQueue queue;
@@ -149,10 +146,11 @@ final class SimulatedDirectory {
    */
   boolean rot(String logDirectory, int perMille) {
     for (String segment : disk.paths()) {
-      long used = disk.usedBytes(segment);
-      if (segment.startsWith(logDirectory) && used > COVERED_BYTES) {
+      long covered = disk.coveredBytes(segment);
+      if (segment.startsWith(logDirectory) && covered > COVERED_BYTES_MIN) {
         damaged = true;
-        disk.rot(segment, used / 3 * perMille / 1000, perMille % 8);
+        // Stay well before the end, because a log learns of a completed sync with a delay.
+        disk.rot(segment, covered / 3 * perMille / 1000, perMille % 8);
         return true;
       }
     }

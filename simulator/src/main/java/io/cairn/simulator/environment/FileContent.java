@@ -14,7 +14,11 @@ import java.util.List;
 @OnLane("simulation")
 final class FileContent {
   /** A write at a file offset. If only the file size changes, {@code bytes} is empty. */
-  record Write(long at, Bytes bytes, long sizeAfter) {}
+  record Write(long at, Bytes bytes, long sizeAfter) {
+    boolean hasData() {
+      return !bytes.equals(Bytes.of(new byte[bytes.length()]));
+    }
+  }
 
   /** A write that may still be lost, or that a failed sync has lost permanently. */
   static final class Pending {
@@ -31,7 +35,11 @@ final class FileContent {
     /** The completion time of the sync that makes the write durable. */
     long durableAtNanos = Long.MAX_VALUE;
 
-    Pending(Write write, long writtenAtNanos) {
+    /** The end of the durable data that this write was appended to; 0 if it is not an append. */
+    final long follows;
+
+    Pending(Write write, long writtenAtNanos, long follows) {
+      this.follows = follows;
       this.writtenAtNanos = writtenAtNanos;
       this.write = write;
     }
@@ -42,6 +50,12 @@ final class FileContent {
   byte[] durable = new byte[0];
   int durableSize;
   final List<Pending> pending = new ArrayList<>();
+
+  /** The end of the durable data. Zeros and writes under an earlier name do not count. */
+  private long dataEnd;
+
+  /** See {@link SimulatedDisk#coveredBytes}. */
+  long coveredBytes;
 
   private static byte[] put(byte[] target, Write write) {
     int end = (int) Math.max(write.sizeAfter(), write.at() + write.bytes().length());
@@ -58,7 +72,13 @@ final class FileContent {
     }
     now = put(now, write);
     size = (int) write.sizeAfter();
-    pending.add(new Pending(write, nowNanos));
+    pending.add(new Pending(write, nowNanos, write.at() >= dataEnd ? dataEnd : 0));
+  }
+
+  /** Treats the present content as stale, because a log recycles a file by renaming it. */
+  void renamed() {
+    dataEnd = 0;
+    coveredBytes = 0;
   }
 
   void makeDurable(Write write) {
@@ -88,6 +108,10 @@ final class FileContent {
         break;
       }
       makeDurable(next.write);
+      if (next.write.hasData()) {
+        dataEnd = Math.max(dataEnd, next.write.at() + next.write.bytes().length());
+        coveredBytes = Math.max(coveredBytes, next.follows);
+      }
       durableWrites++;
     }
     pending.subList(0, durableWrites).clear();

@@ -202,14 +202,14 @@ public final class SimulatedDisk implements Disk {
     }
   }
 
-  /** Returns the length of a file, not counting trailing zeros. */
-  public long usedBytes(String path) {
+  /**
+   * Returns how many bytes of a file were already durable when its last durable append was written.
+   * A log can prove that these bytes were durable. Damage to later bytes may look like a torn
+   * write.
+   */
+  public long coveredBytes(String path) {
     FileContent content = names.get(path);
-    int used = content == null ? 0 : content.size;
-    while (content != null && used > 0 && content.now[used - 1] == 0) {
-      used--;
-    }
-    return used;
+    return content == null ? 0 : Math.min(content.coveredBytes, content.size);
   }
 
   /** Removes all files from the disk. */
@@ -291,7 +291,9 @@ public final class SimulatedDisk implements Disk {
 
   @Override
   public void rename(String from, String to) throws IOException {
-    change(new NameChange(from, to, find(from)));
+    FileContent content = find(from);
+    change(new NameChange(from, to, content));
+    content.renamed();
   }
 
   @Override

@@ -66,6 +66,31 @@ final class SimulatedDiskTest {
   }
 
   @Test
+  void onlyBytesBeforeTheLastDurableAppendAreCovered() throws IOException {
+    SimulatedDisk disk = disk(1);
+    DiskFile file = disk.create("d/f");
+    file.write(0, ByteBuffer.allocate(100));
+    file.sync();
+    write(file, 0, "first");
+    file.sync();
+    write(file, 5, "second");
+    write(file, 11, "third");
+    assertThat(disk.coveredBytes("d/f")).isZero();
+
+    file.sync();
+    assertThat(disk.coveredBytes("d/f")).isEqualTo(5);
+
+    write(file, 0, "firstsecondthird");
+    file.sync();
+    assertThat(disk.coveredBytes("d/f")).as("after a rewrite").isEqualTo(5);
+
+    disk.rename("d/f", "d/g");
+    write(file, 0, "new");
+    file.sync();
+    assertThat(disk.coveredBytes("d/g")).as("after recycling").isZero();
+  }
+
+  @Test
   void writesAreTornAtSectors() throws IOException {
     TreeSet<String> left = new TreeSet<>();
 
