@@ -366,7 +366,11 @@ public final class LogInvariants {
                     || !response.granted()
                     || durableState.term() > response.header().term()
                     || durableState.vote() == response.header().to();
-            case Message.AppendAccepted accepted -> accepted.match() <= durable.last();
+            // One sync may cover both the entries and their replacement in a later term. The
+            // acknowledgement then equals one that was sent in time and delayed by the network.
+            case Message.AppendAccepted accepted ->
+                accepted.match() <= durable.last()
+                    || durableState.term() > accepted.header().term();
             case Message.AppendRequest _,
                 Message.CommitNotice _,
                 Message.AppendRejected _,
