@@ -194,6 +194,7 @@ public final class SimulatedMember {
       clearAway();
     }
     directory.copyAway();
+    rebuild.copied();
   }
 
   /**
@@ -214,6 +215,7 @@ public final class SimulatedMember {
       log.forgets(); // Other members still rely on the acknowledgements from before the first loss.
     }
     directory.rollBack();
+    rebuild.rolledBack();
     return true;
   }
 

@@ -52,12 +52,21 @@ final class SimulatedRebuild {
   /** Whether the engine was ever damaged. From then on, the member scans its engine for damage. */
   private boolean wasSpoiled;
 
-  private boolean isSpoiled;
-  private String spoiledDirectory = "";
   private boolean areFaultsOver;
 
-  /** The damaged record; null if the engine was deleted. */
-  private Mutation.@Nullable Put damaged;
+  /** The damage that the engine may still have. */
+  private @Nullable Damage damage;
+
+  /** The damage in the saved copy of the data directory. */
+  private @Nullable Damage damageInCopy;
+
+  /**
+   * Injected damage.
+   *
+   * @param directory the directory of the damaged engine
+   * @param record the damaged record; null if the engine was deleted
+   */
+  private record Damage(String directory, Mutation.@Nullable Put record) {}
 
   SimulatedRebuild(
       SimulatedCluster cluster, SimulatedMember member, SimulatedDirectory directory, Rng rng) {
@@ -75,22 +84,22 @@ final class SimulatedRebuild {
     if (engines == null || !isPossible) {
       return false;
     }
-    damaged = null;
-    spoiledDirectory = engines.current();
+    String current = engines.current();
     if (!member.isUp()) {
-      directory.deleteEngine(engines.current());
-    } else if (!flipBit(directory.openedEngine(engines.current()), perMille)) {
+      directory.deleteEngine(current);
+      damage = new Damage(current, null);
+    } else if (!flipBit(current, perMille)) {
       return false;
     }
     wasSpoiled = true;
-    isSpoiled = true;
     if (member.isUp()) {
       scrub(member.kernel());
     }
     return true;
   }
 
-  private boolean flipBit(StorageEngine engine, int perMille) {
+  private boolean flipBit(String current, int perMille) {
+    StorageEngine engine = directory.openedEngine(current);
     List<Mutation.Put> records = records(engine);
     if (records.isEmpty()) {
       return false;
@@ -98,8 +107,9 @@ final class SimulatedRebuild {
     Mutation.Put chosen = records.get(records.size() * perMille / 1000);
     byte[] value = chosen.value().toByteArray();
     value[perMille % value.length] ^= 1;
-    damaged = new Mutation.Put(Tables.REVISIONS, chosen.key(), Bytes.of(value));
+    Mutation.Put damaged = new Mutation.Put(Tables.REVISIONS, chosen.key(), Bytes.of(value));
     engine.commit(List.of(damaged));
+    damage = new Damage(current, damaged);
     return true;
   }
 
@@ -119,16 +129,25 @@ final class SimulatedRebuild {
    * removed the damaged record.
    */
   boolean isSpoiled() {
-    return isSpoiled;
+    return damage != null;
+  }
+
+  /** Called when a copy of the data directory is saved. */
+  void copied() {
+    damageInCopy = damage;
+  }
+
+  /** Called when the data directory is replaced by its copy. */
+  void rolledBack() {
+    damage = damageInCopy;
   }
 
   /** Whether the running member has found damage in its engine, or will find damage later. */
   boolean isDue() {
     return hasFoundDamage
-        || (isSpoiled
+        || (damage != null
             && engines != null
-            && damaged != null
-            && records(directory.openedEngine(engines.current())).contains(damaged));
+            && records(directory.openedEngine(engines.current())).contains(damage.record()));
   }
 
   /** Stops cutting the power during rebuilds. */
@@ -167,7 +186,9 @@ final class SimulatedRebuild {
             .whenComplete((_, failure) -> {
               // A fetch fails if the network loses all requests to the leader.
               cluster.reached().count(failure == null ? "engines rebuilt" : "fetches given up");
-              isSpoiled &= failure != null;
+              if (failure == null) {
+                damage = null;
+              }
               restart(life, null);
             });
     return true;
@@ -186,10 +207,11 @@ final class SimulatedRebuild {
 
   /** Called when consensus has accepted the state of the engine. */
   void started(Kernel kernel, CompletionStage<Void> announced) {
-    // Clear the flag if a deleted engine has been refilled from the log, or if a damaged engine has
-    // been replaced.
-    isSpoiled &=
-        damaged != null && Objects.requireNonNull(engines).current().equals(spoiledDirectory);
+    // A deleted engine has been refilled from the log, or a damaged engine has been replaced.
+    String current = Objects.requireNonNull(engines).current();
+    if (damage != null && (damage.record() == null || !damage.directory().equals(current))) {
+      damage = null;
+    }
     EngineRebuild own = Objects.requireNonNull(rebuild);
     var _ = announced.thenRun(() -> own.finish(kernel.corruptionAlarm()));
   }
@@ -206,14 +228,14 @@ final class SimulatedRebuild {
    * exit.
    */
   boolean handles(MemberLife life, Throwable cause) {
-    Optional<StorageException.Damaged> damage =
-        EngineRebuild.findDamage(cause).filter(_ -> isSpoiled);
-    damage.ifPresent(found -> restart(life, found));
-    return damage.isPresent();
+    Optional<StorageException.Damaged> found =
+        EngineRebuild.findDamage(cause).filter(_ -> isSpoiled());
+    found.ifPresent(failure -> restart(life, failure));
+    return found.isPresent();
   }
 
   /** Restarts the process later, because its code is still on the stack. */
-  private void restart(MemberLife life, StorageException.@Nullable Damaged damage) {
+  private void restart(MemberLife life, StorageException.@Nullable Damaged found) {
     cluster
         .queue()
         .after(
@@ -224,8 +246,8 @@ final class SimulatedRebuild {
                 return;
               }
               try {
-                if (damage != null) {
-                  var _ = Objects.requireNonNull(rebuild).request(damage);
+                if (found != null) {
+                  var _ = Objects.requireNonNull(rebuild).request(found);
                 }
               } catch (IOException | MemberStopped e) {
                 cluster.reached().count("marks of damage that a disk has lost");
