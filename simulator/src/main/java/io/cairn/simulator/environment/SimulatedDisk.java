@@ -86,6 +86,7 @@ public final class SimulatedDisk implements Disk {
   private long failedSyncs;
   private long failedWrites;
   private long cutSyncs;
+  private long slowUntilNanos;
   private long tornWrites;
   private BooleanSupplier goesOn = () -> false;
 
@@ -111,6 +112,11 @@ public final class SimulatedDisk implements Disk {
    */
   public void syncsAreInvisibleWhile(BooleanSupplier invisible) {
     goesOn = invisible;
+  }
+
+  /** The time at which the last slow sync completes. Repairing the disk does not shorten it. */
+  public long slowUntilNanos() {
+    return slowUntilNanos;
   }
 
   /** The number of syncs that power failures have interrupted. */
@@ -376,6 +382,9 @@ public final class SimulatedDisk implements Disk {
     boolean slow = health.slowSyncs() > 0 && rng.below(1000) < health.slowSyncs();
     long about = slow ? health.slowSyncNanos() : health.syncNanos() * slowness;
     queue.elapse(about / 2 + (about == 0 ? 0 : Long.remainderUnsigned(rng.next(), about)));
+    if (slow) {
+      slowUntilNanos = Math.max(slowUntilNanos, queue.now());
+    }
     if (health.syncErrors() > 0 && rng.below(10_000) < health.syncErrors()) {
       failedSyncs++;
       throw new IOException("sync of '" + path + "' failed");

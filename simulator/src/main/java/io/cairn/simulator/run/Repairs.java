@@ -40,6 +40,16 @@ final class Repairs {
     return core;
   }
 
+  /**
+   * The time from which the repaired members must make progress. A task is charged all its slow
+   * syncs when it begins, so a fault can outlast its repair.
+   */
+  long effectiveNanos() {
+    return core.stream()
+        .mapToLong(member -> member.disk().slowUntilNanos())
+        .reduce(cluster.queue().now(), Math::max);
+  }
+
   /** Repairs a random majority; all other members stay broken. */
   void repairMajority() {
     majority().forEach(this::repair);

@@ -307,10 +307,10 @@ public final class Simulation {
       ProbeCall call) {
     // A call whose messages were lost is refused only after the request timeout.
     long time = elections * electionNanos() + 2L * plan.knobs().requestMillis() * MILLI;
-    long until = queue.now() + time;
+    long until = repairs.effectiveNanos() + time;
     for (int i = 0; queue.now() < until; i++) {
       if (repairs.repairMoreIfNeeded()) {
-        until = queue.now() + time;
+        until = repairs.effectiveNanos() + time;
       }
       SimulatedMember member = at.get().get(i % at.get().size());
       if (member.isUp()) {
@@ -341,10 +341,10 @@ public final class Simulation {
   }
 
   private void await(String bound, String what, int elections, BooleanSupplier condition) {
-    long until = queue.now() + elections * electionNanos();
+    long until = repairs.effectiveNanos() + elections * electionNanos();
     while (!condition.getAsBoolean()) {
       if (repairs.repairMoreIfNeeded()) {
-        until = queue.now() + elections * electionNanos();
+        until = repairs.effectiveNanos() + elections * electionNanos();
       }
       if (queue.now() >= until) {
         throw new InvariantFailure(
