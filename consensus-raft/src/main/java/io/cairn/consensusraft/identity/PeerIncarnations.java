@@ -122,18 +122,28 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Records that this member's process has started again. The record is durable unless the write
-   * fails.
+   * Durably records that this member's process has started again.
+   *
+   * <p>Starts that failed before this point have raised the restart count, but no peer has seen
+   * them. They get this run's number. A peer that knows another number for one of those counts has
+   * therefore seen another copy of the directory.
    *
    * @param lastIndex the last index of this member's log
    * @param commitIndex the highest known commit index
    * @return the directory's history, to be sent to peers
+   * @throws IOException if the record may not be durable; the member must then not contact its
+   *     peers
    */
-  public DirectoryEvidence begin(Run run, long lastIndex, long commitIndex) {
+  public DirectoryEvidence begin(Run run, long lastIndex, long commitIndex) throws IOException {
     long boot = run.boot();
     List<Long> latest = new ArrayList<>();
     synchronized (this) {
-      runs.put(boot, run.number());
+      Long recorded = runs.lowerKey(boot);
+      long first =
+          recorded == null ? boot : Math.max(recorded, boot - DirectoryEvidence.RUNS_MAX) + 1;
+      for (long start = first; start <= boot; start++) {
+        runs.put(start, run.number());
+      }
       committed = Math.max(committed, commitIndex);
       runs.headMap(boot - DirectoryEvidence.RUNS_MAX, true).clear();
       for (int ago = 0; ago < DirectoryEvidence.RUNS_MAX && ago < boot; ago++) {
@@ -141,7 +151,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
       }
       changed = true;
     }
-    save();
+    synchronized (writing) {
+      writeChanges();
+    }
     return new DirectoryEvidence(lastIndex, List.copyOf(latest));
   }
 
@@ -324,40 +336,40 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /** Writes the changes made since the last call. Call this method on a lane that may block. */
   public void save() {
     synchronized (writing) {
-      PeerIncarnationsFile.Content content;
-      synchronized (this) {
-        if (!changed) {
-          return;
+      try {
+        writeChanges();
+        isWriteFailing = false;
+      } catch (IOException e) {
+        // A failure only impairs the detection of outdated directory copies after a restart. The
+        // write is retried after a tick. Log only once, because on a full disk every attempt fails
+        // for the same reason.
+        if (!isWriteFailing) {
+          events.warn(
+              "cannot write the file that tracks the data directories of other members",
+              field("error", e.toString()));
         }
-        changed = false;
-        content =
-            new PeerIncarnationsFile.Content(new TreeMap<>(seen), new TreeMap<>(runs), committed);
+        isWriteFailing = true;
+        synchronized (this) {
+          changed = true;
+        }
       }
-      write(content);
     }
   }
 
-  private void write(PeerIncarnationsFile.Content content) {
-    try {
-      file.write(content);
-      isWriteFailing = false;
-      CoreObserver looksOn = observer;
-      if (looksOn != null) {
-        content.seen().forEach((member, known) -> looksOn.remembers(member, known.boot));
+  private void writeChanges() throws IOException {
+    PeerIncarnationsFile.Content content;
+    synchronized (this) {
+      if (!changed) {
+        return;
       }
-    } catch (IOException e) {
-      // A failure only impairs the detection of outdated directory copies after a restart. The
-      // write is retried after a tick. Log only once, because on a full disk every attempt fails
-      // for the same reason.
-      if (!isWriteFailing) {
-        events.warn(
-            "cannot write the file that tracks the data directories of other members",
-            field("error", e.toString()));
-      }
-      isWriteFailing = true;
-      synchronized (this) {
-        changed = true;
-      }
+      changed = false;
+      content =
+          new PeerIncarnationsFile.Content(new TreeMap<>(seen), new TreeMap<>(runs), committed);
+    }
+    file.write(content);
+    CoreObserver looksOn = observer;
+    if (looksOn != null) {
+      content.seen().forEach((member, known) -> looksOn.remembers(member, known.boot));
     }
   }
 

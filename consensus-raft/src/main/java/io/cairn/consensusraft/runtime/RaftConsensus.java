@@ -50,6 +50,7 @@ import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -213,6 +214,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
             machine.appliedPoint(),
             records.committed(),
             settings().backlogBytesMax());
+    recordRun(
+        records, lastIndexOf(opened), opened.recovered().hardState().commit(), opened.wal()::close);
     CoreObserver looksOn = observer;
     if (looksOn != null) {
       looksOn.recovered(opened.recovered());
@@ -272,7 +275,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
                 options.requestTimeoutMillis() * NANOS_PER_MILLI,
                 electionNanos,
                 sizes.kept()));
-    meetPeers(records, lastIndexOf(opened), opened.recovered().hardState().commit());
+    peerMessageReceiver.begin(records);
     // This runs on the calling thread, before the lane starts, so that all committed entries are
     // applied when start returns.
     started.begin();
@@ -298,6 +301,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
             scheduler.lane("wal-segments"),
             events,
             records.committed());
+    recordRun(
+        records, opened.found().lastIndex(), opened.found().hardState().commit(), opened::close);
     // Take the member-to-directory bindings from the log. No other copy exists if the state machine
     // has lost its state.
     records.know(Objects.requireNonNullElse(opened.found().configuration(), Configuration.EMPTY));
@@ -309,19 +314,31 @@ public final class RaftConsensus implements Consensus, MetricSource {
             transferSurroundings());
     snapshots = fetch.snapshots();
     isFetching = true;
-    meetPeers(records, opened.found().lastIndex(), opened.found().hardState().commit());
+    peerMessageReceiver.begin(records);
     return fetch.begin();
   }
 
   /**
-   * Records this start of the process, publishes the directory's history to peers, and begins to
-   * accept their messages.
+   * Records this start of the process, and prepares the directory's history for handshakes. If that
+   * fails, the open log is closed.
    */
-  private void meetPeers(PeerIncarnations records, long lastIndex, long commit) {
+  private void recordRun(PeerIncarnations records, long lastIndex, long commit, Closeable openLog) {
     PeerIncarnations.Run run =
         new PeerIncarnations.Run(options.boot(), rng.split("run").next() | 1);
-    evidence = records.begin(run, lastIndex, Math.min(commit, lastIndex)).encode();
-    peerMessageReceiver.begin(records);
+    try {
+      evidence = records.begin(run, lastIndex, Math.min(commit, lastIndex)).encode();
+    } catch (IOException e) {
+      try {
+        openLog.close();
+      } catch (IOException closing) {
+        e.addSuppressed(closing);
+      }
+      throw LogOpening.failure(
+          "cannot record this start in '"
+              + sizes.wal().directory()
+              + "'; check the disk and its free space",
+          e);
+    }
   }
 
   private SnapshotTransfers.Surroundings transferSurroundings() {

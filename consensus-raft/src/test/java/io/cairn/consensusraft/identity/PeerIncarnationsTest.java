@@ -3,13 +3,17 @@ package io.cairn.consensusraft.identity;
 
 import static io.cairn.consensusraft.core.CoreStates.votersOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.wire.FrameCodec.Sender;
+import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PeerIncarnationsTest {
   private static final long MANY = 30_000;
@@ -68,6 +72,43 @@ final class PeerIncarnationsTest {
     records.save();
 
     assertThat(open().refuses(9, 99, 1_000)).isNotNull();
+  }
+
+  /** A start can fail after it has raised the start count, for example if a port is in use. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, DirectoryEvidence.RUNS_MAX - 1})
+  void olderCopyIsRefusedAfterFailedStarts(int failedStarts) throws IOException {
+    PeerIncarnations peer = open();
+    var _ = start("original", 1, 11);
+    var _ = start("copy", 1, 11);
+    assertThat(peer.refuses(2, 22, 2, start("original", 2, 13))).isNull();
+    long boot = 2L + failedStarts;
+
+    assertThat(peer.refuses(2, 22, boot, start("copy", boot, 15))).contains("is an older copy");
+  }
+
+  @Test
+  void currentDirectoryIsAcceptedAfterFailedStartsAndWithoutItsHistory() throws IOException {
+    PeerIncarnations peer = open();
+    assertThat(peer.refuses(2, 22, 1, start("original", 1, 11))).isNull();
+
+    assertThat(peer.refuses(2, 22, 4, start("original", 4, 13))).isNull();
+
+    disk.remove("original/PEERS");
+    assertThat(peer.refuses(2, 22, 6, start("original", 6, 15))).isNull();
+  }
+
+  @Test
+  void runThatCannotBeRecordedDoesNotBegin() {
+    disk.failSyncs(true);
+
+    assertThatThrownBy(() -> start("original", 1, 11)).isInstanceOf(IOException.class);
+  }
+
+  private Bytes start(String directory, long boot, long number) throws IOException {
+    return PeerIncarnations.open(new PeerIncarnationsFile(disk, directory), log, null)
+        .begin(new PeerIncarnations.Run(boot, number), 0, 0)
+        .encode();
   }
 
   /** A leader writes after each heartbeat, and a disk may stay full for days. */
