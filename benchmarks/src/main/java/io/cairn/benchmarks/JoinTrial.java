@@ -40,7 +40,7 @@ final class JoinTrial implements Trial {
         server.load(puts, 0, settings.warmSeconds());
         LoadResult alone = server.load(puts, SETTLE_SECONDS, 3 * settings.seconds());
         CompletableFuture<Double> joined = new CompletableFuture<>();
-        LoadResult beside =
+        LoadResult duringJoin =
             server.loadConcurrently(
                 puts,
                 SETTLE_SECONDS,
@@ -56,10 +56,10 @@ final class JoinTrial implements Trial {
             contender.name(),
             row.name(),
             alone.p99Micros(),
-            beside.p99Micros(),
-            beside.maxMicros(),
+            duringJoin.p99Micros(),
+            duringJoin.maxMicros(),
             seconds);
-        results.accept(row, Sample.of(beside.p99Micros() / alone.p99Micros(), beside));
+        results.accept(row, Sample.of(duringJoin.p99Micros() / alone.p99Micros(), duringJoin));
         results.accept(row.time(), Sample.plain(seconds));
         server.stop();
       }

@@ -126,19 +126,19 @@ final class ServingTrial implements Trial {
         LoadResult alone = server.load(puts, SETTLE_SECONDS, settings.seconds());
         // Measure without a warm-up, because the first compaction is the largest and must be
         // included.
-        LoadResult beside = server.load(puts.whileCompacting(), 0, settings.seconds());
-        if (beside.compactions() == 0) {
+        LoadResult compacting = server.load(puts.whileCompacting(), 0, settings.seconds());
+        if (compacting.compactions() == 0) {
           throw new IOException(row.name() + ": no compaction began within the measured time");
         }
-        Sample sample = Sample.requests(beside);
+        Sample sample = Sample.requests(compacting);
         results.accept(
             row,
             new Sample(
-                beside.perSecond() / alone.perSecond(),
+                compacting.perSecond() / alone.perSecond(),
                 sample.p99Micros(),
                 sample.cpuMicros(),
                 sample.generatorShare()));
-        results.accept(row.tail(), Sample.plain(beside.p99Micros() / alone.p99Micros()));
+        results.accept(row.tail(), Sample.plain(compacting.p99Micros() / alone.p99Micros()));
       }
       case START,
           FIRST,

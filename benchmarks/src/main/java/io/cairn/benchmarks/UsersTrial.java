@@ -41,7 +41,7 @@ final class UsersTrial implements Trial {
         results.accept(
             row,
             row.kind() == Kind.LOGINS
-                ? beside(contender, server, row, load, settings)
+                ? withLogins(contender, server, row, load, settings)
                 : withUsers(contender, server, row, load, settings));
       }
       server.stop();
@@ -74,13 +74,13 @@ final class UsersTrial implements Trial {
     return share(with, with.perSecond() * 2 / (before.perSecond() + after.perSecond()));
   }
 
-  private static Sample beside(
+  private static Sample withLogins(
       Contender contender, ServerProcess server, Row row, Workload load, Settings settings)
       throws IOException, InterruptedException {
     server.turnUsersOn();
     LoadResult alone = server.load(load, SETTLE_SECONDS, settings.seconds());
     CompletableFuture<LoadResult> loggedIn = new CompletableFuture<>();
-    LoadResult beside =
+    LoadResult duringLogins =
         server.loadConcurrently(
             load,
             SETTLE_SECONDS,
@@ -101,13 +101,13 @@ final class UsersTrial implements Trial {
           logins.requests(),
           logins.maxMicros() / 1000,
           alone.p99Micros(),
-          beside.p99Micros(),
-          beside.requests());
+          duringLogins.p99Micros(),
+          duringLogins.requests());
     } catch (ExecutionException e) {
       throw new IOException("the clients could not log in", e.getCause());
     }
     server.turnUsersOff();
-    return share(beside, beside.p99Micros() / alone.p99Micros());
+    return share(duringLogins, duringLogins.p99Micros() / alone.p99Micros());
   }
 
   private static void logIn(ServerProcess server, int count, CompletableFuture<LoadResult> done) {

@@ -24,9 +24,9 @@ final class ConfigErrors {
   }
 
   /** Adds an error, unless it is a duplicate. */
-  void add(ConfigException mistake) {
-    areSyntax |= mistake.exitCode() == ConfigException.SYNTAX;
-    messages.add(String.valueOf(mistake.getMessage()));
+  void add(ConfigException error) {
+    areSyntax |= error.exitCode() == ConfigException.SYNTAX;
+    messages.add(String.valueOf(error.getMessage()));
   }
 
   /**

@@ -276,14 +276,14 @@ public final class RestoredMember {
     }
   }
 
-  private Restoration.Content fill(Filling filling, String folder) throws IOException {
+  private Restoration.Content fill(Filling filling, String directory) throws IOException {
     Restoration.Content content;
-    try (StorageEngine engine = StoppedMember.open(disk, backend, folder)) {
+    try (StorageEngine engine = StoppedMember.open(disk, backend, directory)) {
       content = filling.fill(engine);
     }
     // Reopen the engine, so that the comparison sees what the member will see at its first start.
-    try (StorageEngine engine = StoppedMember.open(disk, backend, folder)) {
-      compare(engine, content, folder, progress);
+    try (StorageEngine engine = StoppedMember.open(disk, backend, directory)) {
+      compare(engine, content, directory, progress);
     }
     return content;
   }

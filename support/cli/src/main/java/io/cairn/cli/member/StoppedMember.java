@@ -79,16 +79,17 @@ public final class StoppedMember {
     return new EngineSwap(disk, directory);
   }
 
-  /** Opens the engine in the subdirectory {@code folder} of the data directory. */
-  StorageEngine open(StorageBackend backend, String folder) throws IOException {
-    return open(disk, backend, folder);
+  /** Opens the engine in a subdirectory of the data directory. */
+  StorageEngine open(StorageBackend backend, String subdirectory) throws IOException {
+    return open(disk, backend, subdirectory);
   }
 
-  /** Opens the engine in the subdirectory {@code folder} of the data directory {@code disk}. */
-  public static StorageEngine open(FileDisk disk, StorageBackend backend, String folder)
+  /** Opens the engine in a subdirectory of the data directory {@code disk}. */
+  public static StorageEngine open(FileDisk disk, StorageBackend backend, String subdirectory)
       throws IOException {
     disk.createDirectories(NATIVES);
     return backend.open(
-        new StorageOptions(disk.resolve(folder), Tables.ALL, ENGINE_BYTES, disk.resolve(NATIVES)));
+        new StorageOptions(
+            disk.resolve(subdirectory), Tables.ALL, ENGINE_BYTES, disk.resolve(NATIVES)));
   }
 }
