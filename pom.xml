@@ -20,7 +20,7 @@
     </license>
   </licenses>
 
-  <!-- What others build on comes first; tidy looks at everything and is therefore last. -->
+  <!-- Dependencies come before the modules that use them. tidy checks all modules, so it is last. -->
   <modules>
     <module>support/bom</module>
     <module>spi</module>
@@ -65,8 +65,8 @@
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
 
     <!--
-      What every test JVM is started with: RocksDB and Netty load native libraries; Netty and protobuf
-      still use sun.misc.Unsafe, about which the JVM would otherwise complain once per run.
+      Options for every test JVM. RocksDB and Netty load native libraries. Netty and protobuf
+      still use sun.misc.Unsafe, about which the JVM would otherwise warn once per run.
     -->
     <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
     <!-- Unit tests are short. They use up to half as much CPU without the optimizing compiler. -->
@@ -75,7 +75,7 @@
     <compiler.lint>-Xlint:all,-processing,-path,-classfile,-serial,-exports,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic</compiler.lint>
     <!-- Loading Dagger costs a second per compilation. A module whose tests declare a component sets "full". -->
     <test.annotation.processing>none</test.annotation.processing>
-    <!-- -DskipTests skips everything; -DskipUnitTests leaves the *IT classes of the profile ci. -->
+    <!-- -DskipTests skips all tests; -DskipUnitTests still runs the *IT classes of the profile ci. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
     <!-- Unit tests with this tag are left out. The profile ci sets it to "none". -->
@@ -98,7 +98,7 @@
     <!-- Plugins find this program in the toolchain. The profile same-jdk has no toolchain, and gives a path. -->
     <javac.program>javac</javac.program>
     <toolchain.useJdk>Never</toolchain.useJdk>
-    <!-- Modules that are only for this build set it to true. -->
+    <!-- Internal modules set this to true. -->
     <maven.deploy.skip>false</maven.deploy.skip>
 
     <!-- Dependencies, alphabetical. -->
@@ -156,7 +156,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Families that must move together. -->
+      <!-- BOMs, which keep the versions of related artifacts aligned. -->
       <dependency>
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
@@ -201,7 +201,7 @@
         <scope>import</scope>
       </dependency>
 
-      <!-- Our own. -->
+      <!-- Cairn's modules. -->
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-api-grpc</artifactId>
@@ -348,7 +348,7 @@
         <version>${project.version}</version>
       </dependency>
 
-      <!-- What modules name. -->
+      <!-- Direct dependencies. -->
       <dependency>
         <groupId>com.code-intelligence</groupId>
         <artifactId>jazzer</artifactId>
@@ -452,7 +452,7 @@
         <version>${sqlite.version}</version>
       </dependency>
 
-      <!-- Nobody names these, but several libraries bring them in different versions. -->
+      <!-- Pinned because several libraries depend on different versions of these. -->
       <dependency>
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
@@ -615,7 +615,7 @@
             <properties>
               <configurationParameters>${junit.parameters}</configurationParameters>
             </properties>
-            <!-- The reports name a random test with its seed, as it names itself; the console does not. -->
+            <!-- Use display names in the XML reports, because they include the seeds of randomized tests. -->
             <statelessTestsetReporter implementation="org.apache.maven.plugin.surefire.extensions.junit5.JUnit5Xml30StatelessReporter">
               <usePhrasedTestCaseMethodName>true</usePhrasedTestCaseMethodName>
             </statelessTestsetReporter>
@@ -644,7 +644,7 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Maven itself may run on any JDK from 17 on; everything it starts runs on 25. -->
+      <!-- Maven itself may run on JDK 17 or later. The compiler and the tests run on JDK 25. -->
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
         <executions>
@@ -679,12 +679,12 @@
                 <dependencyConvergence/>
                 <bannedDependencies>
                   <excludes>
-                    <!-- One Netty in the process: the shaded copy would hide a second one. -->
+                    <!-- The shaded artifact would add a second copy of Netty to the process. -->
                     <exclude>io.grpc:grpc-netty-shaded</exclude>
                     <!-- Tests use JUnit 6, and real or hand-written parts instead of mocks. -->
                     <exclude>junit:junit</exclude>
                     <exclude>org.mockito:*</exclude>
-                    <!-- Logging frameworks that nobody maintains any longer. -->
+                    <!-- Unmaintained logging frameworks. -->
                     <exclude>commons-logging:commons-logging</exclude>
                     <exclude>log4j:log4j</exclude>
                   </excludes>
@@ -693,7 +693,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- The same for all modules, so asked once. -->
+            <!-- Plugin versions are the same in all modules, so they are checked only once. -->
             <id>pinned-plugins</id>
             <inherited>false</inherited>
             <goals>
@@ -788,7 +788,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What a repository offers beside the jars: mvn -Ppublish deploy, or install. -->
+      <!-- Adds the source and Javadoc jars: mvn -Ppublish deploy, or install. -->
       <id>publish</id>
       <build>
         <plugins>
@@ -797,7 +797,7 @@
             <configuration>
               <skip>${maven.deploy.skip}</skip>
               <quiet>true</quiet>
-              <!-- The compiler has checked the code, and the descriptions are checked by tidy. -->
+              <!-- The compiler has checked the code, and tidy checks the package descriptions. -->
               <doclint>none</doclint>
               <notimestamp>true</notimestamp>
             </configuration>

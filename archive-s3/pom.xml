@@ -48,7 +48,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The credential chain needs it for web identities, such as service accounts of Kubernetes. -->
+    <!-- The credential chain needs this for web identities, such as Kubernetes service accounts. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>

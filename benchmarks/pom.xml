@@ -51,7 +51,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Where benchmarks/compare looks for them. -->
+            <!-- Copies the dependencies to target/lib, for the class path of benchmarks/compare. -->
             <id>libraries</id>
             <phase>package</phase>
             <goals>

@@ -53,7 +53,7 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>compile</scope>
     </dependency>
-    <!-- Runs the suites where there is no build tool, and folds their results into a report. -->
+    <!-- Runs the suites without a build tool, and collects their results for the report. -->
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
@@ -80,7 +80,7 @@
                   <mainClass>io.cairn.conformancetests.runner.Main</mainClass>
                 </manifest>
                 <manifestEntries>
-                  <!-- For the backends that it examines. -->
+                  <!-- The backends under test may load native libraries. -->
                   <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                   <Implementation-Title>${project.artifactId}</Implementation-Title>
                   <Implementation-Version>${project.version}</Implementation-Version>

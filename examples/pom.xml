@@ -30,7 +30,7 @@
   </modules>
 
   <properties>
-    <!-- To be read and copied, not to be depended on. -->
+    <!-- The examples are meant to be copied, so they are not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>

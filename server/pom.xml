@@ -69,7 +69,7 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-api</artifactId>
     </dependency>
-    <!-- It would bring an HTTP client along; CollectorConnection uses the gRPC that is here anyway. -->
+    <!-- The OkHttp sender is excluded, because CollectorConnection uses the existing gRPC client. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
@@ -84,7 +84,7 @@
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-sdk-trace</artifactId>
     </dependency>
-    <!-- Takes what libraries say through SLF4J into the member's own log, by way of java.util.logging. -->
+    <!-- Routes the SLF4J output of libraries to the member's log, through java.util.logging. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-jdk14</artifactId>

@@ -29,7 +29,7 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-backend-memory</artifactId>
     </dependency>
-    <!-- How authors of plugins hand them over, to the kits and here alike. -->
+    <!-- Plugin authors use the same fixtures for the conformance kits and the simulator. -->
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-conformance-tests</artifactId>
@@ -62,7 +62,7 @@
       <groupId>com.google.dagger</groupId>
       <artifactId>dagger</artifactId>
     </dependency>
-    <!-- Authors of plugins extend a test of this module. -->
+    <!-- Compile scope, because plugin authors extend a test class of this module. -->
     <dependency>
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
@@ -93,7 +93,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What bin/cairn-sim has on its class path beside the classes of the modules. -->
+        <!-- Copies the dependencies to target/lib, for the class path of bin/cairn-sim. -->
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>

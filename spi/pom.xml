@@ -30,9 +30,9 @@
   <build>
     <plugins>
       <!--
-        The jar tool of the JDK that runs Maven reads the module's descriptor and refuses one of a later
-        class file version than its own, so this one file is compiled again for the oldest such JDK. Not by
-        the compiler plugin, whose two executions would not notice when they overwrite each other's file.
+        The jar tool of the JDK that runs Maven rejects a module descriptor with a newer class file version,
+        so module-info.java is recompiled for the oldest JDK that may run Maven. The compiler plugin is not used
+        for this, because its two executions would not notice when they overwrite each other's output.
       -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -74,7 +74,7 @@
             </goals>
             <configuration>
               <outputDirectory>${project.build.outputDirectory}</outputDirectory>
-              <!-- An equal one stays untouched, or whatever depends on it would be compiled again. -->
+              <!-- Do not overwrite an unchanged file, or dependent modules would be recompiled. -->
               <changeDetection>content</changeDetection>
               <resources>
                 <resource>

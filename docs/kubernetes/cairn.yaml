@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 #
 # Three members on three nodes, with TLS between them and for their clients. A pod that has lost its volume rejoins by itself, and the
-# set can be scaled up to the five pods that the certificate names. The secret 'cairn-tls' comes first:
+# StatefulSet can be scaled up to the five pods that the certificate names. Create the secret 'cairn-tls' first:
 #
 #   cairnutl cert --dir certs --client root \
 #     member=cairn-0.cairn.default.svc,cairn-1.cairn.default.svc,cairn-2.cairn.default.svc,cairn-3.cairn.default.svc,cairn-4.cairn.default.svc,cairn-client.default.svc,localhost
 #   kubectl create secret generic cairn-tls --from-file=certs/ca.crt --from-file=certs/member.crt --from-file=certs/member.key
 #
-# In another namespace than 'default' write its name there instead.
+# For another namespace, replace 'default' in these host names.
 apiVersion: v1
 kind: Service
 metadata:
@@ -15,7 +15,7 @@ metadata:
   labels:
     app.kubernetes.io/name: cairn
 spec:
-  # The names of the members. They need each other before any of them is ready.
+  # A headless service gives the members DNS names. These must resolve before any member is ready.
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
@@ -33,7 +33,7 @@ metadata:
   labels:
     app.kubernetes.io/name: cairn
 spec:
-  # One address for clients that cannot take a list.
+  # One address for clients that do not accept a list of endpoints.
   selector:
     app.kubernetes.io/name: cairn
   ports:
@@ -45,7 +45,7 @@ kind: PodDisruptionBudget
 metadata:
   name: cairn
 spec:
-  # Nodes are drained one at a time: without two members there is no majority.
+  # Evict one member at a time, because a majority needs two of the three.
   maxUnavailable: 1
   selector:
     matchLabels:
@@ -60,7 +60,7 @@ metadata:
 spec:
   serviceName: cairn
   replicas: 3
-  # The cluster is founded when all three initial members run, so they start at once.
+  # Start the pods in parallel, because bootstrapping the cluster needs all three initial members.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -81,7 +81,7 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
-      # A node that fails must not take two members with it.
+      # Spread the members, so that a node failure affects only one of them.
       topologySpreadConstraints:
         - maxSkew: 1
           # Without this, two members share a node if there are fewer nodes than replicas.

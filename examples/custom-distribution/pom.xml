@@ -5,7 +5,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Only for the settings of compiler and tests; a project of one's own imports cairn-bom. -->
+  <!-- The parent supplies only compiler and test settings. In your own project, import cairn-bom instead. -->
   <parent>
     <groupId>io.cairn</groupId>
     <artifactId>cairn-examples</artifactId>
@@ -27,7 +27,7 @@
       <artifactId>cairn-backend-lmdb</artifactId>
     </dependency>
     <dependency>
-      <!-- Configuration and the server's life; not what the default distribution chooses. -->
+      <!-- Provides configuration and the server lifecycle. Unwanted default plugins are excluded. -->
       <groupId>io.cairn</groupId>
       <artifactId>cairn-distribution</artifactId>
       <exclusions>

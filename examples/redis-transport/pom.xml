@@ -5,7 +5,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- Only for the settings of compiler and tests; a project of one's own has its own. -->
+  <!-- The parent supplies only compiler and test settings. Your own project does not need it. -->
   <parent>
     <groupId>io.cairn</groupId>
     <artifactId>cairn-examples</artifactId>

@@ -44,7 +44,7 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <!-- All generated: it uses the fields that etcd's API deprecates, and is not null-marked. -->
+              <!-- All code here is generated. It uses deprecated fields of etcd's API, and is not null-marked. -->
               <fork>true</fork>
               <compilerArgs combine.self="override">
                 <arg>-Xlint:none</arg>

@@ -191,7 +191,7 @@
         <configuration>
           <flattenMode>bom</flattenMode>
           <pomElements>
-            <!-- The parent's, which are for modules with code. -->
+            <!-- Remove the inherited dependencies and properties, which only modules with code need. -->
             <dependencies>remove</dependencies>
             <properties>remove</properties>
             <!-- Without the properties, every version has to be written out. -->

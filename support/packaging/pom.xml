@@ -29,7 +29,7 @@
   </properties>
 
   <dependencies>
-    <!-- The plugin copies this jar into each distribution, which brings the jar's dependencies itself. -->
+    <!-- The plugin copies this jar into each distribution. The distribution provides the jar's dependencies. -->
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-training</artifactId>
@@ -99,7 +99,7 @@
       <version>${plugin-tools.version}</version>
       <scope>provided</scope>
     </dependency>
-    <!-- Maven does not know jakarta.inject. -->
+    <!-- Maven does not support jakarta.inject. -->
     <dependency>
       <groupId>javax.inject</groupId>
       <artifactId>javax.inject</artifactId>

@@ -21,7 +21,7 @@
     <java.module.name>io.cairn.endtoend</java.module.name>
     <!-- Other modules wait for these tests, so they use two JVMs. -->
     <unit.test.jvms>2</unit.test.jvms>
-    <!-- Tests only: there is nothing to hand out. -->
+    <!-- This module has only tests, so it is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
   </properties>
@@ -69,7 +69,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- jetcd's libraries log through SLF4J and complain when nobody listens. -->
+      <!-- jetcd's libraries log through SLF4J, which warns if it finds no provider. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
       <scope>test</scope>
@@ -93,7 +93,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <!-- Java passes on names that are not ASCII only if the locale says how. -->
+            <!-- Java needs a UTF-8 locale to pass non-ASCII names to the operating system. -->
             <LC_ALL>C.UTF-8</LC_ALL>
           </environmentVariables>
         </configuration>

@@ -62,13 +62,13 @@
       <groupId>com.google.dagger</groupId>
       <artifactId>dagger</artifactId>
     </dependency>
-    <!-- Programs with jetcd have it already; others need not get it. -->
+    <!-- Optional, because projects that use jetcd already depend on it. -->
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Of the version that a project tests with, 5 or 6. -->
+    <!-- The user's project provides JUnit 5 or 6. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
@@ -80,7 +80,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- jetcd's libraries log through SLF4J and complain when nobody listens. -->
+      <!-- jetcd's libraries log through SLF4J, which warns if it finds no provider. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
       <scope>test</scope>

@@ -21,7 +21,7 @@
     <java.module.name>io.cairn.tidy</java.module.name>
     <!-- No other module is built at the same time as these tests, so they use two JVMs. -->
     <unit.test.jvms>2</unit.test.jvms>
-    <!-- Tests only: there is nothing to hand out. -->
+    <!-- This module has only tests, so it is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <!-- The formatter and Error Prone use the compiler's internal packages. -->
@@ -219,7 +219,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- ArchUnit logs through SLF4J and complains when nobody listens. -->
+      <!-- ArchUnit logs through SLF4J, which warns if it finds no provider. -->
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
       <scope>test</scope>

@@ -14,7 +14,7 @@ const PATH_KEY_BYTES_MAX = 20000;
 const NO_LEADER = 'The member has no leader. If this lasts longer than a few seconds, the Cluster page shows why.';
 const NO_SESSION = 'You are not logged in, or your session has expired.';
 
-/** Maps the beginning of an error text to the flag that `StoreError` sets and to the message for the user. */
+/** Maps the prefix of an error message to the flag that `StoreError` sets and to the message for the user. */
 const ERRORS = {
   'etcdserver: user name is empty': ['needsLogin', NO_SESSION],
   'etcdserver: invalid auth token': ['needsLogin', NO_SESSION],
@@ -37,7 +37,7 @@ let loginRequired = false;
 /** An error that a member returned. It has the flags of `ERRORS`. */
 export class StoreError extends Error {
   constructor({message = '', code}) {
-    // Remove the prefix that errors of a watch have.
+    // Strip the gRPC prefix from watch errors.
     const text = message.replace(/^rpc error: code = \w+ desc = /, '');
     const [flag, meaning] = ERRORS[Object.keys(ERRORS).find((start) => text.startsWith(start))] ?? [];
     super(meaning ?? (text || 'The store gave no reason.'));
@@ -48,7 +48,7 @@ export class StoreError extends Error {
   }
 }
 
-/** A response that was longer than its caller wanted to read. `start` is the beginning of its text. */
+/** Thrown if a response exceeds the caller's size limit. `start` is the beginning of its body. */
 export class ResponseTooLong extends Error {
   constructor(start) {
     super(`The response is longer than the ${start.length} bytes that the console reads at once.`);
@@ -102,7 +102,7 @@ async function send(member, path, {headers, ...options}) {
   throw error;
 }
 
-/** The gateway reports errors in JSON, and the other endpoints in plain text. A proxy may respond with a page of its own. */
+/** The gateway reports errors in JSON, and the other endpoints in plain text. A proxy may respond with an HTML error page. */
 function errorOf(body, response) {
   if (response.headers.get('Content-Type')?.startsWith('text/plain') && !body.startsWith('{')) {
     return new StoreError({message: body.trim()});
@@ -119,7 +119,7 @@ function parsed(json, {status, statusText}) {
   }
 }
 
-/** Awaits a network operation, and replaces the browser's own text for a failure with `message`. */
+/** Awaits a network operation, and replaces the browser's error message with `message`. */
 async function connected(operation, message = 'The connection to the member was lost.') {
   try {
     return await operation;
@@ -182,7 +182,7 @@ async function boundedText(response, bytesMax) {
  * @returns the bytes as `value`, and the number of missing bytes as `rest`
  */
 export async function value(key, revision, bytesMax, serializable) {
-  // Browsers treat "." and ".." as steps in a path, even if they are percent-encoded.
+  // Browsers resolve the path segments "." and "..", even if they are percent-encoded.
   const isStep = key.length <= 2 && key.every((byte) => byte === 0x2e);
   if (serializable || isStep || key.length > PATH_KEY_BYTES_MAX) {
     const {kvs} = await call('kv/range', {key: toBase64(key), revision, serializable}, {bytesMax: Infinity});

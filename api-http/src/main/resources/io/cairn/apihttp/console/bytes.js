@@ -59,7 +59,7 @@ export function asText(bytes) {
   }
 }
 
-/** Line ends, control characters and directional marks. They are invisible, or a single-line input drops them. */
+/** Line breaks, control characters and directional marks. They are invisible, or a single-line input drops them. */
 const UNSEEN = /[\u0000-\u001f\u007f-\u009f\u061c\u200b\u200e\u200f\u2028-\u202e\u2060-\u2069\ufeff]/g;
 
 /**

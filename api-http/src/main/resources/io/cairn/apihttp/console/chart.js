@@ -15,7 +15,7 @@ const CLOCK = new Intl.DateTimeFormat(undefined, {hour: '2-digit', minute: '2-di
  * @param samples objects with the time `at`, oldest first
  * @param series pairs of a label and the property of a sample that has its value
  * @param format formats a value
- * @param least the lowest top of the value axis
+ * @param least the minimum upper bound of the value axis
  * @param base 1024 for bytes, so that the axis has round labels
  */
 export function chart(title, samples, series, {format, least, base = 1000}) {

@@ -24,7 +24,7 @@ const PAGES = {
 
 const links = Object.entries(PAGES).map(([page, [label]]) => el('a', {
   href: '#' + page,
-  // A link to the current address causes no event, but the user expects the page to reload.
+  // A link to the current URL fires no `hashchange` event, but the user expects the page to reload.
   onclick: ({currentTarget}) => currentTarget.hash === location.hash && show(),
 }, label));
 const view = document.getElementById('view');

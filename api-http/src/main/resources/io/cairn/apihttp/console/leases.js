@@ -69,7 +69,7 @@ async function list(signal) {
   }
 }
 
-/** Describes a lease. If its keys cannot be listed, the field `unlisted` has a text to show in their place. */
+/** Describes a lease. If its keys cannot be listed, the field `unlisted` has a message to show instead. */
 async function describe(id, signal) {
   const timeToLive = async (keys, unlisted = '') => {
     const lease = await call('lease/timetolive', {ID: id, keys}, {signal});

@@ -127,7 +127,7 @@ function measurer(entryOf, signal) {
   return observer;
 }
 
-/** A folder shows its keys and their size, and a key shows the size of its value. */
+/** A folder shows the number and size of its keys, and a key shows the size of its value. */
 function figures({key, folder}, measured) {
   return folder ? [counted(measured.keys, 'key'), estimate(measured)] : [measured.keys ? size(measured.bytes - key.length) : 'deleted'];
 }

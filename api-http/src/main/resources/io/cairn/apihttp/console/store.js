@@ -1,4 +1,4 @@
-// Reads and writes keys, in pieces that stay small however many keys there are.
+// Reads and writes keys. Reads are paginated, so responses stay small however many keys there are.
 
 import {call, ResponseTooLong, value} from './api.js';
 import {after, concat, endOf, fromBase64, startsWith, toBase64} from './bytes.js';

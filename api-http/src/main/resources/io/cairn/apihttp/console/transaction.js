@@ -4,7 +4,7 @@ import {call} from './api.js';
 import {attempt, el, notice, table} from './page.js';
 import {asText, fromBase64, read, show, toBase64} from './bytes.js';
 
-/** The page is kept, because the user may visit other pages or log in again before the transaction is complete. */
+/** The page is cached, because the user may visit other pages or log in again before the transaction is complete. */
 let page;
 
 /** Values are taken as they are typed; keys may have `\xNN` for a byte. */

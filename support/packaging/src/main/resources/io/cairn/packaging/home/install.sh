@@ -53,7 +53,7 @@ case $prefix in
   /*) ;;
   *) prefix=$(pwd)/$prefix ;;
 esac
-prefix=${prefix%/} # Shells complete names of folders with it.
+prefix=${prefix%/} # Strip the trailing slash that tab completion adds.
 target=$prefix/lib/cairn
 new=$target.new
 old=$target.old
