@@ -150,8 +150,8 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  private static List<String> command(
-      Kind kind, String name, Path dataDir, int port, String... more) throws IOException {
+  static List<String> command(Kind kind, String name, Path dataDir, int port, String... more)
+      throws IOException {
     String client = "http://127.0.0.1:" + port;
     String peer = "http://127.0.0.1:" + freePort();
     List<String> command =

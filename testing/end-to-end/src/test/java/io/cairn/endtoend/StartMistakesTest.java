@@ -2,7 +2,6 @@
 package io.cairn.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
@@ -12,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -58,10 +58,16 @@ final class StartMistakesTest {
   void dataDirectoryWithoutPermissionIsRefused() throws Exception {
     Path dataDir = Files.createDirectory(scratch.resolve("data"));
     Files.setPosixFilePermissions(dataDir, PosixFilePermissions.fromString("---------"));
-    // File permissions do not apply to root.
-    assumeThat(Files.isReadable(dataDir)).isFalse();
+    List<String> command = new ArrayList<>();
+    if (Files.isReadable(dataDir)) {
+      // File permissions apply to root only without these capabilities.
+      command.addAll(
+          List.of("setpriv", "--bounding-set=-dac_override,-dac_read_search", "--inh-caps=-all"));
+    }
+    command.addAll(
+        ServerProcess.command(ServerProcess.Kind.CAIRN, "m1", dataDir, ServerProcess.freePort()));
 
-    var ended = ServerProcess.startInVain(dataDir);
+    var ended = ServerProcess.run(null, Map.of(), command);
 
     assertThat(lastWords(ended)).contains("'" + dataDir + "'", "permission denied");
   }
