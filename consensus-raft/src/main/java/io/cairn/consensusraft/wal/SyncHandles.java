@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * reported. If concurrent syncs shared a handle, one sync could receive the error while another
  * reported success for the lost data. All handles of a segment are therefore opened before any of
  * them is used.
+ *
+ * <p>An idle slot keeps its handle. The space of at most one deleted segment per slot therefore
+ * stays allocated until that slot is used again.
  */
 @OnLane("log")
 final class SyncHandles implements AutoCloseable {
