@@ -343,6 +343,7 @@ public final class ReplicatedState implements StateMachine {
 
   private void publish() {
     State state = state();
+    flush.announce();
     statePublisher.show(state);
     journal.batchApplied(state);
     flush.submit(state, takeMutations(), commandBytes);

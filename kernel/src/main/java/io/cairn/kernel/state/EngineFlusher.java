@@ -70,6 +70,7 @@ public final class EngineFlusher implements FlushedEngine {
   private final ArrayDeque<FlushUnit> queue = new ArrayDeque<>();
   private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
   private long submitted;
+  private long announced;
   private long queuedOperations;
   // Written under the queue's lock. The publishing lane reads this field without the lock, because
   // a stale value only delays a commit.
@@ -141,6 +142,16 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
+   * Makes {@link #flush} wait for the next {@link #submit}. Call this method before that state
+   * becomes visible, because other threads can ask for it from then on.
+   */
+  public void announce() {
+    synchronized (queue) {
+      announced = submitted + 1;
+    }
+  }
+
+  /**
    * Queues a published state for the engine. The flusher takes ownership of {@code mutations}.
    *
    * @param commandBytes the size of the commands that have led from the previous state to this one
@@ -151,7 +162,7 @@ public final class EngineFlusher implements FlushedEngine {
       queue.add(unit);
       count(unit, 1);
       newest = state;
-      scheduleFlush();
+      scheduleFlush(!waiters.isEmpty() && waiters.getLast().sequence() == submitted);
     }
   }
 
@@ -168,11 +179,13 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Schedules a commit, which starts immediately if enough data is queued. The caller holds the
-   * queue's lock.
+   * Schedules a commit, which starts immediately if a caller waits or enough data is queued. The
+   * caller holds the queue's lock.
    */
-  private void scheduleFlush() {
-    if (queuedOperations >= options.operations() || recent.unflushedBytes() >= options.bytes()) {
+  private void scheduleFlush(boolean isAwaited) {
+    if (isAwaited
+        || queuedOperations >= options.operations()
+        || recent.unflushedBytes() >= options.bytes()) {
       requestFlush();
     } else if (!timed) {
       timed = true;
@@ -189,11 +202,7 @@ public final class EngineFlusher implements FlushedEngine {
       loggedIndex = index;
       if (isHoldingBack) {
         isHoldingBack = false;
-        if (waiters.isEmpty()) {
-          scheduleFlush();
-        } else {
-          requestFlush();
-        }
+        scheduleFlush(!waiters.isEmpty());
       }
     }
   }
@@ -273,7 +282,7 @@ public final class EngineFlusher implements FlushedEngine {
   public CompletableFuture<Void> flush() {
     synchronized (queue) {
       CompletableFuture<Void> flushed = new CompletableFuture<>();
-      waiters.add(new Waiter(submitted, flushed));
+      waiters.add(new Waiter(Math.max(submitted, announced), flushed));
       requestFlush();
       return flushed;
     }
@@ -336,15 +345,17 @@ public final class EngineFlusher implements FlushedEngine {
         queuedOperations = 0;
         queuedMutationBytes = 0;
         newest = state;
-        flushedSequence = submitted;
+        return submitted;
       }
-      return flushedSequence;
     }
   }
 
   /** Completes the futures that were waiting to flush the batches that {@link #install} dropped. */
   @OnLane("apply")
   public void installed(long sequence) {
+    synchronized (commits) {
+      flushedSequence = Math.max(flushedSequence, sequence);
+    }
     release(sequence);
   }
 

@@ -143,6 +143,48 @@ final class EngineFlusherTest {
     }
   }
 
+  /** A listener stands for another thread that sees a state before it has been submitted. */
+  @Test
+  void flushCoversEveryVisibleState() {
+    try (KernelWorld world = new KernelWorld(flush(100_000, 1 << 20, 4_000, 1 << 20))) {
+      StateMachine machine = world.consensus().machine();
+      world.time.passMillis(200);
+      machine.logged(machine.appliedPoint().index());
+      List<CompletableFuture<Void>> flushes = new ArrayList<>();
+      world.kernel().published().listen((_, _) -> flushes.add(world.kernel().flusher().flush()));
+
+      put(world, 1, 100);
+      world.time.run();
+      assertThat(flushes.getFirst()).isNotDone();
+
+      machine.logged(machine.appliedPoint().index());
+      world.time.run();
+      assertThat(flushes.getFirst()).isCompleted();
+      assertThat(records(world)).isOne();
+    }
+  }
+
+  @Test
+  void flushWaitsUntilAnInstalledSnapshotIsVisible() {
+    try (KernelWorld world = new KernelWorld(flush(100_000, 1 << 20, 4_000, 1 << 20))) {
+      EngineFlusher flusher = world.kernel().flusher();
+      world.time.passMillis(200);
+      put(world, 1, 100);
+      CompletableFuture<Void> flushed = flusher.flush();
+
+      long dropped = flusher.install(world.kernel().published()::state);
+      world.time.run();
+      assertThat(flushed).isNotDone();
+
+      flusher.installed(dropped);
+      assertThat(flushed).isCompleted();
+
+      CompletableFuture<Void> later = flusher.flush();
+      world.time.run();
+      assertThat(later).isCompleted();
+    }
+  }
+
   @Test
   void changesThatWaitForTheLogAreBounded() {
     try (KernelWorld world = new KernelWorld(flush(100_000, 1 << 20, 4_000, 1 << 20))) {
