@@ -101,40 +101,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       RequestTracer tracer,
       KernelOptions.Warnings warnings,
       TimeSource leaseTime,
-      SpareMemory spareMemory) {
-    /** Creates an environment with no memory for the secondary cache. */
-    public Environment(
-        Scheduler scheduler,
-        TimeSource time,
-        Rng rng,
-        EventLog log,
-        Probe probe,
-        RequestTracer tracer,
-        KernelOptions.Warnings warnings,
-        TimeSource leaseTime) {
-      this(scheduler, time, rng, log, probe, tracer, warnings, leaseTime, SpareMemory.NONE);
-    }
-
-    /**
-     * Creates an environment that has no memory for the secondary cache and uses {@code time} as
-     * the lease clock.
-     */
-    public Environment(
-        Scheduler scheduler,
-        TimeSource time,
-        Rng rng,
-        EventLog log,
-        Probe probe,
-        RequestTracer tracer,
-        KernelOptions.Warnings warnings) {
-      this(scheduler, time, rng, log, probe, tracer, warnings, time);
-    }
-
-    /** Creates an environment without tracing and without warnings about slow operations. */
-    public Environment(Scheduler scheduler, TimeSource time, Rng rng, EventLog log, Probe probe) {
-      this(scheduler, time, rng, log, probe, RequestTracer.OFF, KernelOptions.Warnings.NONE);
-    }
-  }
+      SpareMemory spareMemory) {}
 
   /**
    * The components from which a kernel is assembled.

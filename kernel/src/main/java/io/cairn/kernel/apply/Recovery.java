@@ -113,18 +113,10 @@ public final class Recovery {
   /**
    * Loads the state.
    *
-   * @throws StorageException if the engine fails, or a record is damaged
-   * @throws IllegalStateException if the engine has a layout that this version does not read
-   */
-  public Recovered run() {
-    return run(HistoryPart.NO_WITNESS);
-  }
-
-  /**
-   * Loads the state as {@link #run()} does.
-   *
    * @param witness receives the key and the content of every record: in key order if there are no
    *     lanes, otherwise on several lanes at a time
+   * @throws StorageException if the engine fails, or a record is damaged
+   * @throws IllegalStateException if the engine has a layout that this version does not read
    */
   public Recovered run(BiConsumer<Bytes, Bytes> witness) {
     try (StorageView view = engine.view()) {

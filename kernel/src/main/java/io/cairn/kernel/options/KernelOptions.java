@@ -71,27 +71,10 @@ public record KernelOptions(
       joinedMembers = List.copyOf(joinedMembers);
     }
 
-    /** Uses etcd's default intervals for comparing data. */
-    public Cluster(
-        String name,
-        List<String> clientUrls,
-        boolean strictReconfigCheck,
-        int learnersMax,
-        boolean leaseCheckpoints,
-        boolean corruptionAlarms,
-        List<Member> joinedMembers) {
-      this(
-          name,
-          clientUrls,
-          strictReconfigCheck,
-          learnersMax,
-          leaseCheckpoints,
-          corruptionAlarms,
-          joinedMembers,
-          Comparisons.DEFAULT);
-    }
-
-    /** Creates options that raise no alarms for members whose history differs. */
+    /**
+     * Creates options that compare data at etcd's default intervals and raise no alarms for members
+     * whose history differs.
+     */
     public Cluster(
         String name,
         List<String> clientUrls,
@@ -106,7 +89,8 @@ public record KernelOptions(
           learnersMax,
           leaseCheckpoints,
           false,
-          joinedMembers);
+          joinedMembers,
+          Comparisons.DEFAULT);
     }
   }
 

@@ -35,14 +35,6 @@ public final class Callers {
   /**
    * Creates an instance that identifies callers with {@code authenticator} while authentication is
    * enabled.
-   */
-  public Callers(AccessControl access, Authenticator authenticator) {
-    this(access, authenticator, () -> CompletableFuture.completedFuture(null));
-  }
-
-  /**
-   * Creates an instance that identifies callers with {@code authenticator} while authentication is
-   * enabled.
    *
    * @param rolesKnown completes when every member supports credentials that grant roles
    */

@@ -104,14 +104,8 @@ public final class RevisionPins {
    * Returns the revision up to which compaction may free records. The result is {@code
    * compactRevision}, unless an older revision is still pinned. This method also revokes pins that
    * have been held too long.
-   */
-  public long freeable(long compactRevision) {
-    return freeable(compactRevision, false);
-  }
-
-  /**
-   * Like {@link #freeable(long)}; {@code awaited} is true if a client is waiting for the
-   * compaction.
+   *
+   * @param awaited whether a client is waiting for the compaction
    */
   public synchronized long freeable(long compactRevision, boolean awaited) {
     long now = time.nanos();

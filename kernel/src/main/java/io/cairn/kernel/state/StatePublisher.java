@@ -110,15 +110,7 @@ public final class StatePublisher {
   /**
    * Runs {@code action} with a state in which {@code index} is applied. If the index is already
    * applied, the action runs at once on this thread. Otherwise it runs later on the apply lane. The
-   * action must be short.
-   */
-  public void whenApplied(long index, Consumer<State> action) {
-    whenApplied(index, () -> false, action);
-  }
-
-  /**
-   * Runs {@code action} once {@code index} is applied. If the caller gives up before that, the
-   * action may be dropped without notice.
+   * action must be short. If the caller gives up first, the action may be dropped without notice.
    */
   public void whenApplied(long index, BooleanSupplier ended, Consumer<State> action) {
     whenApplied(index, ended, action, () -> {});

@@ -11,6 +11,7 @@ import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.options.SpareMemory;
 import io.cairn.kernel.replay.ArchiveReader;
 import io.cairn.kernel.replay.ArchivedState;
 import io.cairn.kernel.replay.Catalog;
@@ -41,6 +42,7 @@ import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.virtualtime.VirtualObjectStore;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
@@ -393,7 +395,11 @@ final class ArchivingMember implements AutoCloseable {
             time,
             new SplitMixRng(random.nextLong()),
             new Log(),
-            Probe.NONE));
+            Probe.NONE,
+            RequestTracer.OFF,
+            KernelOptions.Warnings.NONE,
+            time,
+            SpareMemory.NONE));
   }
 
   private final class Log implements EventLog {

@@ -419,7 +419,8 @@ final class ImageTest {
       ReplicatedState.Registries registries =
           new ReplicatedState.Registries(
               new LeaseRegistry(), new MemberRegistry(), new AlarmRegistry(), AccessControl.open());
-      Recovery.Recovered state = new Recovery(engine, scanned, registries, List.of()).run();
+      Recovery.Recovered state =
+          new Recovery(engine, scanned, registries, List.of()).run((_, _) -> {});
       assertThat(contentOf(fromImage, state)).isEqualTo(contentOf(scanned, state));
     }
     return true;

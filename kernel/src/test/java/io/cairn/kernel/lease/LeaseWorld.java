@@ -110,7 +110,8 @@ final class LeaseWorld implements Proposer, Consensus {
             new ReadBarrier(this, statePublisher),
             new Callers(
                 AccessControl.open(),
-                (caller, view) -> CompletableFuture.completedFuture(Identity.ANONYMOUS)),
+                (caller, view) -> CompletableFuture.completedFuture(Identity.ANONYMOUS),
+                () -> CompletableFuture.completedFuture(null)),
             time,
             time.lane("background"),
             time,

@@ -172,7 +172,10 @@ final class InstallTest {
   void waitersForEntriesOfInstalledStateComplete() {
     List<Long> seen = new ArrayList<>();
     long awaited = follower.machine().appliedPoint().index() + 10;
-    follower.kernel.published().whenApplied(awaited, state -> seen.add(state.appliedIndex()));
+    follower
+        .kernel
+        .published()
+        .whenApplied(awaited, () -> false, state -> seen.add(state.appliedIndex()));
 
     AppliedPoint point = follower.receiveFrom(leader);
 

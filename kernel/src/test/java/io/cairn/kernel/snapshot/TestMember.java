@@ -7,6 +7,7 @@ import io.cairn.environment.SplitMixRng;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.EngineHome;
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.options.SpareMemory;
 import io.cairn.kernel.virtual.FollowingConsensus;
 import io.cairn.kernel.virtual.InlineConsensus;
 import io.cairn.kernel.virtual.KernelWorld;
@@ -34,6 +35,7 @@ import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.StoreException;
+import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +96,16 @@ public final class TestMember implements AutoCloseable {
                 network.join(id, "http://127.0.0.1:2380"),
                 AccessControl.open(),
                 (caller, view) -> CompletableFuture.completedFuture(Identity.ANONYMOUS)),
-            new Kernel.Environment(life, time, new SplitMixRng(id), new Log(), Probe.NONE));
+            new Kernel.Environment(
+                life,
+                time,
+                new SplitMixRng(id),
+                new Log(),
+                Probe.NONE,
+                RequestTracer.OFF,
+                KernelOptions.Warnings.NONE,
+                time,
+                SpareMemory.NONE));
     var _ = kernel.start();
     time.run();
   }

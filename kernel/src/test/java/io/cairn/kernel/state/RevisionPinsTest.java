@@ -31,16 +31,16 @@ final class RevisionPinsTest {
     RevisionPins.Pin older = pins.pin(4);
     RevisionPins.Pin newer = pins.pin(7);
 
-    long both = pins.freeable(9);
+    long both = pins.freeable(9, false);
     older.close();
-    long one = pins.freeable(9);
-    long belowIt = pins.freeable(5);
+    long one = pins.freeable(9, false);
+    long belowIt = pins.freeable(5, false);
     newer.close();
 
     assertThat(both).isEqualTo(4);
     assertThat(one).isEqualTo(7);
     assertThat(belowIt).isEqualTo(5);
-    assertThat(pins.freeable(9)).isEqualTo(9);
+    assertThat(pins.freeable(9, false)).isEqualTo(9);
   }
 
   @Test
@@ -54,7 +54,7 @@ final class RevisionPinsTest {
     assertThat(pins.pin(6).isKept()).isFalse();
     assertThat(pins.pinAll().isKept()).isFalse();
     assertThat(pins.pin(7).isKept()).isTrue();
-    assertThat(pins.freeable(9)).isEqualTo(7);
+    assertThat(pins.freeable(9, false)).isEqualTo(7);
   }
 
   @Test
@@ -63,15 +63,15 @@ final class RevisionPinsTest {
     RevisionPins.Pin pin = pins.pin(4);
     world.time.passMillis(2 * RevisionPins.HELD_MILLIS_MAX);
 
-    long whenOvertaken = pins.freeable(9);
+    long whenOvertaken = pins.freeable(9, false);
     world.time.passMillis(RevisionPins.HELD_MILLIS_MAX - 1);
-    long then = pins.freeable(9);
+    long then = pins.freeable(9, false);
     pin.check();
     world.time.passMillis(1);
 
     assertThat(whenOvertaken).isEqualTo(4);
     assertThat(then).isEqualTo(4);
-    assertThat(pins.freeable(9)).isEqualTo(9);
+    assertThat(pins.freeable(9, false)).isEqualTo(9);
     assertThatThrownBy(pin::check).isInstanceOf(StoreException.class);
   }
 
@@ -79,15 +79,15 @@ final class RevisionPinsTest {
   void pinIsGivenUpWhenTooMuchIsWrittenMeanwhile() {
     puts(10, 1);
     RevisionPins.Pin pin = pins.pin(4);
-    long before = pins.freeable(9);
+    long before = pins.freeable(9, false);
 
     puts(1, HELD_BYTES_MAX / 2);
-    long then = pins.freeable(9);
+    long then = pins.freeable(9, false);
     puts(1, HELD_BYTES_MAX / 2);
 
     assertThat(before).isEqualTo(4);
     assertThat(then).isEqualTo(4);
-    assertThat(pins.freeable(9)).isEqualTo(9);
+    assertThat(pins.freeable(9, false)).isEqualTo(9);
     assertThatThrownBy(pin::check).isInstanceOf(StoreException.class);
   }
 

@@ -162,7 +162,8 @@ final class WatchCreationTest {
                 (caller, view) -> {
                   asked.add(new CompletableFuture<>());
                   return asked.getLast();
-                }));
+                },
+                () -> CompletableFuture.completedFuture(null)));
     WatchClient guest = new WatchClient(guarded, NamedCallers.caller("ann"));
     guest.stream.create(watching("a", "", 0));
     guest.stream.cancel(0);

@@ -57,7 +57,8 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
   private static final Callers OPEN =
       new Callers(
           AccessControl.open(),
-          (caller, view) -> CompletableFuture.completedFuture(Identity.ANONYMOUS));
+          (caller, view) -> CompletableFuture.completedFuture(Identity.ANONYMOUS),
+          () -> CompletableFuture.completedFuture(null));
 
   /** One change. */
   record Event(long main, int sub, boolean deletion, Bytes key, Bytes keyValue, Bytes previous) {}

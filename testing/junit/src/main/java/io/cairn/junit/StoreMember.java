@@ -16,6 +16,7 @@ import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.options.SpareMemory;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.Leadership;
@@ -275,7 +276,8 @@ final class StoreMember {
                 Probe.NONE,
                 RequestTracer.OFF,
                 KernelOptions.Warnings.NONE,
-                world.leaseTime()));
+                world.leaseTime(),
+                SpareMemory.NONE));
     metrics.add(kernel);
     metrics.add(consensus);
     CompletionStage<Void> announced = kernel.start();
