@@ -61,24 +61,6 @@ public record PeerNetworkOptions(
     }
   }
 
-  /** Creates options with the default connection limit. */
-  public PeerNetworkOptions(
-      List<String> advertisedUrls,
-      @Nullable InetAddress localAddress,
-      int messageBytesMax,
-      long queueBytesMax,
-      int queueMessagesMax,
-      long silenceMillis) {
-    this(
-        advertisedUrls,
-        localAddress,
-        messageBytesMax,
-        queueBytesMax,
-        queueMessagesMax,
-        silenceMillis,
-        CONNECTIONS_MAX);
-  }
-
   /**
    * The default options. Each queue holds a few messages of the maximum size. The silence timeout
    * is twice the election timeout, but at least a second.
@@ -91,7 +73,8 @@ public record PeerNetworkOptions(
         messageBytesMax,
         Math.max(QUEUE_BYTES_MIN, 4L * messageBytesMax),
         MESSAGES_WAITING,
-        Math.max(SILENCE_MILLIS_MIN, (long) ELECTIONS_OF_SILENCE * electionMillis));
+        Math.max(SILENCE_MILLIS_MIN, (long) ELECTIONS_OF_SILENCE * electionMillis),
+        CONNECTIONS_MAX);
   }
 
   /**

@@ -137,7 +137,7 @@ final class GrpcPeerNetworkTest {
     int port = TestMember.freePort();
     PeerNetworkOptions options =
         new PeerNetworkOptions(
-            List.of("http://127.0.0.1:" + port), null, 1 << 20, 1 << 22, 1000, 1000);
+            List.of("http://127.0.0.1:" + port), null, 1 << 20, 1 << 22, 1000, 1000, 256);
     PeerIdentity self = new PeerIdentity(TestMember.CLUSTER, 9, 109, 1);
     try (TestMember two = new TestMember(2, 1).start();
         TestMember newcomer =
@@ -181,7 +181,13 @@ final class GrpcPeerNetworkTest {
         new InetSocketAddress(InetAddress.getLoopbackAddress(), TestMember.freePort());
     PeerNetworkOptions options =
         new PeerNetworkOptions(
-            List.of("http://127.0.0.1:" + address.getPort()), null, 1 << 20, 1 << 22, 1000, 1000);
+            List.of("http://127.0.0.1:" + address.getPort()),
+            null,
+            1 << 20,
+            1 << 22,
+            1000,
+            1000,
+            256);
     return new TestMember(new PeerIdentity(TestMember.CLUSTER, 9, 109, boot), options)
         .startAt(address);
   }
@@ -218,7 +224,7 @@ final class GrpcPeerNetworkTest {
     int port = TestMember.freePort();
     PeerNetworkOptions options =
         new PeerNetworkOptions(
-            List.of("http://127.0.0.1:" + port), null, 1 << 20, 1 << 22, 1000, 1000);
+            List.of("http://127.0.0.1:" + port), null, 1 << 20, 1 << 22, 1000, 1000, 256);
     PeerIdentity self = new PeerIdentity(TestMember.CLUSTER, 2, 102, 1);
     try (TestMember one = new TestMember(1, 1).start();
         TestMember two =
@@ -250,7 +256,8 @@ final class GrpcPeerNetworkTest {
 
   @Test
   void queueThatIsFullDropsAndSaysSoOnce() throws Exception {
-    PeerNetworkOptions narrow = new PeerNetworkOptions(List.of(), null, 1024, 1 << 20, 3, 60_000);
+    PeerNetworkOptions narrow =
+        new PeerNetworkOptions(List.of(), null, 1024, 1 << 20, 3, 60_000, 256);
     PeerIdentity self = new PeerIdentity(TestMember.CLUSTER, 1, 101, 1);
     try (TestMember one = new TestMember(self, narrow).start();
         ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {

@@ -87,7 +87,13 @@ final class HandshakeTest {
         new InetSocketAddress(InetAddress.getLoopbackAddress(), TestMember.freePort());
     PeerNetworkOptions options =
         new PeerNetworkOptions(
-            List.of("http://127.0.0.1:" + address.getPort()), null, 1 << 20, 1 << 22, 2000, 1000);
+            List.of("http://127.0.0.1:" + address.getPort()),
+            null,
+            1 << 20,
+            1 << 22,
+            2000,
+            1000,
+            256);
     try (TestMember one = new TestMember(1, 1).start();
         TestMember two = new TestMember(new PeerIdentity(TestMember.CLUSTER, 2, 102, 1), options)) {
       two.network.admit((member, incarnation, boot) -> "not the directory that was bound");

@@ -160,7 +160,7 @@ final class LibraryPeerTest {
   private static TestMember patient() throws IOException {
     return new TestMember(
             new PeerIdentity(TestMember.CLUSTER, 1, 101, 1),
-            new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, 600_000))
+            new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, 600_000, 256))
         .start();
   }
 

@@ -23,7 +23,8 @@ final class SlowHandshakeTest {
   @Test
   void tlsHandshakeOutlastsAnAttemptWithoutTls() throws Exception {
     var self = new PeerIdentity(TestMember.CLUSTER, 1, 101, 1);
-    var options = new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, SILENCE_MILLIS);
+    var options =
+        new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, SILENCE_MILLIS, 256);
     var engines = new ClientEngines(SSLContext.getDefault());
     engines.engine("localhost", 0).beginHandshake(); // Loads the JDK's classes in advance.
     try (TestMember one = new TestMember(self, options, null, engines).start();

@@ -72,7 +72,7 @@ final class TestMember implements AutoCloseable {
 
   /** Returns options with small queues and a silence timeout of one second. */
   static PeerNetworkOptions options() {
-    return new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, 1000);
+    return new PeerNetworkOptions(List.of(), null, 1 << 20, 1 << 22, 2000, 1000, 256);
   }
 
   private static String line(Channel channel, long from, Bytes message) {
