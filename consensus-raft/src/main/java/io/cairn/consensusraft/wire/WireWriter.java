@@ -2,6 +2,7 @@
 package io.cairn.consensusraft.wire;
 
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.WireCursor;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -50,12 +51,7 @@ final class WireWriter {
    */
   void writeVarint(long value) {
     reserve(VARINT_BYTES_MAX);
-    long rest = value;
-    while ((rest & ~0x7fL) != 0) {
-      buffer[size++] = (byte) (rest | 0x80);
-      rest >>>= 7;
-    }
-    buffer[size++] = (byte) rest;
+    size = WireCursor.writeVarint(buffer, size, value);
   }
 
   /** Writes the length, followed by the bytes. */
