@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.backup;
 
-import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +13,7 @@ final class ChunkAssembler implements PageOutput {
   /** The chunk size of etcd, which is also the buffer size of its clients. */
   static final int CHUNK_BYTES = 32 * 1024;
 
-  private final MessageDigest digest = sha256();
+  private final MessageDigest digest = DatabaseReader.sha256();
   // The queue of completed chunks. It is drained before each step of the writer, so it holds at
   // most one step's output plus one record.
   private final ArrayDeque<Bytes> ready = new ArrayDeque<>();
@@ -72,13 +70,5 @@ final class ChunkAssembler implements PageOutput {
   /** Returns the digest of all chunks. Call this method once, after the last chunk. */
   Bytes digest() {
     return Bytes.of(digest.digest());
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new InvariantViolation("the Java runtime does not provide SHA-256: " + e);
-    }
   }
 }

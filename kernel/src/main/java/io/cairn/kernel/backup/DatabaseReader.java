@@ -121,7 +121,8 @@ public final class DatabaseReader {
         .collect(Collectors.joining(" ", "[", "]"));
   }
 
-  private static MessageDigest sha256() {
+  /** Creates the digest whose value ends a backup file. */
+  static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {

@@ -38,10 +38,7 @@ public final class LeaseRecord {
       throw new IllegalArgumentException(
           "the key of a stored lease has " + key.length() + " bytes instead of 8");
     }
-    long id = 0;
-    for (int i = 0; i < Long.BYTES; i++) {
-      id = id << 8 | (key.byteAt(i) & 0xff);
-    }
+    long id = key.asByteBuffer().getLong();
     long ttl = 0;
     long remaining = 0;
     long grantIndex = 0;
