@@ -303,18 +303,7 @@ final class Bootstrap {
   }
 
   private @Nullable Member matching(List<String> urls, List<Member> present) {
-    return present.stream()
-        .filter(member -> isSame(urls, member.peerUrls()))
-        .findFirst()
-        .orElse(null);
-  }
-
-  private boolean isSame(List<String> urls, List<String> others) {
-    try {
-      return match.isSame(urls, others);
-    } catch (UnknownHostException e) {
-      return false; // Another member may still match. Otherwise the error shows both lists.
-    }
+    return present.stream().filter(member -> match.belongTo(urls, member)).findFirst().orElse(null);
   }
 
   /** Converts a version to a number that sorts in the same order; 0 if there is no version. */

@@ -8,7 +8,6 @@ import io.cairn.distribution.discovery.PeerUrlMatch;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Member;
-import java.net.UnknownHostException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +47,7 @@ final class IgnoredFlagsWarning {
     Set<String> known = new HashSet<>(Set.of(DEFAULT_URL));
     members.forEach(member -> known.addAll(member.peerUrls()));
     List<String> own = origin.advertisedPeerUrls();
-    if (members.stream().anyMatch(member -> member.id() == self && isSame(match, own, member))) {
+    if (members.stream().anyMatch(member -> member.id() == self && match.belongTo(own, member))) {
       known.addAll(own);
     }
     Set<String> ignored = new TreeSet<>();
@@ -68,14 +67,6 @@ final class IgnoredFlagsWarning {
                 ? "change members with 'etcdctl member add', 'update' or 'remove'"
                 : "if '%s' has moved, run 'etcdctl member update %s --peer-urls=%s'"
                     .formatted(name, MemberIds.text(self), String.join(",", own))));
-  }
-
-  private static boolean isSame(PeerUrlMatch match, List<String> urls, Member member) {
-    try {
-      return match.isSame(urls, member.peerUrls());
-    } catch (UnknownHostException e) {
-      return false;
-    }
   }
 
   private static List<String> unknown(String member, List<String> urls, Set<String> known) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.discovery;
 
+import io.cairn.spi.store.Member;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -41,6 +42,15 @@ public final class PeerUrlMatch {
     Set<String> others = new TreeSet<>(other);
     return ones.equals(others)
         || (ones.size() == others.size() && resolved(ones).equals(resolved(others)));
+  }
+
+  /** Whether {@code urls} are the member's peer URLs. An unknown host counts as a mismatch. */
+  public boolean belongTo(List<String> urls, Member member) {
+    try {
+      return isSame(urls, member.peerUrls());
+    } catch (UnknownHostException e) {
+      return false; // Another member may still match.
+    }
   }
 
   /**
