@@ -35,10 +35,7 @@ final class TreeEditor {
   }
 
   void delete(Bytes key) {
-    // The immediate successor of a key is that key followed by a zero byte.
-    byte[] next = new byte[key.length() + 1];
-    key.copyTo(next, 0);
-    deleteRange(key, Bytes.of(next));
+    deleteRange(key, key.successor());
   }
 
   /**

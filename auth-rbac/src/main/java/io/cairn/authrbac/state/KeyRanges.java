@@ -16,9 +16,7 @@ final class KeyRanges {
   private record Interval(Bytes begin, Bytes end) {
     private static Interval of(KeyRange range) {
       if (range.isSingle()) {
-        byte[] next = new byte[range.key().length() + 1];
-        range.key().copyTo(next, 0);
-        return new Interval(range.key(), Bytes.of(next));
+        return new Interval(range.key(), range.key().successor());
       }
       return new Interval(
           range.key(), range.end().equals(KeyRange.ZERO) ? Bytes.EMPTY : range.end());

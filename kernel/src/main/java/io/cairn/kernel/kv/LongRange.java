@@ -141,7 +141,7 @@ final class LongRange implements LongRangeResult {
   private void pass(List<Bytes> kvs) {
     left -= kvs.size();
     if (left > 0) {
-      place = RangePages.successor(KeyValueFormat.key(kvs.getLast()));
+      place = KeyValueFormat.key(kvs.getLast()).successor();
     }
   }
 

@@ -146,7 +146,7 @@ final class RangePages implements RangeStream {
     }
     Place after =
         new Place(
-            successor(KeyValueFormat.key(kvs.getLast())),
+            KeyValueFormat.key(kvs.getLast()).successor(),
             nextPartKeys(from.partKeys(), kvs),
             left,
             latest,
@@ -184,12 +184,5 @@ final class RangePages implements RangeStream {
         0,
         0,
         0);
-  }
-
-  /** The key after {@code key} in byte order. */
-  static Bytes successor(Bytes key) {
-    byte[] next = new byte[key.length() + 1];
-    key.copyTo(next, 0);
-    return Bytes.of(next);
   }
 }

@@ -129,7 +129,7 @@ final class TxnOverlaps {
 
   private void addDelete(KeyRange range) {
     if (range.isSingle()) {
-      addDelete(range.key(), RangePages.successor(range.key()));
+      addDelete(range.key(), range.key().successor());
     } else if (range.key().compareTo(range.end()) < 0) {
       addDelete(range.key(), range.end());
     }

@@ -18,7 +18,6 @@ import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
-import java.util.Arrays;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -130,7 +129,7 @@ public final class Scrub implements MetricSource {
     // writing.
     Bytes end = isHistory ? RevisionKey.firstOf(passRevision + 1) : Bytes.EMPTY;
     long read = 0;
-    try (Cursor rows = view.scan(current, successor(last), end)) {
+    try (Cursor rows = view.scan(current, last.isEmpty() ? last : last.successor(), end)) {
       while (read < Scale.bytes(SLICE_BYTES)) {
         if (!rows.next()) {
           table++;
@@ -151,10 +150,6 @@ public final class Scrub implements MetricSource {
       }
     }
     bytes.add(read);
-  }
-
-  private static Bytes successor(Bytes key) {
-    return key.isEmpty() ? key : Bytes.of(Arrays.copyOf(key.toByteArray(), key.length() + 1));
   }
 
   private void after(long nanos, Runnable task) {

@@ -331,11 +331,6 @@ final class OutgoingSnapshot implements SnapshotSource {
 
   /** The smallest key after {@code key}. */
   static Bytes keyAfter(Bytes key) {
-    if (key.isEmpty()) {
-      return key;
-    }
-    byte[] next = new byte[key.length() + 1];
-    key.copyTo(next, 0);
-    return Bytes.of(next);
+    return key.isEmpty() ? key : key.successor();
   }
 }

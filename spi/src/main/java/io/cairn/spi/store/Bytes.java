@@ -117,6 +117,13 @@ public final class Bytes implements Comparable<Bytes> {
             prefix.offset + prefix.length);
   }
 
+  /** Returns the next byte string in sort order: a copy of these bytes followed by a zero byte. */
+  public Bytes successor() {
+    byte[] next = new byte[length + 1];
+    copyTo(next, 0);
+    return of(next);
+  }
+
   /** Copies the bytes into a new array. */
   public byte[] toByteArray() {
     return Arrays.copyOfRange(array, offset, offset + length);

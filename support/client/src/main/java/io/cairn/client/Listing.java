@@ -108,9 +108,7 @@ public final class Listing implements Iterable<Entry> {
      */
     private KeyRange rest() {
       Bytes last = KeyValueFormat.key(page.kvs().getLast());
-      byte[] next = new byte[last.length() + 1];
-      last.copyTo(next, 0);
-      return new KeyRange(Bytes.of(next), keys.range().end());
+      return new KeyRange(last.successor(), keys.range().end());
     }
 
     /**
