@@ -31,12 +31,6 @@ public final class CommandCodec {
 
   private CommandCodec() {}
 
-  /** Returns the number of bytes that {@link #encode} would produce. */
-  public static int size(long requestId, Identity identity, Command<?> command) {
-    return messageSize(HEADER, headerSize(requestId, identity))
-        + messageSize(CommandBodies.field(command), CommandBodies.size(command));
-  }
-
   /**
    * Encodes an envelope into a new array.
    *

@@ -28,8 +28,8 @@ final class CommandCodecTest {
     Put put = new Put(PutRequest.of(Bytes.utf8("k"), Bytes.of(new byte[1_500_000])));
     int encodedPut = 1 + 1 + 1 + 1 + 3 + 1_500_000;
 
-    int nine = CommandCodec.size(1L << 56, Identity.ANONYMOUS, put);
-    int ten = CommandCodec.size(1L << 63, Identity.ANONYMOUS, put);
+    int nine = CommandCodec.encode(1L << 56, Identity.ANONYMOUS, put).length();
+    int ten = CommandCodec.encode(1L << 63, Identity.ANONYMOUS, put).length();
 
     assertThat(nine).isEqualTo(encodedPut + 17);
     assertThat(ten).isEqualTo(encodedPut + 18);
@@ -39,8 +39,8 @@ final class CommandCodecTest {
   void identityAddsUserAndRevisionToTheHeader() {
     Put put = new Put(PutRequest.of(Bytes.utf8("k"), Bytes.utf8("v")));
 
-    int anonymous = CommandCodec.size(7, Identity.ANONYMOUS, put);
-    int known = CommandCodec.size(7, new Identity("alice", 300), put);
+    int anonymous = CommandCodec.encode(7, Identity.ANONYMOUS, put).length();
+    int known = CommandCodec.encode(7, new Identity("alice", 300), put).length();
 
     assertThat(known - anonymous).isEqualTo(2 + 5 + 1 + 2);
   }
@@ -101,7 +101,6 @@ final class CommandCodecTest {
       Bytes encoded = CommandCodec.encode(id, identity, command);
       Envelope decoded = CommandCodec.decode(encoded);
 
-      assertThat(encoded.length()).isEqualTo(CommandCodec.size(id, identity, command));
       assertThat(decoded)
           .as("-Dcairn.seed=%d", SEED)
           .isEqualTo(new Envelope(id, identity, command));

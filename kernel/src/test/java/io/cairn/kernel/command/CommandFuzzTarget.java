@@ -35,7 +35,5 @@ final class CommandFuzzTarget {
     Bytes encoded =
         CommandCodec.encode(envelope.requestId(), envelope.identity(), envelope.command());
     assertThat(CommandCodec.decode(encoded)).isEqualTo(envelope);
-    assertThat(CommandCodec.size(envelope.requestId(), envelope.identity(), envelope.command()))
-        .isEqualTo(encoded.length());
   }
 }
