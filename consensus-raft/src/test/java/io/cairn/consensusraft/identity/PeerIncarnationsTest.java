@@ -74,7 +74,7 @@ final class PeerIncarnationsTest {
     assertThat(open().refuses(9, 99, 1_000)).isNotNull();
   }
 
-  /** A start can fail after it has raised the start count, for example if a port is in use. */
+  /** A start can fail after it has raised the start count, for example in the storage engine. */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, DirectoryEvidence.RUNS_MAX - 1})
   void olderCopyIsRefusedAfterFailedStarts(int failedStarts) throws IOException {
