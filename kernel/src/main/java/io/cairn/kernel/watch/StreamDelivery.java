@@ -70,7 +70,7 @@ final class StreamDelivery {
   /** Set while the stream serves a progress request. */
   private @Nullable ProgressSweep sweep;
 
-  /** The newest revision for which events have been sent. */
+  /** The newest revision at which events were sent or a watcher was created. */
   private long newestSent;
 
   /** The position of the latest message's events in the history. */
@@ -106,6 +106,7 @@ final class StreamDelivery {
   /** Adds a watcher. The hub notifies it of every revision after {@code revision}. */
   void add(Watcher watcher, long revision) {
     watchers.put(watcher.id, watcher);
+    newestSent = Math.max(newestSent, revision);
     if (watcher.next > revision) {
       // The watcher starts after the current revision, so it need not catch up. The hub queues the
       // watcher's events, and a later compaction does not affect the watcher.
@@ -332,7 +333,7 @@ final class StreamDelivery {
    */
   private boolean settle(AccessView access) {
     if (access.enabled() && !watchers.isEmpty()) {
-      if (!rights.identify(inbox::identified)) {
+      if (!rights.identify(access, inbox::identified)) {
         return false;
       }
       Reason rejection = rights.rejectionOfCaller(access);
@@ -389,8 +390,8 @@ final class StreamDelivery {
 
   /**
    * Starts to serve a progress request. As in etcd, the request is dropped if a watcher is catching
-   * up or has not started yet, and the client asks again. If events have been sent from a batch
-   * that the hub is still processing, the request keeps waiting.
+   * up or has not started yet, and the client asks again. If the client has seen a revision that
+   * the hub is still processing, the request keeps waiting.
    */
   private void beginSweep() {
     long revision = hub.revision();

@@ -76,7 +76,7 @@ final class StreamRequests {
           @SuppressWarnings("ReferenceEquality") // Views are immutable.
           public void as(Identity identity) {
             if (callers.view() == view) {
-              createAs(identity, request);
+              createAs(identity, request, view);
             } else {
               // Users or roles have changed meanwhile, so the identity would be rejected as
               // outdated. Authenticate the caller again.
@@ -93,14 +93,13 @@ final class StreamRequests {
     stage.whenComplete((known, failure) -> stream.inbox().identified());
   }
 
-  private void createAs(Identity identity, WatchRequest request) {
-    AccessView view = callers.view();
+  private void createAs(Identity identity, WatchRequest request, AccessView view) {
     Access read = new Access.Read(rangeOf(request));
-    Reason denied = view.enabled() ? view.check(identity, read) : null;
+    Reason denied = view.check(identity, read);
     if (denied != null) {
       refuse(request, denied);
     } else {
-      rights.identified(identity);
+      rights.identified(identity, view);
       createNow(request);
     }
   }

@@ -45,6 +45,9 @@ final class WatchRights {
 
   private @Nullable CompletableFuture<Identity> awaited;
 
+  /** The state of access control when {@link #awaited} began. */
+  private @Nullable AccessView awaitedIn;
+
   WatchRights(Callers callers, Caller caller) {
     this.callers = callers;
     this.caller = caller;
@@ -66,25 +69,31 @@ final class WatchRights {
     settled = view;
   }
 
-  /** Records that a watcher is created on behalf of the identity {@code known}. */
-  void identified(Identity known) {
+  /**
+   * Records that a watcher is created on behalf of {@code known}, who was authenticated in {@code
+   * view}.
+   */
+  void identified(Identity known, AccessView view) {
     identity = new Identity(known.user(), Long.MAX_VALUE, known.roles());
-    user = caller.token() == null ? null : find(callers.view(), known.user());
+    user = caller.token() == null ? null : find(view, known.user());
   }
 
   /**
-   * Authenticates the caller of watchers that were created while authentication was disabled.
+   * Authenticates the caller of watchers that were created while authentication was disabled. If
+   * users or roles change meanwhile, the caller is authenticated again.
    *
    * @param whenKnown runs on any thread when authentication completes, unless it completes
    *     immediately
    * @return false if authentication is still in progress
    */
-  boolean identify(Runnable whenKnown) {
+  @SuppressWarnings("ReferenceEquality") // Views are immutable.
+  boolean identify(AccessView view, Runnable whenKnown) {
     if (identity != null) {
       return true;
     }
     CompletableFuture<Identity> result = awaited;
-    if (result == null) {
+    if (result == null || (result.isDone() && awaitedIn != view)) {
+      awaitedIn = view;
       result = callers.identify(caller, CompletableFuture::completedFuture);
       awaited = result;
       if (!result.isDone()) {
@@ -107,7 +116,7 @@ final class WatchRights {
       if (known.equals(Identity.ANONYMOUS)) {
         return view.check(known, new Access.Known());
       }
-      identified(known);
+      identified(known, view);
     }
     UserRecord before = user;
     if (before == null) {

@@ -31,6 +31,21 @@ final class WatchProgressTest {
   }
 
   @Test
+  void requestedProgressIsNotOlderThanTheCreation() {
+    world
+        .revision()
+        .put("a", "1")
+        .publishAround(() -> {
+          client.stream.create(watching("b", "", 0));
+          client.stream.requestProgress();
+          assertThat(text(Objects.requireNonNull(client.take()))).isEqualTo("2 #0 created");
+          assertThat(client.take()).isNull();
+        });
+
+    assertThat(client.takeAll()).containsExactly("2 #-1 progress");
+  }
+
+  @Test
   void automaticProgressIsNotAheadOfTheRequestedOneThatFollows() {
     client.stream.create(watching("b", "", 0));
     client.stream.create(withProgress(without(watching("a", "", 0), true, false)));

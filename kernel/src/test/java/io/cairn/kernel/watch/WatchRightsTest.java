@@ -5,29 +5,35 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.NamedCallers;
+import io.cairn.spi.auth.AccessView;
+import io.cairn.spi.auth.Identity;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.PutRequest;
+import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.WatchMessage;
 import io.cairn.spi.store.WatchStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Active watchers are cancelled when their read permission is revoked. */
 final class WatchRightsTest {
+  private final KernelWorld.Guard guard = NamedCallers.guard();
   private final KernelWorld world =
       new KernelWorld(
           KernelWorld.options(new KernelOptions.Flush(10_000, 8 << 20, 100, 64 << 20, 32 << 20)),
-          NamedCallers::guard);
+          () -> guard);
 
   /** A client that asks for messages when it is woken, as transports do. */
   private final class Client {
@@ -166,6 +172,33 @@ final class WatchRightsTest {
     assertThat(ann.heard()).containsExactly("end InvalidAuthToken[]");
     change(new AuthRequest.UserDelete("bob"));
     assertThat(bob.heard()).containsExactly("end InvalidAuthToken[]");
+  }
+
+  @Test
+  void passwordThatChangesDuringAuthenticationIsNoticed() {
+    change(new AuthRequest.Enable());
+    List<CompletableFuture<Identity>> attempts = new ArrayList<>();
+    Callers callers =
+        new Callers(
+            guard.access(),
+            (_, _) -> {
+              attempts.add(new CompletableFuture<>());
+              return attempts.getLast();
+            },
+            () -> CompletableFuture.completedFuture(null));
+    AccessView before = callers.view();
+    Identity ann = new Identity("ann", before.revision());
+    WatchRights created = new WatchRights(callers, NamedCallers.caller("ann"));
+    WatchRights waiting = new WatchRights(callers, NamedCallers.caller("ann"));
+    assertThat(waiting.identify(before, () -> {})).isFalse();
+    attempts.getFirst().complete(ann);
+
+    change(new AuthRequest.UserChangePassword("ann", "another"));
+    created.identified(ann, before);
+
+    assertThat(created.rejectionOfCaller(callers.view())).isEqualTo(new Reason.InvalidAuthToken());
+    assertThat(waiting.identify(callers.view(), () -> {})).isFalse();
+    assertThat(attempts).hasSize(2);
   }
 
   @Test

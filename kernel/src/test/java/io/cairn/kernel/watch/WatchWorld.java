@@ -219,6 +219,17 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
     statePublisher.publish(state(statePublisher.state().appliedIndex() + 1));
   }
 
+  /** Publishes, and runs {@code action} while the state is visible but the hub has not seen it. */
+  void publishAround(Runnable action) {
+    State before = statePublisher.state();
+    recent.publish();
+    State after = state(before.appliedIndex() + 1);
+    statePublisher.replace(after);
+    action.run();
+    statePublisher.replace(before);
+    statePublisher.publish(after);
+  }
+
   /** Publishes this many revisions without events, and compacts them immediately. */
   void skipAndCompact(long revisions) {
     State now = statePublisher.state();
