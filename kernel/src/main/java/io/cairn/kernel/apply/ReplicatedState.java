@@ -98,6 +98,10 @@ public final class ReplicatedState implements StateMachine {
   // during each step of index compaction.
   private StateStore store;
   private @Nullable IndexCompaction trimming;
+
+  /** The revision up to which the latest installed snapshot had been compacted. */
+  private long installedCompacted;
+
   private List<Mutation> mutations = new ArrayList<>();
 
   /** The current entry's changes to tables other than the key history. */
@@ -241,6 +245,7 @@ public final class ReplicatedState implements StateMachine {
       former = store;
       store = received.store();
       trimming = null;
+      installedCompacted = point.compacted();
       appliedIndex = point.appliedIndex();
       appliedTerm = point.appliedTerm();
       keys.restart(store.index().writer(), point.revision(), point.compactRevision());
@@ -260,8 +265,7 @@ public final class ReplicatedState implements StateMachine {
             return installed[0];
           });
       journal.restart(appliedIndex);
-      pins.installing(point.compactRevision());
-      statePublisher.show(installed[0]);
+      pins.install(installed[0]);
       former.retire();
     }
     flush.installed(dropped);
@@ -301,7 +305,9 @@ public final class ReplicatedState implements StateMachine {
    * apply lane.
    */
   synchronized IndexCompaction beginTrim(long compactRevision) {
-    IndexCompaction begun = store.index().writer().compaction(compactRevision);
+    // The compactor may have chosen its target before a snapshot was installed.
+    IndexCompaction begun =
+        store.index().writer().compaction(Math.max(compactRevision, installedCompacted));
     trimming = begun;
     return begun;
   }
@@ -392,6 +398,10 @@ public final class ReplicatedState implements StateMachine {
       command = envelope.command();
       identity = envelope.identity();
       traces.applied(envelope.requestId());
+    }
+    if (command instanceof Command.LeaseRevoke) {
+      // The lease service reports the lease as gone at once, so later reads must not find its keys.
+      statePublisher.expose(entry.index());
     }
     long compactRevision = keys.compactRevision();
     keys.begin(pending == null ? null : pending.room());

@@ -40,8 +40,9 @@ public final class ReadBarrier {
     if (index == Consensus.NO_INDEX) {
       return null;
     }
+    long needed = Math.max(index, statePublisher.exposedIndex());
     State state = statePublisher.state();
-    return state.appliedIndex() >= index ? state : null;
+    return state.appliedIndex() >= needed ? state : null;
   }
 
   /**
@@ -75,7 +76,7 @@ public final class ReadBarrier {
             // Complete the future even if the call has ended, because completion releases the
             // call's reservations, such as the memory of a large request.
             statePublisher.whenApplied(
-                index,
+                Math.max(index, statePublisher.exposedIndex()),
                 call::ended,
                 state -> executor.execute(() -> passed.complete(state)),
                 () -> executor.execute(() -> passed.completeExceptionally(canceled())));

@@ -40,9 +40,9 @@ public final class TokenBarrier implements Authenticator {
   @Override
   public CompletionStage<Identity> identify(Caller caller, AccessView view) {
     // Wait for a read barrier, not for the token's index, because a forged token may name an index
-    // beyond the commit index.
+    // beyond the commit index. Read the view again, because it may predate that entry.
     return authenticator.issuedAt(caller) <= statePublisher.state().appliedIndex()
-        ? authenticator.identify(caller, view)
+        ? authenticator.identify(caller, access.view())
         : StoreFutures.then(
             barrier.pass(caller.call()),
             state -> authenticator.identify(caller, access.view()).toCompletableFuture());

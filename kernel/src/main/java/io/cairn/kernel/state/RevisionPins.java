@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.state;
 
+import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Reason;
@@ -42,10 +43,6 @@ public final class RevisionPins {
   // The open pins, guarded by this. The set is bounded, because each call in progress has at most
   // one pin.
   private final Set<Pin> pins = new LinkedHashSet<>();
-
-  // The compact revision of the latest snapshot. It is written under the lock, before the
-  // snapshot's state is published.
-  private volatile long snapshotFloor = -1;
 
   /**
    * Creates an empty set of pins for the states that {@code statePublisher} publishes.
@@ -116,22 +113,24 @@ public final class RevisionPins {
   }
 
   /**
-   * Revokes the pins below a snapshot's compact revision, including those that are created later.
-   * This must be called before the snapshot's state is published.
+   * Makes the state of a snapshot visible, and revokes the pins below its compact revision. Both
+   * happen in one step, so a reader that has lost its pin finds the new state when it retries.
    */
-  public synchronized void installing(long compactRevision) {
-    snapshotFloor = compactRevision;
-    pins.removeIf(pin -> {
-      pin.kept &= pin.revision >= compactRevision;
-      return !pin.kept;
-    });
+  @OnLane("apply")
+  public void install(State snapshot) {
+    State before = statePublisher.state();
+    synchronized (this) {
+      pins.removeIf(pin -> {
+        pin.kept &= pin.revision >= snapshot.compactRevision();
+        return !pin.kept;
+      });
+      statePublisher.replace(snapshot);
+    }
+    statePublisher.notifyListeners(before);
   }
 
   private synchronized void add(Pin pin) {
-    pin.kept = pin.revision >= snapshotFloor;
-    if (pin.kept) {
-      pins.add(pin);
-    }
+    pins.add(pin);
   }
 
   /** Keeps a revision readable. Closing a pin is idempotent. */
@@ -171,8 +170,9 @@ public final class RevisionPins {
      */
     public void check() {
       if (!kept) {
-        long floor = Math.max(snapshotFloor, statePublisher.state().compactRevision());
-        throw new StoreException(new Reason.Compacted(floor));
+        synchronized (RevisionPins.this) { // Wait for an installation in progress.
+          throw new StoreException(new Reason.Compacted(statePublisher.state().compactRevision()));
+        }
       }
     }
 

@@ -51,6 +51,8 @@ public final class StatePublisher {
   // Written by the apply lane only; one volatile write publishes the state and all objects that it
   // refers to.
   private volatile State state;
+  // Written by the apply lane only.
+  private volatile long exposedIndex;
 
   /** Creates a publisher whose initial state is {@code recovered}. */
   public StatePublisher(State recovered) {
@@ -60,6 +62,18 @@ public final class StatePublisher {
   /** The newest state. */
   public State state() {
     return state;
+  }
+
+  /**
+   * Records that clients can see an effect of the entry at {@code index} before it is published.
+   */
+  public void expose(long index) {
+    exposedIndex = index;
+  }
+
+  /** The newest index given to {@link #expose}. A linearizable read must include that entry. */
+  public long exposedIndex() {
+    return exposedIndex;
   }
 
   /** Adds a listener. */
@@ -84,14 +98,18 @@ public final class StatePublisher {
   public void show(State next) {
     State before = state;
     state = next;
+    notifyListeners(before);
+  }
+
+  /** Tells the listeners that the current state has replaced {@code before}. */
+  void notifyListeners(State before) {
     for (Listener listener : listeners) {
-      listener.published(before, next);
+      listener.published(before, state);
     }
   }
 
   /**
-   * Replaces the state with an equivalent state, for example after the key index was trimmed.
-   * Listeners are not called, because the content is unchanged.
+   * Replaces the state without calling the listeners, for example after the key index was trimmed.
    */
   public void replace(State next) {
     state = next;

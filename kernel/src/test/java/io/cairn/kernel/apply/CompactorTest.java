@@ -4,9 +4,12 @@ package io.cairn.kernel.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.snapshot.TestMember;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.kernel.state.Tables;
+import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.KernelWorld;
+import io.cairn.kernel.virtual.MemoryEngines;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
@@ -16,6 +19,7 @@ import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.PutRequest;
+import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +56,24 @@ final class CompactorTest {
             new RevisionKey(3, 0, false),
             new RevisionKey(7, 0, true),
             new RevisionKey(8, 0, false));
+  }
+
+  @Test
+  void targetFromBeforeASnapshotDoesNotLowerItsCompactedRevision() {
+    try (TestMember leader =
+            TestMember.leader(new VirtualTime(), new CrashingEngine(), new MemoryEngines());
+        TestMember follower =
+            TestMember.follower(new VirtualTime(), new CrashingEngine(), new MemoryEngines())) {
+      leader.put("a", "1", 0);
+      leader.put("a", "2", 0);
+      leader.compact(3, true);
+      leader.settle();
+
+      follower.receiveFrom(leader);
+
+      assertThat(((ReplicatedState) follower.machine()).beginTrim(2).compactRevision())
+          .isEqualTo(3);
+    }
   }
 
   @Test

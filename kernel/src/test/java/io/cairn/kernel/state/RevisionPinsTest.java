@@ -44,15 +44,25 @@ final class RevisionPinsTest {
   }
 
   @Test
-  void snapshotRevokesOlderPinsBeforeItIsPublished() {
+  void snapshotRevokesOlderPinsAndServesTheirRetries() {
     puts(10, 1);
     RevisionPins.Pin before = pins.pin(4);
 
-    pins.installing(7);
+    State old = world.kernel().published().state();
+
+    pins.install(
+        new State(
+            old.revision(),
+            old.appliedIndex(),
+            old.appliedTerm(),
+            7,
+            old.index(),
+            old.recent(),
+            old.store()));
 
     assertThat(before.isKept()).isFalse();
-    assertThat(pins.pin(6).isKept()).isFalse();
-    assertThat(pins.pinAll().isKept()).isFalse();
+    assertThatThrownBy(() -> pins.pin(6)).isInstanceOf(StoreException.class);
+    assertThat(pins.pinAll().revision()).isEqualTo(7);
     assertThat(pins.pin(7).isKept()).isTrue();
     assertThat(pins.freeable(9, false)).isEqualTo(7);
   }
