@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Checks the invariants I2, I3 and I6, and the obligations O1 to O3 of the code that drives the
@@ -140,6 +141,10 @@ public final class LogInvariants {
     /** The recorded restart count of another member. */
     long bootsOf(long other) {
       return boots.getOrDefault(other, 0L);
+    }
+
+    List<Long> voters() {
+      return IntStream.range(0, configuration.voterCount()).mapToObj(configuration::voter).toList();
     }
 
     boolean knowsDirectoryOf(long other) {

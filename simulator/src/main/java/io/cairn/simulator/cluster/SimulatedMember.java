@@ -149,6 +149,11 @@ public final class SimulatedMember {
     return running.status();
   }
 
+  /** The voters that the member knew last; empty unless it runs Cairn's Raft. */
+  public List<Long> knownVoters() {
+    return log.voters();
+  }
+
   /** Transfers leadership. */
   public void transfer(long to) {
     Consensus running = consensus;

@@ -162,9 +162,21 @@ final class Repairs {
     return false;
   }
 
-  /** Whether a majority of the voters still have all their data. */
+  /**
+   * Whether a majority of the voters still have all their data. A voter that has not learned of the
+   * latest change needs a majority of the voters that it knows.
+   */
   boolean canProceed() {
     List<Long> voters = newestConfiguration().voters();
+    List<Long> candidates = intact(voters);
+    return hasIntactMajority(voters)
+        && cluster.members().values().stream()
+            .filter(member ->
+                candidates.contains(member.id()) && member.knownVoters().contains(member.id()))
+            .allMatch(member -> hasIntactMajority(member.knownVoters()));
+  }
+
+  private boolean hasIntactMajority(List<Long> voters) {
     return intact(voters).size() > voters.size() / 2;
   }
 
