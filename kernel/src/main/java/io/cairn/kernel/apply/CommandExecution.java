@@ -127,9 +127,12 @@ final class CommandExecution {
         keys.deleteLeased(id);
         yield new HeaderResult(header(keys.visibleRevision()));
       }
-      case LeaseCheckpoint(var leases) -> {
-        for (LeaseCheckpoint.Remaining lease : leases) {
-          registries.leases().checkpoint(lease.id(), lease.ttlSeconds(), mutations);
+      case LeaseCheckpoint checkpoint -> {
+        for (LeaseCheckpoint.Remaining left : checkpoint.leases()) {
+          LeaseRegistry.Lease lease = registries.leases().findLease(left.id());
+          if (lease != null && checkpoint.appliesTo(entry.term(), lease.grantIndex())) {
+            registries.leases().checkpoint(left.id(), left.ttlSeconds(), mutations);
+          }
         }
         yield new HeaderResult(header(keys.revision()));
       }

@@ -65,11 +65,30 @@ public sealed interface Command<R> {
   /**
    * Records the remaining TTL of leases, so that a new leader does not reset the leases to their
    * full TTL.
+   *
+   * @param decidedInTerm the term in which a leader measured the times; the command has no effect
+   *     in any other term, because a later leader may have renewed the leases. 0 if the command has
+   *     no conditions
+   * @param newestGrant the newest entry that granted one of the leases. A lease that was granted
+   *     after this entry only reuses an id, and is left alone
    */
-  record LeaseCheckpoint(List<Remaining> leases) implements Command<HeaderResult> {
+  record LeaseCheckpoint(List<Remaining> leases, long decidedInTerm, long newestGrant)
+      implements Command<HeaderResult> {
     /** Copies the list. */
     public LeaseCheckpoint {
       leases = List.copyOf(leases);
+    }
+
+    /** Creates a checkpoint without conditions. */
+    public LeaseCheckpoint(List<Remaining> leases) {
+      this(leases, 0, 0);
+    }
+
+    /**
+     * Whether the checkpoint counts in {@code term} for the lease granted at {@code grantIndex}.
+     */
+    public boolean appliesTo(long term, long grantIndex) {
+      return decidedInTerm == 0 || (decidedInTerm == term && grantIndex <= newestGrant);
     }
 
     /** The remaining TTL of one lease. */

@@ -77,9 +77,9 @@ final class CommandBodies {
           numberSize(1, revoke.id())
               + numberSize(2, revoke.decidedInTerm())
               + numberSize(3, revoke.grantIndex());
-      case LeaseCheckpoint(List<LeaseCheckpoint.Remaining> leases) -> {
+      case LeaseCheckpoint checkpoint -> {
         int size = 0;
-        for (LeaseCheckpoint.Remaining lease : leases) {
+        for (LeaseCheckpoint.Remaining lease : rowsOf(checkpoint)) {
           size = Math.addExact(size, messageSize(1, remainingSize(lease)));
         }
         yield size;
@@ -104,6 +104,30 @@ final class CommandBodies {
 
   private static LeaseCheckpoint checkpointOf(ArchiveTimeline timeline) {
     return new LeaseCheckpoint(List.of(new LeaseCheckpoint.Remaining(0, timeline.id())));
+  }
+
+  /** Encodes the conditions as two rows for lease 0, which older releases ignore (decision 027). */
+  private static List<LeaseCheckpoint.Remaining> rowsOf(LeaseCheckpoint checkpoint) {
+    List<LeaseCheckpoint.Remaining> rows = new ArrayList<>();
+    if (checkpoint.decidedInTerm() != 0) {
+      rows.add(new LeaseCheckpoint.Remaining(0, checkpoint.decidedInTerm()));
+      rows.add(new LeaseCheckpoint.Remaining(0, checkpoint.newestGrant()));
+    }
+    rows.addAll(checkpoint.leases());
+    return rows;
+  }
+
+  private static Command<?> fromRows(List<LeaseCheckpoint.Remaining> rows) {
+    if (rows.isEmpty() || rows.getFirst().id() != 0) {
+      return new LeaseCheckpoint(rows);
+    }
+    long first = rows.getFirst().ttlSeconds();
+    if (rows.size() == 1) {
+      return new ArchiveTimeline(first);
+    }
+    return first == 0
+        ? new LeaseCheckpoint(rows)
+        : new LeaseCheckpoint(rows.subList(2, rows.size()), first, rows.get(1).ttlSeconds());
   }
 
   private static int remainingSize(LeaseCheckpoint.Remaining lease) {
@@ -137,8 +161,8 @@ final class CommandBodies {
         out.number(2, revoke.decidedInTerm());
         out.number(3, revoke.grantIndex());
       }
-      case LeaseCheckpoint(List<LeaseCheckpoint.Remaining> leases) -> {
-        for (LeaseCheckpoint.Remaining lease : leases) {
+      case LeaseCheckpoint checkpoint -> {
+        for (LeaseCheckpoint.Remaining lease : rowsOf(checkpoint)) {
           out.open(1, remainingSize(lease));
           out.number(1, lease.id());
           out.number(2, lease.ttlSeconds());
@@ -201,9 +225,7 @@ final class CommandBodies {
           long[] numbers = numbers(new WireCursor(in.bytes()), 2);
           leases.add(new LeaseCheckpoint.Remaining(numbers[1], numbers[2]));
         }
-        yield leases.size() == 1 && leases.getFirst().id() == 0
-            ? new ArchiveTimeline(leases.getFirst().ttlSeconds())
-            : new LeaseCheckpoint(leases);
+        yield fromRows(leases);
       }
       case ALARM -> {
         long[] numbers = numbers(in, 3);

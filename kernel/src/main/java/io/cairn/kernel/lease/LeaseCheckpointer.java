@@ -11,6 +11,8 @@ import io.cairn.spi.environment.Scheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,8 @@ final class LeaseCheckpointer {
   // The IDs of leases that await a checkpoint. A thousand of them are processed per second.
   private final ArrayDeque<Long> backlog = new ArrayDeque<>();
   private long backlogTerm;
+  // Completes when no checkpoint proposed so far is in flight.
+  private CompletableFuture<?> proposed = CompletableFuture.completedFuture(null);
   private Scheduler.@Nullable Cancellable next;
 
   LeaseCheckpointer(LeaseClock clock, Proposer proposer, Scheduler scheduler, Lane lane) {
@@ -59,6 +63,18 @@ final class LeaseCheckpointer {
     }
   }
 
+  /**
+   * Removes the checkpoint of a renewed lease. The removal waits for the checkpoints in flight,
+   * because consensus may reorder proposals that it has to retry.
+   */
+  CompletionStage<Void> revert(long id) {
+    long notes = clock.notes();
+    Command.LeaseCheckpoint reset = new Command.LeaseCheckpoint(List.of(new Remaining(id, 0)));
+    return proposed
+        .thenCompose(_ -> proposer.propose(reset))
+        .thenRun(() -> clock.reverted(id, notes));
+  }
+
   private void begin() {
     backlogTerm = clock.term();
     List<Long> ids = clock.idsByDeadline();
@@ -74,12 +90,12 @@ final class LeaseCheckpointer {
     while (ids.size() < Scale.count(LEASES_PER_ENTRY) && !backlog.isEmpty()) {
       ids.add(backlog.remove());
     }
-    // A renewal after this point reverts the checkpoint. The renewal proposes its entry on this
-    // lane, so that entry follows the checkpoint in the log.
-    List<Remaining> leases = clock.note(ids, intervalNanos / NANOS_PER_SECOND);
-    if (!leases.isEmpty()) {
+    // A renewal after this point reverts the checkpoint.
+    Command.LeaseCheckpoint checkpoint = clock.note(ids, intervalNanos / NANOS_PER_SECOND);
+    if (!checkpoint.leases().isEmpty()) {
       // If the proposal fails, the next checkpoint follows in five minutes.
-      var _ = proposer.propose(new Command.LeaseCheckpoint(leases));
+      proposed =
+          CompletableFuture.allOf(proposed, proposer.propose(checkpoint).handle((_, _) -> true));
     }
     if (backlog.isEmpty()) {
       start();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
+import io.cairn.kernel.command.Command.LeaseCheckpoint;
 import io.cairn.kernel.command.Command.LeaseCheckpoint.Remaining;
 import io.cairn.kernel.command.Command.LeaseRevoke;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
@@ -73,7 +74,10 @@ final class LeaseClock implements LeaseRegistry.Listener {
     private final long id;
     private final long ttlSeconds;
     private final long grantIndex;
+    // Whether the applied state has a checkpoint of the lease.
     private boolean checkpointed;
+    // The number of the latest checkpoint that was proposed for the lease; 0 once it is reverted.
+    private long noted;
     private long atMillis;
     // The future on which renewals wait once the lease has passed its deadline.
     private @Nullable CompletableFuture<Renewal> waiting;
@@ -108,6 +112,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
   // The term in which this member tracks deadlines; 0 if it is not tracking them.
   private long term;
   private long renewals;
+  private long notes;
 
   LeaseClock(TimeSource time) {
     this.time = time;
@@ -238,7 +243,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
       // A deadline that was delayed beyond the TTL is not moved earlier.
       deadline.atMillis = Math.max(deadline.atMillis, after(now, deadline.ttlSeconds));
       renewals++;
-      return new Renewal.Renewed(deadline.ttlSeconds, deadline.checkpointed);
+      return new Renewal.Renewed(deadline.ttlSeconds, deadline.checkpointed || deadline.noted != 0);
     }
   }
 
@@ -276,23 +281,43 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * Returns the remaining times of the leases in {@code ids} that have more than {@code minSeconds}
-   * left. These leases are marked as checkpointed, so a renewal has to revert the checkpoint.
+   * Returns a checkpoint of the leases in {@code ids} that have more than {@code minSeconds} left.
+   * These leases are marked as checkpointed, so a renewal has to revert the checkpoint.
    */
-  List<Remaining> note(List<Long> ids, long minSeconds) {
+  LeaseCheckpoint note(List<Long> ids, long minSeconds) {
     long now = nowMillis();
     List<Remaining> noted = new ArrayList<>();
     synchronized (lock) {
+      notes++;
+      long newestGrant = 0;
       for (long id : ids) {
         Deadline deadline = deadlines.get(id);
         long left = deadline == null ? 0 : Math.ceilDiv(deadline.atMillis - now, 1000L);
         if (deadline != null && left > minSeconds && left < deadline.ttlSeconds) {
-          deadline.checkpointed = true;
+          deadline.noted = notes;
+          newestGrant = Math.max(newestGrant, deadline.grantIndex);
           noted.add(new Remaining(id, left));
         }
       }
+      return new LeaseCheckpoint(noted, term, newestGrant);
     }
-    return noted;
+  }
+
+  /** The number of checkpoints that {@link #note} has returned. */
+  long notes() {
+    synchronized (lock) {
+      return notes;
+    }
+  }
+
+  /** Called when a lease's checkpoints up to number {@code upTo} have been reverted in the log. */
+  void reverted(long id, long upTo) {
+    synchronized (lock) {
+      Deadline deadline = deadlines.get(id);
+      if (deadline != null && deadline.noted <= upTo) {
+        deadline.noted = 0;
+      }
+    }
   }
 
   /**

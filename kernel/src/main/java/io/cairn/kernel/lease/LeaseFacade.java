@@ -39,7 +39,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The lease service.
@@ -63,7 +62,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   private final LeaseClock clock;
   private final LeaseRenewer renewer;
   private final LeaseExpiry expiry;
-  private final @Nullable LeaseCheckpointer checkpointer;
+  private final LeaseCheckpointer checkpointer;
+  private final boolean writesCheckpoints;
   private final LeaderForwarder leaderForwarder;
   private final NoLeaderNotifier noLeaderNotifier;
   private final LeaseIds ids;
@@ -100,13 +100,11 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     this.admission = admission;
     this.lane = scheduler.lane("lease");
     this.clock = new LeaseClock(leaseTime);
-    this.renewer = new LeaseRenewer(context, registry, attached, reads, clock, lane);
+    this.checkpointer = new LeaseCheckpointer(clock, proposer, scheduler, lane);
+    this.renewer = new LeaseRenewer(context, registry, attached, reads, clock, checkpointer, lane);
     this.expiry =
         new LeaseExpiry(clock, proposer, scheduler, lane, options.requestTimeoutMillis(), probe);
-    this.checkpointer =
-        options.cluster().leaseCheckpoints()
-            ? new LeaseCheckpointer(clock, proposer, scheduler, lane)
-            : null;
+    this.writesCheckpoints = options.cluster().leaseCheckpoints();
     this.leaderForwarder = new LeaderForwarder(context, renewer::isKeeping, calls, lane);
     this.noLeaderNotifier =
         new NoLeaderNotifier(memberStatus, scheduler, lane, options.electionMillis());
@@ -130,7 +128,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   /** Starts to revoke expired leases. */
   public void start() {
     lane.execute(expiry::start);
-    if (checkpointer != null) {
+    if (writesCheckpoints) {
       lane.execute(checkpointer::start);
     }
     noLeaderNotifier.start();
@@ -148,9 +146,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     noLeaderNotifier.stop();
     clock.demote();
     lane.execute(expiry::stop);
-    if (checkpointer != null) {
-      lane.execute(checkpointer::stop);
-    }
+    lane.execute(checkpointer::stop);
   }
 
   @Override

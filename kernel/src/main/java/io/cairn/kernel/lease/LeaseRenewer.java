@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.lease;
 
-import io.cairn.kernel.command.Command;
 import io.cairn.kernel.lease.LeaseClock.Renewal;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
 import io.cairn.kernel.peer.PeerRequest;
@@ -17,7 +16,6 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
-import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.LeaseService.KeptAlive;
 import io.cairn.spi.store.LeaseService.TimeToLive;
 import io.cairn.spi.store.Reason;
@@ -55,6 +53,7 @@ final class LeaseRenewer {
   private final AttachedKeys attached;
   private final LeaseReads reads;
   private final LeaseClock clock;
+  private final LeaseCheckpointer checkpointer;
   private final Lane lane;
   private final StatePublisher statePublisher;
   private final MemberStatus memberStatus;
@@ -67,12 +66,14 @@ final class LeaseRenewer {
       AttachedKeys attached,
       LeaseReads reads,
       LeaseClock clock,
+      LeaseCheckpointer checkpointer,
       Lane lane) {
     this.context = context;
     this.registry = registry;
     this.attached = attached;
     this.reads = reads;
     this.clock = clock;
+    this.checkpointer = checkpointer;
     this.lane = lane;
     this.statePublisher = context.statePublisher();
     this.memberStatus = context.memberStatus();
@@ -179,12 +180,14 @@ final class LeaseRenewer {
       CompletableFuture<KeptAlive> result,
       Runnable again,
       boolean applied) {
+    long term = clock.term();
     switch (clock.renew(id)) {
       case Renewal.Renewed(long ttl, boolean checkpointed) -> {
+        KeptAlive kept = new KeptAlive(memberStatus.header(revision), id, ttl);
         if (checkpointed) {
-          takeBackCheckpoint(id, revision, ttl, result);
+          lane.execute(() -> revertCheckpoint(kept, term, result, again));
         } else {
-          result.complete(new KeptAlive(memberStatus.header(revision), id, ttl));
+          result.complete(kept);
         }
       }
       case Renewal.Due(CompletionStage<Renewal> outcome) ->
@@ -214,22 +217,20 @@ final class LeaseRenewer {
     result.complete(new KeptAlive(memberStatus.header(revision), id, 0));
   }
 
-  private void takeBackCheckpoint(
-      long id, long revision, long ttl, CompletableFuture<KeptAlive> result) {
-    Command.LeaseCheckpoint taking =
-        new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(id, 0)));
-    // Propose the reset on the lane that proposes checkpoints, so that the reset follows any
-    // checkpoint that is still in flight.
-    lane.execute(() -> {
-      CompletionStage<HeaderResult> takenBack = context.proposer().propose(taking);
-      takenBack.whenComplete((done, failure) -> {
-        if (failure != null) {
-          result.completeExceptionally(failure);
-        } else {
-          result.complete(new KeptAlive(memberStatus.header(revision), id, ttl));
-        }
-      });
-    });
+  private void revertCheckpoint(
+      KeptAlive kept, long term, CompletableFuture<KeptAlive> result, Runnable again) {
+    checkpointer
+        .revert(kept.id())
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            result.completeExceptionally(StoreFutures.cause(failure));
+          } else if (leadsIn(term)) {
+            result.complete(kept);
+          } else {
+            // The next leader may already have taken its deadline from the checkpoint.
+            StoreFutures.run(result, again);
+          }
+        });
   }
 
   private CompletableFuture<TimeToLive> findTimeToLive(long id, boolean withKeys, State state) {

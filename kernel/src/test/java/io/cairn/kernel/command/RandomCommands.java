@@ -47,7 +47,10 @@ final class RandomCommands {
       case 4 -> new LeaseGrant(number(), number());
       case 5 -> new LeaseRevoke(number(), number(), number());
       case 6 ->
-          new LeaseCheckpoint(list(5, () -> new LeaseCheckpoint.Remaining(number() | 1, number())));
+          new LeaseCheckpoint(
+              list(5, () -> new LeaseCheckpoint.Remaining(number() | 1, number())),
+              number() | 1,
+              number());
       case 13 -> new Command.ArchiveTimeline(number());
       case 7 ->
           new AlarmCommand(

@@ -155,7 +155,8 @@ final class LeaseFailoverTest {
     first.passMillisAndApply(300_000);
     assertThat(first.proposed.getLast())
         .isEqualTo(
-            new Command.LeaseCheckpoint(List.of(new Command.LeaseCheckpoint.Remaining(1, 701))));
+            new Command.LeaseCheckpoint(
+                List.of(new Command.LeaseCheckpoint.Remaining(1, 701)), 2, 1));
     second.registry.checkpoint(1, 701, second.mutations);
     first.follow(3, 3);
     second.lead(3);
@@ -182,6 +183,44 @@ final class LeaseFailoverTest {
 
     assertThat(renewal).isCompletedWithValueMatching(kept -> kept.ttlSeconds() == 1000);
     assertThat(first.registry.findLease(1)).isEqualTo(new LeaseRegistry.Lease(1, 1000, 0, 1));
+  }
+
+  @Test
+  void renewalIsRepeatedIfTheLeaderChangesBeforeTheRevert() {
+    grantEverywhere(1, 1000);
+    first.passMillisAndApply(300_000);
+    first.appliesAtOnce = false;
+    CompletableFuture<KeptAlive> renewal = first.keepAlive(1);
+
+    first.follow(3, 0);
+    first.lead(4);
+    first.apply();
+    first.passMillisAndApply(100);
+
+    assertThat(renewal).isCompleted();
+    assertThat(first.timeToLive(1).ttlSeconds()).isGreaterThanOrEqualTo(999);
+  }
+
+  @Test
+  void lateRevertDoesNotHideTheNextCheckpoint() {
+    grantEverywhere(1, 1000);
+    first.passMillisAndApply(597_000);
+    first.appliesAtOnce = false;
+    CompletableFuture<KeptAlive> earlier = first.keepAlive(1);
+    first.time.passMillis(3_000);
+    first.applyOne();
+    assertThat(earlier).isCompleted();
+
+    CompletableFuture<KeptAlive> renewal = first.keepAlive(1);
+    assertThat(renewal).isNotDone();
+    assertThat(((Command.LeaseCheckpoint) first.proposed.getLast()).decidedInTerm())
+        .as("the revert waits for the checkpoint")
+        .isPositive();
+    first.apply();
+
+    assertThat(renewal).isCompleted();
+    assertThat(first.registry.findLease(1)).isEqualTo(new LeaseRegistry.Lease(1, 1000, 0, 1));
+    assertThat(first.keepAlive(1)).as("a renewal without a checkpoint").isCompleted();
   }
 
   /**

@@ -43,6 +43,28 @@ final class LeaseOfTheSameIdTest {
     assertThat(afterTheSecond).isEmpty();
   }
 
+  @Test
+  void checkpointCountsOnlyForItsLeaseAndInItsTerm() {
+    LeaseService leases = member.kernel.lease();
+    long first = grant(leases);
+    member.done(leases.revoke(Caller.LOCAL, 7));
+    long second = grant(leases);
+    long term = log().getLast().term();
+
+    assertThat(remainingAfterCheckpoint(10, term, first)).isZero();
+    assertThat(remainingAfterCheckpoint(20, term + 1, second)).isZero();
+    assertThat(remainingAfterCheckpoint(30, term, second)).isEqualTo(30);
+    assertThat(remainingAfterCheckpoint(40, 0, 0)).as("from an older release").isEqualTo(40);
+  }
+
+  private long remainingAfterCheckpoint(long seconds, long term, long grantIndex) {
+    var checkpoint =
+        new Command.LeaseCheckpoint(
+            List.of(new Command.LeaseCheckpoint.Remaining(7, seconds)), term, grantIndex);
+    member.leading().commit(CommandCodec.encode(1, Identity.ANONYMOUS, checkpoint));
+    return member.kernel.leases().listLeases().getFirst().remainingSeconds();
+  }
+
   /** Returns the index of the grant. */
   private long grant(LeaseService leases) {
     member.done(leases.grant(Caller.LOCAL, 7, 60));

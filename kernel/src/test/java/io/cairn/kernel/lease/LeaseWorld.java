@@ -242,6 +242,11 @@ final class LeaseWorld implements Proposer, Consensus {
     }
   }
 
+  /** Applies the oldest waiting command. */
+  void applyOne() {
+    apply(waiting.remove());
+  }
+
   private void apply(Pending pending) {
     long term = memberStatus.leadership().term();
     try {
@@ -257,7 +262,10 @@ final class LeaseWorld implements Proposer, Consensus {
               }
               yield new HeaderResult(memberStatus.header(7));
             }
-            case Command.LeaseCheckpoint(List<Command.LeaseCheckpoint.Remaining> all) -> {
+            case Command.LeaseCheckpoint(
+                    List<Command.LeaseCheckpoint.Remaining> all,
+                    long _,
+                    long _) -> {
               all.forEach(lease -> registry.checkpoint(lease.id(), lease.ttlSeconds(), mutations));
               yield new HeaderResult(memberStatus.header(7));
             }

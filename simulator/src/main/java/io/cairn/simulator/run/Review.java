@@ -107,7 +107,10 @@ final class Review {
           grantedIn.put(grant.id(), entry.term());
           checkpointed.remove(grant.id());
         }
-        case Command.LeaseCheckpoint(List<Command.LeaseCheckpoint.Remaining> leases) -> {
+        case Command.LeaseCheckpoint(
+                List<Command.LeaseCheckpoint.Remaining> leases,
+                long _,
+                long _) -> {
           for (Command.LeaseCheckpoint.Remaining lease : leases) {
             if (lease.ttlSeconds() > 0) {
               reached.count("leases checkpointed");
