@@ -78,7 +78,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   public synchronized List<Problem> problems() {
     // Unauthenticated clients may read the health report, so it does not quote the object store's
     // error.
-    if (!failing.isEmpty()) {
+    if (leading && !failing.isEmpty()) {
       return List.of(
           new Problem(
               Severity.WARNING,

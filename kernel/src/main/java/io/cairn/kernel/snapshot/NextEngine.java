@@ -207,12 +207,8 @@ final class NextEngine {
           synchronized (this) {
             open = engine;
           }
-          remainsSince.set(begunAt());
         }
-        case CLOSED -> {
-          engine.close();
-          remainsSince.set(begunAt());
-        }
+        case CLOSED -> engine.close();
         case DISCARDED -> discard(engine);
         case FULL -> {
           engine.close();
@@ -226,7 +222,13 @@ final class NextEngine {
     } catch (StorageException e) {
       logFailedRemoval(e);
     } finally {
-      release();
+      // Do both in one step, or the removal would mistake this transfer for a new one.
+      synchronized (this) {
+        if (remains == Remains.KEPT || remains == Remains.CLOSED) {
+          remainsSince.set(begunAt);
+        }
+        release();
+      }
     }
   }
 
@@ -282,10 +284,6 @@ final class NextEngine {
       engine.close();
     }
     home.discardNext();
-  }
-
-  private synchronized long begunAt() {
-    return begunAt;
   }
 
   private synchronized void release() {

@@ -74,6 +74,7 @@ final class WatchRights {
    * view}.
    */
   void identified(Identity known, AccessView view) {
+    awaited = null;
     identity = new Identity(known.user(), Long.MAX_VALUE, known.roles());
     user = caller.token() == null ? null : find(view, known.user());
   }

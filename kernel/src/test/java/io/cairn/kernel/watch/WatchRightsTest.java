@@ -199,6 +199,10 @@ final class WatchRightsTest {
     assertThat(created.rejectionOfCaller(callers.view())).isEqualTo(new Reason.InvalidAuthToken());
     assertThat(waiting.identify(callers.view(), () -> {})).isFalse();
     assertThat(attempts).hasSize(2);
+
+    // A new watcher may be authenticated before the second attempt completes.
+    waiting.identified(ann, callers.view());
+    assertThat(waiting.rejectionOfCaller(callers.view())).isNull();
   }
 
   @Test
