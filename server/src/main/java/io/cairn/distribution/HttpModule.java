@@ -10,7 +10,8 @@ import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginDescriptor;
 
 /**
- * The former name of {@code io.cairn.apihttp.HttpApiModule}, which new distributions list instead.
+ * The former name of {@code io.cairn.apihttp.HttpApiModule}. New distributions should use that
+ * module.
  *
  * <p>It is not annotated as deprecated, because a distribution that treats compiler warnings as
  * errors must still build.

@@ -195,7 +195,7 @@ public final class Server {
   }
 
   /**
-   * Returns the served store. It is available once {@link #start} has returned addresses.
+   * Returns the store. It is available after a successful {@link #start}.
    *
    * @throws IllegalStateException if the store is not available yet
    */

@@ -54,7 +54,7 @@ final class StorageFailureExit implements ProcessExit {
     handOver = bounded;
   }
 
-  /** Lets the process restart itself for a repair while {@code allowed} returns true. */
+  /** Sets the condition under which the process may restart itself for a repair. */
   void restartWhile(BooleanSupplier allowed) {
     mayRestart = allowed;
   }

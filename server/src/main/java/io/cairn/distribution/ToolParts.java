@@ -48,9 +48,8 @@ final class ToolParts implements BackendSource {
   }
 
   /**
-   * Reads the server's flags, and the environment variables for archive and plugin options. Other
-   * variables are ignored, because a tool often runs in the environment of a server with other
-   * settings.
+   * Reads the server's flags. Only archive and plugin options are read from environment variables,
+   * because a tool often inherits the environment of a differently configured server.
    */
   Configuration configure(List<String> flags, Optional<Path> pluginsDir) throws ToolException {
     try {

@@ -13,7 +13,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.Optional;
 
-/** Conditional requests for keys. The entity tag of a key is its modification revision. */
+/** Conditional HTTP requests for keys. The ETag of a key is its modification revision. */
 final class KeyConditions {
   private KeyConditions() {}
 

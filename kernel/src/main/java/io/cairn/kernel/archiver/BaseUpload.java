@@ -40,8 +40,8 @@ final class BaseUpload implements AutoCloseable {
   private final SnapshotSource snapshot;
 
   /**
-   * The first snapshot part after the parts that contain key records. It is held here until those
-   * records have been uploaded.
+   * A snapshot begins with key-value records. The part that follows them is held here until they
+   * have been uploaded.
    */
   private @Nullable Bytes firstLaterPart;
 

@@ -166,8 +166,8 @@ final class LeaseRenewer {
   }
 
   /**
-   * Whether this member leads in {@code term}. If this is true after a read index has arrived, then
-   * the member led when it requested the index (C16).
+   * Whether this member is the leader of {@code term}. If this is true after a read index has
+   * arrived, then the member was the leader when it requested the index (C16).
    */
   private boolean leadsIn(long term) {
     Leadership leadership = consensus.status().leadership();

@@ -43,8 +43,8 @@ public final class RecentLog {
   private int lastSub = Integer.MAX_VALUE - 1;
 
   /**
-   * Written by whichever lane commits to the engine; commits are serialized. Read by the apply
-   * lane, which may drop the records before this position.
+   * The end of the records that the engine has stored. The apply lane may drop those records. The
+   * lane that commits to the engine writes this field; commits are serialized.
    */
   private volatile long flushedPosition;
 

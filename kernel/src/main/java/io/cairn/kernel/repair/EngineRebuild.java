@@ -118,7 +118,7 @@ public final class EngineRebuild {
     }
     if (!isAllowed) {
       log.warn(
-          "the storage engine was found to be damaged or different from those of the"
+          "the storage engine was found to be damaged, or to hold different data than the"
               + " other members; it is used nevertheless, because automatic repair is disabled"
               + " for this start",
           field("cause", cause.get()));

@@ -51,8 +51,8 @@ final class BackupUsers {
         // would get the rights of another.
         if (mutation instanceof Mutation.Put put && !keys.add(put.key())) {
           throw new IllegalArgumentException(
-              "two names differ only in bytes that are not valid UTF-8; delete one of them in"
-                  + " etcd");
+              "two user or role names differ only in invalid UTF-8 bytes; delete one user or role"
+                  + " in etcd");
         }
         rows.add(mutation);
       } catch (IllegalArgumentException e) {

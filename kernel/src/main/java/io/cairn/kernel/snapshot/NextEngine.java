@@ -88,9 +88,7 @@ final class NextEngine {
     this.log = log;
   }
 
-  /**
-   * What happens to the receiving engine when a transfer ends and its snapshot is not installed.
-   */
+  /** What happens to the receiving engine when a transfer is abandoned. */
   enum Remains {
     /** The engine is kept, and the next transfer resumes in it. */
     KEPT,

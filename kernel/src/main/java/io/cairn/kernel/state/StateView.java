@@ -5,12 +5,11 @@ import io.cairn.kernel.index.IndexView;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A published state whose key index is pinned for reading. Close the view promptly, because it
- * keeps alive all index pages that the writer replaces meanwhile.
+ * A published state whose key index is pinned for reading. Close the view promptly, because
+ * replaced index pages cannot be freed while it is open.
  *
  * @param state the state
- * @param keys the state's keys, which may be read at every revision from the state's compact
- *     revision on
+ * @param keys the state's keys, which may be read at the compact revision or any later one
  */
 public record StateView(State state, IndexView keys) implements AutoCloseable {
 

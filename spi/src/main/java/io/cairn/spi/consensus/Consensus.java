@@ -60,8 +60,8 @@ public interface Consensus {
   CompletionStage<Long> readIndex();
 
   /**
-   * Returns a read index without waiting, or {@link #NO_INDEX}. A sole voter knows the read index
-   * at once, if the engine {@linkplain #needsMajority needs a majority}.
+   * Returns a read index without waiting, or {@link #NO_INDEX}. In an engine that {@linkplain
+   * #needsMajority decides by majority}, a sole voter is that majority and never has to wait.
    */
   long tryReadIndex();
 

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values that the leaders of an election proclaim, in order. Values are read from the store on
- * demand.
+ * The successive values of an election among clients. A new leader or a Proclaim call changes the
+ * value. Values are read from the store on demand.
  */
 @OnLane("executor of the call")
 public final class LeaderChanges implements AutoCloseable {

@@ -58,8 +58,8 @@ public final class Http2Stream {
   private static final int STREAM_BYTES = 512;
 
   /**
-   * The maximum memory charge for queued data. For larger responses, the server makes a separate
-   * reservation.
+   * At most this many queued bytes are charged to the client. A response above this size has its
+   * own reservation.
    */
   private static final int QUEUE_CHARGE_MAX = 64 << 10;
 

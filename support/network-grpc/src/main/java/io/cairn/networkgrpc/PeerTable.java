@@ -20,7 +20,9 @@ final class PeerTable {
 
   private final Set<Long> forgotten = new ConcurrentSkipListSet<>();
 
-  /** The callers that are not in the member list, oldest first. Guarded by this. */
+  /**
+   * The peers that have connected but are not in the member list, oldest first. Guarded by this.
+   */
   private final SequencedMap<Long, Peer> unknown = new LinkedHashMap<>();
 
   // A copy-on-write array. It is replaced under the lock, so that senders can find a member without
@@ -82,7 +84,7 @@ final class PeerTable {
     return unknown.containsKey(peer.id());
   }
 
-  /** The callers that are not in the member list, oldest first. */
+  /** The peers that have connected but are not in the member list, oldest first. */
   synchronized List<Peer> listUnknown() {
     return List.copyOf(unknown.values());
   }
