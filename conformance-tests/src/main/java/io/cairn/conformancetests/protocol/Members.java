@@ -93,7 +93,7 @@ final class Members implements AutoCloseable {
       return endpoint;
     } catch (StatusRuntimeException e) {
       throw new CannotRunException(
-          "%s requires a login; set '--user' to a user who has the role 'root' (%s)"
+          "%s requires a login; set '--user' to a user with the role 'root' (%s)"
               .formatted(url, e.getMessage()),
           e);
     }

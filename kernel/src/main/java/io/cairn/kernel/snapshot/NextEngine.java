@@ -88,7 +88,7 @@ final class NextEngine {
     this.log = log;
   }
 
-  /** What happens to the receiving engine when a transfer is abandoned. */
+  /** The state in which an abandoned transfer leaves the receiving engine. */
   enum Remains {
     /** The engine is kept, and the next transfer resumes in it. */
     KEPT,

@@ -70,7 +70,7 @@ final class WatchRights {
   }
 
   /**
-   * Records that a watcher is created on behalf of {@code known}, who was authenticated in {@code
+   * Records that a watcher is created on behalf of {@code known}, as authenticated under {@code
    * view}.
    */
   void identified(Identity known, AccessView view) {
