@@ -14,9 +14,11 @@ import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.KvService;
+import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.LongRangeResult;
 import io.cairn.spi.store.PutResult;
 import io.cairn.spi.store.RangeResult;
@@ -69,6 +71,8 @@ final class LargeMessagesTest {
   private final EventLog log = stub(EventLog.class);
   private final List<GrpcTransport> transports = new ArrayList<>();
   private ClientMemory memory = new ClientMemory(1024, System::nanoTime, log);
+  private final AtomicInteger revocations = new AtomicInteger();
+  private volatile @Nullable Reason txnFailure;
   private InetSocketAddress address = new InetSocketAddress(0);
 
   private void start(long budgetBytes, long stalledMillis) throws IOException {
@@ -135,7 +139,18 @@ final class LargeMessagesTest {
         }
       });
     }
+    if (method.getName().equals("grant")) {
+      return CompletableFuture.completedFuture(new LeaseService.Granted(HEADER, 1, 60));
+    }
+    if (method.getName().equals("revoke")) {
+      revocations.incrementAndGet();
+      return CompletableFuture.completedFuture(new HeaderResult(HEADER));
+    }
     if (method.getName().equals("txn")) {
+      Reason failure = txnFailure;
+      if (failure != null) {
+        return CompletableFuture.failedFuture(new StoreException(failure));
+      }
       return CompletableFuture.completedFuture(
           new TxnResult(HEADER, true, List.of(new PutResult(HEADER, null))));
     }
@@ -178,6 +193,20 @@ final class LargeMessagesTest {
     String head = "PUT /kv/whole HTTP/1.1\r\nAuthorization: known\r\nContent-Length: " + LARGE;
     Socket put = begin(head, "x".repeat(LARGE));
     assertThat(statusLine(put)).startsWith("HTTP/1.1 204 ");
+  }
+
+  /** A put that has timed out may still commit, and a revocation would then delete its key. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void leaseOfAFailedPutIsRevokedOnlyIfThePutWasRefused(boolean refused) throws Exception {
+    txnFailure =
+        refused ? new Reason.PermissionDenied() : new Reason.TimedOut(Reason.TimedOut.Cause.NONE);
+    start(1_000_000, 60_000);
+
+    Socket put = begin("PUT /kv/a?ttl=60 HTTP/1.1\r\nContent-Length: 1", "x");
+
+    assertThat(statusLine(put)).contains(refused ? " 403 " : " 503 ");
+    assertThat(revocations).hasValue(refused ? 1 : 0);
   }
 
   @Test

@@ -79,10 +79,22 @@ final class KeyWrite implements Exchange {
         .thenCompose(lease ->
             put(put.setLease(lease.getID()))
                 .whenComplete((done, failure) -> {
-                  if (failure != null || !done.getSucceeded()) {
+                  if (failure == null ? !done.getSucceeded() : isRefusal(failure)) {
                     revoke(lease.getID());
                   }
                 }));
+  }
+
+  /**
+   * Whether the put has certainly had no effect. After other failures it may still commit, and
+   * revoking its lease would delete the key.
+   */
+  private static boolean isRefusal(Throwable failure) {
+    return failure instanceof ApiError.Failure refusal
+        && switch (refusal.error().code()) {
+          case PERMISSION_DENIED, UNAUTHENTICATED, INVALID_ARGUMENT -> true;
+          default -> false;
+        };
   }
 
   private CompletableFuture<TxnResponse> put(PutRequest.Builder put) {
