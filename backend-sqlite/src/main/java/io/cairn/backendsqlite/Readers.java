@@ -67,7 +67,8 @@ final class Readers implements AutoCloseable {
   void end(Session session) throws SQLException {
     boolean keep = false;
     try {
-      session.run("COMMIT");
+      // COMMIT would fail if the transaction has read a damaged page.
+      session.run("ROLLBACK");
       synchronized (idle) {
         keep = idle.size() < KEPT_MAX;
         if (keep) {

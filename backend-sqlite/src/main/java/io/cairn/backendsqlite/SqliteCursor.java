@@ -69,12 +69,14 @@ final class SqliteCursor implements Cursor {
 
   private ResultSet begin() throws SQLException {
     PreparedStatement borrowed = view.session().borrow(sql);
-    statement = borrowed;
+
     borrowed.setBytes(1, SqliteWriter.array(from));
     if (!to.isEmpty()) {
       borrowed.setBytes(2, SqliteWriter.array(to));
     }
     ResultSet begun = borrowed.executeQuery();
+    // The driver may close a statement that fails, so only a successful one is kept for reuse.
+    statement = borrowed;
     rows = begun;
     return begun;
   }

@@ -67,6 +67,34 @@ final class SqliteEngineTest {
         .hasMessageContaining("data.sqlite");
   }
 
+  /** The kernel closes the view after a failed read. A second exception would stop the member. */
+  @Test
+  void cursorAndViewCloseAfterADamagedRead() throws IOException {
+    Path directory = stored();
+    Path data = directory.resolve("data.sqlite");
+    byte[] bytes = Files.readAllBytes(data);
+    int page = bytes.length / 2 / SqliteFile.PAGE_BYTES * SqliteFile.PAGE_BYTES;
+    Arrays.fill(bytes, page, page + SqliteFile.PAGE_BYTES, (byte) -1);
+    Files.write(data, bytes);
+
+    int failures = 0;
+    try (StorageEngine engine = open(directory);
+        StorageView view = engine.view()) {
+      assertThatThrownBy(() -> count(view)).hasNoSuppressedExceptions();
+      for (int i = 0; i < RECORDS; i++) {
+        Cursor cursor = view.scan(TABLE, key(i), Bytes.EMPTY);
+        try {
+          assertThat(cursor.next()).isTrue();
+        } catch (StorageException.Damaged e) {
+          failures++;
+        }
+        cursor.close();
+      }
+    }
+
+    assertThat(failures).isPositive();
+  }
+
   @Test
   void truncatedFileIsReportedAsDamaged() throws IOException {
     Path directory = stored();
