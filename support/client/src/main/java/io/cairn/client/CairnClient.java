@@ -10,6 +10,7 @@ import io.cairn.spi.store.StoreService;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -207,7 +208,18 @@ public final class CairnClient implements AutoCloseable {
    * change, without a gap. The calls for the existing keys are made before this method returns.
    */
   public Mirror mirror(Keys keys, Consumer<Change> listener) {
-    return new Mirror(session, keys, (changes, _) -> Watch.forEach(changes, listener));
+    // The initial listing runs on the caller's thread, which may belong to another, closed watch.
+    AtomicBoolean isInitial = new AtomicBoolean(true);
+    return new Mirror(
+        session,
+        keys,
+        (changes, _) -> {
+          if (isInitial.getAndSet(false)) {
+            changes.forEach(listener);
+          } else {
+            Watch.forEach(changes, listener);
+          }
+        });
   }
 
   /**

@@ -38,6 +38,17 @@ final class ClientLocksTest {
   }
 
   @Test
+  void blockingActionDoesNotHideALossFromOtherObservers(CairnClient cairn) {
+    Lock lock = cairn.lock("l", TTL);
+    CompletableFuture<Void> worker = lock.lost();
+    CompletableFuture<Void> supervisor = lock.lost().thenRun(worker::join);
+
+    cairn.delete(prefix("l/"));
+
+    assertThat(supervisor).succeedsWithin(Duration.ofSeconds(20));
+  }
+
+  @Test
   void keyWithATtlExpires(TestStore store, CairnClient cairn) {
     cairn.put("k", "v", Duration.ofMillis(9500));
 

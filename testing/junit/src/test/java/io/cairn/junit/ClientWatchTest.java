@@ -14,6 +14,7 @@ import io.cairn.client.Watch;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +34,24 @@ final class ClientWatchTest {
     watch.sync();
 
     assertThat(changes).containsExactly("k/a 0>1", "k/a 1>-");
+  }
+
+  @Test
+  void mirrorOpenedByTheListenerOfAClosedWatchReportsExistingKeys(CairnClient cairn) {
+    cairn.put("k/a", "0");
+    CompletableFuture<Watch> trigger = new CompletableFuture<>();
+    trigger.complete(
+        cairn.watch(
+            prefix("trigger"),
+            _ -> {
+              trigger.join().close();
+              cairn.mirror(prefix("k/"), this::record).close();
+            }));
+
+    cairn.put("trigger", "");
+    trigger.join().ended().join();
+
+    assertThat(changes).containsExactly("k/a ->0");
   }
 
   @Test
