@@ -25,7 +25,7 @@ final class ThreadLane implements Lane {
   // this flag. So at least one of them sees the other's write.
   private volatile boolean parked;
 
-  // Written once by stop(), read by the lane's thread when its queue is empty.
+  // Written once by stop(), read by the lane's thread.
   private volatile boolean stopping;
 
   // Only the lane's thread writes these counters. Other threads may read slightly stale values.
@@ -96,11 +96,14 @@ final class ThreadLane implements Lane {
   private void run() {
     busySince = System.nanoTime();
     while (true) {
+      // Read the flag first, so that every task queued before stop() is found.
+      boolean stops = stopping;
       Runnable task = queue.poll();
       if (task != null) {
         runTask(task);
+        var _ = Thread.interrupted(); // A plugin may have left the flag set.
         tasks++;
-      } else if (stopping) {
+      } else if (stops) {
         ended.countDown();
         return;
       } else {
@@ -115,6 +118,7 @@ final class ThreadLane implements Lane {
     parked = true;
     while (queue.isEmpty() && !stopping) {
       LockSupport.park(this);
+      var _ = Thread.interrupted(); // An interrupted thread cannot park.
     }
     parked = false;
     wakeUps++;

@@ -95,6 +95,18 @@ final class ThreadLanesTest {
   }
 
   @Test
+  void interruptOfOneTaskDoesNotReachTheNext() {
+    AtomicBoolean interrupted = new AtomicBoolean(true);
+    try (ThreadLanes lanes = new ThreadLanes(ThreadLanesTest::rethrow)) {
+      Lane lane = lanes.lane("test");
+      lane.execute(() -> Thread.currentThread().interrupt());
+      lane.execute(() -> interrupted.set(Thread.interrupted()));
+    }
+
+    assertThat(interrupted).isFalse();
+  }
+
+  @Test
   void closeRunsQueuedTasks() {
     List<String> ran = new ArrayList<>();
     ThreadLanes lanes = new ThreadLanes(ThreadLanesTest::rethrow);
