@@ -22,9 +22,10 @@ import io.netty.util.concurrent.Ticker;
  *     addition: half on the heap and half in buffers outside the heap
  * @param requestBytesMax the memory limit for large requests in flight, at least one byte; flow
  *     control holds further requests back. A single request may exceed the limit
- * @param stalledMillis how long a client may stop reading its response before its call is aborted,
- *     if other calls are waiting for its streaming slot; detection may take up to twice as long.
- *     The same applies to a client that does not send the rest of a large request while others wait
+ * @param stalledMillis the timeout for a client that stops reading its response. The call is
+ *     aborted only if other calls are waiting for its streaming slot, and detection may take up to
+ *     twice the timeout. The timeout also applies to a client that stops sending a large request
+ *     while other requests wait
  */
 public record GrpcSettings(
     int eventLoops, long responseBytesMax, long requestBytesMax, long stalledMillis) {
@@ -36,11 +37,11 @@ public record GrpcSettings(
   private static final long REQUEST_BYTES_MAX = 16L << 20;
 
   /**
-   * Returns the default settings. There are two event loops: a single loop limits reads to one
-   * core, and more than two gain little on small machines. Large responses get an eighth of the
-   * heap. Requests get half as much, because a leader may hold the requests of all members at once.
-   * An active client reads one part of a response in far less than a second, so a client that has
-   * read nothing for ten seconds is suspended or dead.
+   * Returns the default settings. There are two event loops: a single loop would limit reads to one
+   * core, and a third loop would help little on small machines. Large responses get an eighth of
+   * the heap. Requests get at most a sixteenth, because a leader may hold the requests of all
+   * members at once. An active client reads one part of a response in far less than a second, so a
+   * client that has read nothing for ten seconds is suspended or dead.
    */
   public static GrpcSettings standard() {
     long heapBytes = Runtime.getRuntime().maxMemory();

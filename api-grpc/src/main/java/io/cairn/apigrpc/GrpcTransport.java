@@ -217,8 +217,8 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
   }
 
   /**
-   * Returns a function that creates the handlers for each connection to an address that serves
-   * {@code apis}.
+   * Returns a function that creates the handlers for a new connection. The handlers serve {@code
+   * apis}.
    */
   private static Function<Channel, List<ChannelHandler>> protocols(
       ApiSelector.Apis apis, Running started, TransportOptions options) {

@@ -10,8 +10,8 @@ import java.util.Set;
  *
  * @param origins the other origins whose pages may use the store (CORS); {@code *} allows all
  *     origins, unless {@code hosts} is restricted
- * @param hosts the values of the header {@code Host} that are served, or {@code *} for all hosts;
- *     with a restricted list, a page on another site cannot reach the store by DNS rebinding
+ * @param hosts the accepted values of the {@code Host} header, or {@code *} for all hosts; with a
+ *     restricted list, a page on another site cannot reach the store by DNS rebinding
  * @param gateway whether the JSON gateway below {@code /v3/} is served
  * @param console whether the console is served; the console requires the gateway
  * @param addresses addresses for HTTP clients only; if there are any, the gRPC addresses serve only

@@ -48,7 +48,8 @@ final class S3Store implements ObjectStore {
 
   @Override
   public void put(String name, Bytes content) throws IOException {
-    // Unlike the SDK's factory methods for byte arrays, this method does not copy the content.
+    // Use fromContentProvider, because the SDK's factory methods for byte arrays would copy the
+    // content.
     RequestBody body =
         RequestBody.fromContentProvider(
             () -> new ByteArrayInputStream(content.array(), content.offset(), content.length()),

@@ -179,8 +179,8 @@ final class LmdbEnvironment implements AutoCloseable {
 
   /**
    * Throws if pages in use lie beyond the end of the file, because reading such a page would crash
-   * the process. Free pages may be missing: pages that a commit allocated and freed again were
-   * never written.
+   * the process. Free pages may lie beyond the end, because LMDB never writes a page that is
+   * allocated and freed within one commit.
    */
   private void checkLength(Path data) throws IOException {
     int pageBytes = env.stat().pageSize;

@@ -17,11 +17,10 @@ import org.lmdbjava.Meta;
 import org.lmdbjava.TargetName;
 
 /**
- * Loads the native libraries of LMDB and of jffi, through which lmdbjava calls LMDB. Each library
- * is loaded from {@code java.library.path} if a file there has the same name as in the library's
- * jar. Otherwise the library is unpacked once into the member's native library directory. By
- * themselves, lmdbjava and jffi would unpack the libraries into the temporary directory at every
- * start.
+ * Loads the native libraries of LMDB and jffi. lmdbjava uses jffi to call LMDB. Each library is
+ * first looked up on {@code java.library.path}, under the file name that it has in its jar. If the
+ * library is not found, it is unpacked once into the member's native library directory. By default,
+ * lmdbjava and jffi would unpack the libraries into the temporary directory at every start.
  */
 final class LmdbLibrary {
   private static final String PACKED = "org/lmdbjava/native/";
@@ -49,8 +48,8 @@ final class LmdbLibrary {
   }
 
   /**
-   * Initializes the libraries. jffi cannot open a path with non-ASCII characters, so such a path is
-   * replaced by a link.
+   * Initializes the libraries. jffi cannot open a path with non-ASCII characters, so in that case
+   * LMDB is loaded through a temporary symbolic link.
    */
   private static void initialize(Path lmdb, Path jffi) throws IOException {
     if (US_ASCII.newEncoder().canEncode(lmdb.toString())) {

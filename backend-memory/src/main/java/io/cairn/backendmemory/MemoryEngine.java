@@ -133,8 +133,9 @@ final class MemoryEngine implements StorageEngine {
   }
 
   /**
-   * Returns the published trees, or throws if the engine is not open. The trees are read before the
-   * check, because closing sets the condition before dropping the trees.
+   * Returns the published trees, or throws if the engine is not open. Closing marks the engine as
+   * closed and then drops the trees. This method reads in the opposite order, so the trees are
+   * valid if the check passes.
    */
   private Tree[] openTrees() {
     Tree[] trees = published;

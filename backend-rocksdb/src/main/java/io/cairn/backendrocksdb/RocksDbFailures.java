@@ -42,8 +42,8 @@ final class RocksDbFailures {
   }
 
   /**
-   * Whether the error means a lack of space. If an open fails on a full disk, or if a quota is
-   * exceeded, only the error message shows the cause.
+   * Whether the error was caused by a lack of disk space. This method checks the message, because
+   * the status code does not reveal an exceeded quota, or a full disk during an open.
    */
   private static boolean isOutOfSpace(RocksDBException e) {
     String text = String.valueOf(e.getMessage());

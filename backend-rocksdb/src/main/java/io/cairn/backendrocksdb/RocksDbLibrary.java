@@ -11,8 +11,9 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * Loads the native library from {@code java.library.path} if a file there has the same name as in
- * RocksDB's jar. Otherwise the library is unpacked once into the member's native library directory.
+ * Loads RocksDB's native library. The library is first looked up on {@code java.library.path},
+ * under the file name that it has in RocksDB's jar. If the library is not found, it is unpacked
+ * once into the member's native library directory.
  *
  * <p>RocksDB's own loader would unpack 17 MB into the temporary directory at every start, and leave
  * it there when the process is killed.
@@ -56,8 +57,8 @@ final class RocksDbLibrary {
     if (packed == null) {
       throw new IOException("RocksDB has no library '" + packedName + "' for this platform");
     }
-    // RocksDB uses a different file name when it loads the library from a directory than from its
-    // jar.
+    // When RocksDB loads the library from a directory, it expects a file name that differs from the
+    // name in its jar.
     String name = Environment.getJniLibraryFileName("rocksdbjni");
     return NativeLibrary.unpacked(packed, nativeDirectory, "rocksdb", name);
   }

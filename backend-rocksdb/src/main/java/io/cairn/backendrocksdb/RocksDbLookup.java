@@ -18,27 +18,27 @@ import org.rocksdb.RocksIterator;
  * compared with 1.8 us for a point lookup. On a cache miss, stepping saves even more. This class
  * therefore first tries to step. If the keys are far apart, the class makes some point lookups and
  * then tries to step again. It starts with only a few point lookups, because the gaps may soon
- * shrink: keys that many clients wrote at once lie close together in the middle of a range and
- * further apart at its ends.
+ * shrink. When many clients write a range concurrently, its keys lie far apart at both ends but
+ * close together in the middle.
  *
- * <p>RocksDB's multi-get is not used. Its Java binding reports a key whose block is damaged as
- * absent, and multi-get is hardly faster than point lookups.
+ * <p>RocksDB's multi-get is not used. If a block is damaged, the Java binding of multi-get reports
+ * the block's keys as absent. Multi-get is also hardly faster than point lookups.
  */
 final class RocksDbLookup {
   /** The minimum number of keys for which an iterator is faster than single lookups. */
   private static final int KEYS_TO_WALK_MIN = 4;
 
   /**
-   * The maximum number of iterator steps to take in search of a key. It is roughly the number of
-   * records in a block, and that many steps take as long as one seek.
+   * The maximum number of iterator steps to take in search of a key. This many steps cover roughly
+   * one block, and cost as much as one seek.
    */
   private static final int STEPS_MAX = 24;
 
   private static final int JUMPS_IN_A_ROW_MAX = 3;
 
   /**
-   * The number of single lookups before an iterator is tried again. It doubles with each failed
-   * attempt, up to the maximum.
+   * The initial number of point lookups to make before trying the iterator again. The number
+   * doubles each time the iterator fails to step to a key, up to {@link #SINGLE_KEYS_MAX}.
    */
   private static final int FIRST_SINGLE_KEYS = 4;
 

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p>SQLite reuses the log from its beginning only after a checkpoint has reached the end of the
  * log and no view needs the log. The next commit then restarts the log. Under constant commits, a
  * concurrent checkpoint may never reach the end. So when the log has become long, the writer runs a
- * checkpoint itself, without concurrent commits; most of the log is in the file by then. Only views
- * that are older than the log's end can keep the log growing, for as long as they are open.
+ * checkpoint itself, without concurrent commits; most of the log is in the file by then. The log
+ * can then keep growing only while an open view predates the end of the log.
  */
 final class Checkpoints implements AutoCloseable {
   /** The amount of uncheckpointed log at which the background thread starts a checkpoint. */
@@ -75,9 +75,9 @@ final class Checkpoints implements AutoCloseable {
   }
 
   /**
-   * Called by the writer after each commit, while no other commit runs. The size of a commit does
-   * not show how much it adds to the log: each deletion of a short record can change a separate
-   * page.
+   * Called by the writer after each commit, while no other commit runs. This method asks SQLite for
+   * the log's size instead of estimating it from the commit, because deleting even a short record
+   * can add a whole page to the log.
    */
   void committed(Session writer) throws SQLException {
     // The three columns are a blocked flag, the number of pages in the log, and the number of those

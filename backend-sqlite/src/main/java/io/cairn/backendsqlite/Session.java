@@ -14,9 +14,9 @@ import java.util.Map;
 /**
  * A SQLite connection that caches its prepared statements.
  *
- * <p>A statement is borrowed by one user at a time. A SQL string that contains a varying number
- * must use {@link #runOnce}: SQLite needs about 2 KiB for each statement that is kept. This class
- * is as thread-safe as a SQLite connection.
+ * <p>A statement is borrowed by one user at a time. If a SQL string embeds a number that changes
+ * between calls, use {@link #runOnce}. Otherwise every variant would be cached, at about 2 KiB
+ * each. This class is as thread-safe as a SQLite connection.
  */
 final class Session implements AutoCloseable {
   /** The number of idle statements that are kept for one SQL string. */
@@ -78,9 +78,9 @@ final class Session implements AutoCloseable {
   }
 
   /**
-   * Runs a statement without preparing or caching it. Use this for statements that do their work
-   * row by row without returning columns: the driver stops a prepared statement of that kind after
-   * the first row.
+   * Runs a statement without preparing or caching it. Some statements work row by row but return no
+   * columns. Use this method for them, because the driver would stop after the first row if they
+   * were prepared.
    */
   void runOnce(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {

@@ -84,8 +84,9 @@ final class SqliteFile implements AutoCloseable {
   }
 
   /**
-   * Sets the file format. The settings become permanent when the first table is created. If
-   * creation is interrupted before then, the next open repeats it.
+   * Sets the file format. The settings become permanent when the first table is created. If the
+   * process is interrupted before then, the settings are applied again when the file is next
+   * opened.
    */
   private static void layOut(Session session) throws SQLException {
     session.run("PRAGMA page_size=" + PAGE_BYTES);

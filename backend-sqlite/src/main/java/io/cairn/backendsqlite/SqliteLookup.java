@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Looks up keys in batches where possible, because running a statement costs more than finding a
- * key.
+ * Looks up several keys per SQL statement where possible, because the overhead of a statement
+ * exceeds the cost of one lookup.
  */
 final class SqliteLookup {
   /**

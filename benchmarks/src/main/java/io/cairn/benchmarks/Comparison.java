@@ -12,8 +12,8 @@ import java.util.Locale;
 
 /**
  * Measures Cairn and etcd side by side and prints ratios. Both get the same flags and a fresh data
- * directory each time, and they never run at the same time. Compared samples are taken back to
- * back, so that both see the same state of the machine.
+ * directory each time, and they never run at the same time. The two servers are measured back to
+ * back, so that the machine is in the same state for both.
  */
 public final class Comparison {
   private static final List<Trial> ONCE_PER_REPETITION =

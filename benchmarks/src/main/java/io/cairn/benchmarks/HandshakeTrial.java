@@ -28,7 +28,7 @@ final class HandshakeTrial implements Trial {
       "GET /version HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n";
   private static final int TIMEOUT_MILLIS = 30_000;
 
-  /** The pause before the measurement, in which the server finishes the work of its start. */
+  /** The pause before the measurement, which lets the server finish its startup work. */
   private static final long REST_MILLIS = 2_000;
 
   /** A self-signed certificate and its key, which both the server and the client use. */

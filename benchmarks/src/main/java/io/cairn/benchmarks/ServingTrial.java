@@ -59,7 +59,7 @@ final class ServingTrial implements Trial {
         // In a cluster, linearizable reads cost more than serializable ones, because they involve
         // the other members.
         Operation read = settings.members() > 1 ? Operation.GET : Operation.SGET;
-        // The warm-up includes the followers if a row reads from them.
+        // If any benchmark reads from the followers, warm up the followers too.
         if (reads.stream().anyMatch(row -> row.kind() == Kind.ALLGET)) {
           server.loadAll(Workload.of(read, 64, keys), 0, settings.warmSeconds());
         } else {

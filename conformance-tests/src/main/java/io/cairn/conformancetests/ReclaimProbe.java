@@ -18,8 +18,8 @@ import java.util.concurrent.FutureTask;
  * Finds out whether {@code reclaim} blocks commits and reads for its whole duration (S10).
  *
  * <p>An engine may hold its commit lock for short steps, and a busy machine may stall any thread. A
- * reclaim therefore counts as blocking only if one operation waited for nearly its whole duration.
- * The probe runs several reclaims, and an engine fails only if most of them block.
+ * reclaim therefore counts as blocking only if one operation was stalled for nearly the entire
+ * reclaim. The probe runs several reclaims, and an engine fails only if most of them block.
  */
 final class ReclaimProbe {
   private static final int ROUNDS_TO_DECIDE = 3;
@@ -34,8 +34,8 @@ final class ReclaimProbe {
 
   /**
    * The shortest stall that counts as blocking if the thread did not wait for a JVM lock. This
-   * threshold is higher than {@link #WAIT_MIN}, because a wait for a native lock cannot be
-   * distinguished from a busy machine.
+   * threshold is higher than {@link #WAIT_MIN}, because such a stall may be caused by either a
+   * native lock or a busy machine.
    */
   private static final Duration STALL_MIN = Duration.ofMillis(500);
 

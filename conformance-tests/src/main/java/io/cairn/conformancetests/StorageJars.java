@@ -68,7 +68,7 @@ public final class StorageJars {
     try {
       descriptor = provider.get().descriptor();
     } catch (RuntimeException | LinkageError e) {
-      // A plugin that was compiled against another version of the SPI can fail here in any way.
+      // A plugin compiled against another version of the SPI can throw arbitrary errors here.
       throw new CannotRunException("'" + type + "' has no valid descriptor: " + e, e);
     }
     if (descriptor.spiVersion() != PluginDescriptor.SPI_VERSION) {

@@ -16,9 +16,9 @@
  * and compares them. If a backend declines a capability, the suite tests the behaviour that the
  * contract defines for that case, and publishes a test report entry {@code declined}.
  *
- * <p>{@code StorageRules} lists the rules, and the parts of each that a black-box test cannot
- * cover; every report lists these parts too. {@link io.cairn.conformancetests.StorageKit} runs the
- * suites on a jar, for authors who write no tests.
+ * <p>{@code StorageRules} lists the rules. It also records which parts of a rule a black-box test
+ * cannot cover, and every report lists these gaps. {@link io.cairn.conformancetests.StorageKit}
+ * runs the suites on a jar, for authors who write no tests.
  *
  * <h2>Other contracts</h2>
  *

@@ -101,8 +101,8 @@ final class Replica implements AutoCloseable {
     Scheduler scheduler = environment.scheduler();
     this.cache = cache;
     this.readLanes = new ReadLanes(scheduler);
-    // A member without access control supports only the feature levels below ACCESS_CONTROL,
-    // because it cannot apply that level's entries.
+    // A member without access control cannot apply the entries of feature level ACCESS_CONTROL, so
+    // it supports only the lower levels.
     this.members =
         new MemberRegistry(
             parts.access().isManageable() ? FeatureLevel.NEWEST : FeatureLevel.ACCESS_CONTROL - 1);
@@ -207,8 +207,8 @@ final class Replica implements AutoCloseable {
   }
 
   /**
-   * Starts freeing the records that were compacted, but not freed, before the last restart. Call
-   * this method before consensus starts.
+   * Resumes freeing compacted records if the last restart interrupted that work. Call this method
+   * before consensus starts.
    */
   void start(AppliedCompaction.Witness witness) {
     compactor.start(machine, recoveredFloor, witness);

@@ -24,9 +24,9 @@ record Assembler(Function<Optional<Path>, Plugins> plugins, Main.Assembly assemb
   }
 
   /**
-   * Creates an assembler that accepts the options of the plugins on the class path. Use it when the
-   * distribution's own Dagger component builds the server. Such a component's own plugins are known
-   * only after the options have been read.
+   * Creates an assembler for a distribution that builds the server with its own Dagger component.
+   * The component's plugins are not known until the options have been read, so the assembler
+   * accepts the options of all plugins on the class path.
    */
   static Assembler of(Main.Assembly assembly) {
     return new Assembler(

@@ -57,8 +57,8 @@ final class AutoRepair {
   private final EventLog log;
   private final EngineRebuild rebuild;
 
-  // Tells whether another copy of the data may exist; null if the member does not rebuild its
-  // engine. Written during startup, and read by a lane that fails.
+  // Tells whether another copy of the data may exist; null if engine rebuilds are disabled. This
+  // field is written during startup. A lane reads it when handling a failure.
   private volatile @Nullable Source source;
 
   // Used only by the thread that starts the member.
@@ -133,8 +133,8 @@ final class AutoRepair {
 
   /** Makes {@code kernel} look for damage and report it. Call it before the kernel starts. */
   void attach(Kernel kernel, PluginRegistry registry) {
-    // The check is registered only when it has something to report, so that /readyz lists the
-    // same checks as in etcd.
+    // Register the health check only once it has something to report. Until then, /readyz lists the
+    // same checks as etcd does.
     if (source != null) {
       kernel.enableRebuild(
           () -> registry.addCheck(CHECK, () -> List.of(AWAITS_REBUILD)), this::repairsAtNextStart);
@@ -157,8 +157,8 @@ final class AutoRepair {
   }
 
   /**
-   * Returns true if the next start will rebuild the engine, because this or an earlier failure was
-   * caused by engine damage.
+   * Returns whether the next start will rebuild the engine. A rebuild is requested when {@code
+   * failure} or an earlier failure was caused by engine damage.
    */
   synchronized boolean repairsAtNextStart(Throwable failure) {
     // Request the rebuild again, because a snapshot may have replaced the engine that was marked as

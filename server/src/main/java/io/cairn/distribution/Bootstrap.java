@@ -52,8 +52,8 @@ final class Bootstrap {
   /**
    * The member's cluster ID and member ID.
    *
-   * @param joinedMembers the members of the running cluster that it joins; empty if it creates a
-   *     new cluster
+   * @param joinedMembers the members of the running cluster that this member joins; empty if this
+   *     member creates a new cluster
    */
   record Outcome(long clusterId, long memberId, List<Member> joinedMembers) {}
 
@@ -218,8 +218,9 @@ final class Bootstrap {
   }
 
   /**
-   * Fails if a running member already knows this member, so that a member that lost its directory
-   * cannot vote twice. If no member responds, the whole cluster may be starting for the first time.
+   * Fails if a running member reports that this member has been started before. This check keeps a
+   * member from voting twice after losing its directory. The check passes if no member responds,
+   * because the whole cluster may be starting for the first time.
    */
   private void refuseIfBootstrapped(long clusterId, long self) throws StartException {
     for (Asked asked : askOthers(GUARD_SECONDS)) {
@@ -243,8 +244,8 @@ final class Bootstrap {
   }
 
   /**
-   * Joins a running cluster. A member that responds may not know the new member yet, so the other
-   * members are asked too.
+   * Joins a running cluster. Some members may not have learned of the new member yet, so each
+   * member's response is tried until one succeeds.
    */
   private Outcome join(List<String> own) throws StartException {
     StartException refusal = null;

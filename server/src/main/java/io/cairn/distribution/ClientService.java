@@ -64,8 +64,9 @@ final class ClientService {
   }
 
   /**
-   * Fails if a file needed for client connections cannot be used. {@link #serve} would detect that
-   * too, but only after a new member has created its data directory and waited for its peers.
+   * Checks early that the files needed for client connections are usable. Otherwise an unusable
+   * file would not be reported until {@link #serve}, when a new member has already created its data
+   * directory and waited for its peers.
    */
   void checkFiles(TlsProvider tls) throws StartException {
     if (config.listen().clientAddresses().stream()

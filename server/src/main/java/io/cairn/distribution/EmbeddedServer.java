@@ -151,9 +151,9 @@ public final class EmbeddedServer implements AutoCloseable {
   }
 
   /**
-   * Publishes the server's metrics through {@code telemetry} until the server is closed. This is
-   * not needed for the instance that {@link io.opentelemetry.api.GlobalOpenTelemetry} held when the
-   * server started.
+   * Publishes the server's metrics through {@code telemetry} until the server is closed. If an
+   * instance was registered with {@link io.opentelemetry.api.GlobalOpenTelemetry} before the server
+   * started, that instance receives the metrics automatically.
    */
   public void publishMetrics(OpenTelemetry telemetry) {
     server.metrics().publish(telemetry);

@@ -64,19 +64,19 @@ public interface EnvironmentModule {
   @Binds
   PluginContext context(MemberParts parts);
 
-  /** Backends that modules bind without listing them as plugins. */
+  /** Backends that Dagger modules bind directly, rather than through plugins. */
   @Multibinds
   Map<String, StorageBackend> backends();
 
-  /** Transports that modules bind without a plugin. */
+  /** Transports that Dagger modules bind directly, rather than through plugins. */
   @Multibinds
   Map<String, Transport> transports();
 
-  /** A consensus engine that a module binds without a plugin. */
+  /** A consensus engine that a Dagger module binds directly, rather than through a plugin. */
   @BindsOptionalOf
   Consensus consensus();
 
-  /** A TLS provider that a module binds without a plugin. */
+  /** A TLS provider that a Dagger module binds directly, rather than through a plugin. */
   @BindsOptionalOf
   TlsProvider tls();
 
@@ -84,7 +84,7 @@ public interface EnvironmentModule {
   @Multibinds
   Set<MetricSource> metricSources();
 
-  /** Access control that a module binds without a plugin. */
+  /** Access control that a Dagger module binds directly, rather than through a plugin. */
   @BindsOptionalOf
   AccessControl access();
 
@@ -94,7 +94,7 @@ public interface EnvironmentModule {
 
   /**
    * An optional binding that inspects a stopped member's files. Without this binding, the server
-   * assumes that every stopped member has peers that rely on it.
+   * always assumes that other members rely on the stopped member.
    */
   @BindsOptionalOf
   StoppedMember stoppedMember();

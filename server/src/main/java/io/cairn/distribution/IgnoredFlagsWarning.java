@@ -19,8 +19,8 @@ import java.util.TreeSet;
  */
 final class IgnoredFlagsWarning {
   /**
-   * The default peer URL. It never causes a warning, because operators may omit the options that
-   * set peer URLs.
+   * The default peer URL. It applies when an operator simply omits the peer URL options, so it
+   * never causes a warning.
    */
   private static final String DEFAULT_URL = "http://localhost:2380";
 

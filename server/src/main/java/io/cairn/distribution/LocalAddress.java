@@ -13,8 +13,8 @@ final class LocalAddress {
   private LocalAddress() {}
 
   /**
-   * The first address in the advertised peer URLs that other hosts can reach; null if the URLs
-   * contain only loopback addresses and host names.
+   * Returns the first IP address in the advertised peer URLs, skipping loopback and wildcard
+   * addresses. Host names are not resolved. Returns null if there is no such address.
    */
   static @Nullable InetAddress of(List<String> advertisedPeerUrls) {
     return advertisedPeerUrls.stream()

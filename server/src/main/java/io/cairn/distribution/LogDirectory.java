@@ -63,8 +63,8 @@ final class LogDirectory {
   }
 
   /**
-   * The error for a member that has run before but has no log. Such a member would vote and accept
-   * entries as if it had never voted or acknowledged an entry.
+   * The error for a member that has run before but has no log. Such a member must not start,
+   * because it has forgotten its votes and the entries that it acknowledged.
    *
    * @param wanted the directory that the operator has named, if any
    */
@@ -85,7 +85,8 @@ final class LogDirectory {
             + found
             + " If the log is lost, remove the member from its cluster and add it again with an"
             + " empty data directory, or restore a backup if it is the only member";
-    // The log may be intact in a directory that is not mounted, or not linked.
+    // The log may still be intact: its disk may be unmounted, or the link to its directory may be
+    // missing.
     boolean mayBeElsewhere =
         isLinked() ? !Files.isDirectory(link) : wanted.isPresent() && !isLink(wanted.get());
     return mayBeElsewhere ? new StartException(message) : StartException.logLost(message);
@@ -111,8 +112,8 @@ final class LogDirectory {
   }
 
   /**
-   * Removes the log of a member that starts from scratch, and the link to that log. Other files in
-   * an operator's directory are kept.
+   * Removes the log and the link to it, so that the member can start from scratch. If the operator
+   * chose the log directory, unrelated files in it are kept.
    *
    * @param isOfLog whether a file of that name belongs to the log
    */

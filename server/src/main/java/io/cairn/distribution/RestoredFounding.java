@@ -26,8 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Creates a cluster from a backup, with the same options and log as the server uses for an empty
- * cluster.
+ * Creates a cluster from a backup. The options and the initial log are the same as when the server
+ * creates an empty cluster.
  */
 final class RestoredFounding implements ClusterFounding {
   // The consensus options require timing values, but these values do not affect the log that is

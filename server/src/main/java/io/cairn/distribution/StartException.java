@@ -34,8 +34,8 @@ public final class StartException extends Exception {
   }
 
   /**
-   * Returns the error for a member that has lost votes or entries. Other members may rely on those,
-   * so the member cannot keep its id.
+   * Returns the error for a member that has lost votes or entries. The cluster may rely on the lost
+   * data, so the member cannot keep its id.
    */
   static StartException logLost(String message) {
     StartException failure = new StartException(message);

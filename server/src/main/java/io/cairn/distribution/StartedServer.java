@@ -13,8 +13,8 @@ import java.util.function.Supplier;
  */
 record StartedServer(Server server, List<InetSocketAddress> addresses) {
   /**
-   * Starts a server. If the start finds repairable damage, that server is stopped and a new server
-   * takes over. A new server is needed because the parts of a server cannot be started twice.
+   * Starts a server. If startup finds repairable damage, the server is stopped and replaced by a
+   * new instance. A new instance is needed because a server's components cannot be started twice.
    *
    * @throws StartException if the start fails; the log has the reason, and nothing is left running
    */

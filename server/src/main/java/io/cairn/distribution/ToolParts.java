@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /** The plugins of {@code cairnutl}. They read their options from the environment. */
 final class ToolParts implements BackendSource {
-  /** The kinds of plugins whose options only a server reads. */
+  /** The kinds of plugins whose options are read by the server but not by the tools. */
   private static final Set<Kind> UNUSED =
       Set.of(Kind.AUTH, Kind.TLS, Kind.TRANSPORT, Kind.LOGIN, Kind.EXTENSION);
 
@@ -103,7 +103,10 @@ final class ToolParts implements BackendSource {
     }
   }
 
-  /** Adds the TLS provider, so that a tool verifies an archive's server as the member does. */
+  /**
+   * Returns a context that includes the TLS provider, so that a tool verifies the archive server in
+   * the same way as a member does.
+   */
   private static PluginContext contextWithTls(Configuration settings) {
     PluginContext basic = contextOf(settings);
     // The scheduler starts no thread until it is used.

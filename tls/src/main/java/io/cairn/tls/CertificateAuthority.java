@@ -133,7 +133,7 @@ public final class CertificateAuthority {
             .signedBy(issuer, new KeyPair(material.certificate().getPublicKey(), material.key()));
     List<X509Certificate> chain = new ArrayList<>(List.of(certificate));
     if (!issuer.equals(issuerOf(material.certificate()))) {
-      // Include the CA's own chain, because peers trust only the root above this CA.
+      // This CA is an intermediate, and peers trust only the root. Include the CA's own chain.
       chain.addAll(material.chain());
     }
     return new KeyMaterial(keys.getPrivate(), chain);

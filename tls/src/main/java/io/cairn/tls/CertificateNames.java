@@ -48,8 +48,8 @@ record CertificateNames(String commonName, List<AltName> altNames) {
   private static final Pattern PRINTABLE = Pattern.compile("[A-Za-z0-9 '()+,./:=?*&-]*+");
 
   /**
-   * Decodes the names. The JDK's decoder is not used, because a single rejected name makes it drop
-   * all names.
+   * Decodes the names. The JDK's decoder is not used, because it discards all names if it rejects
+   * any of them.
    */
   static CertificateNames of(X509Certificate certificate) throws CertificateParsingException {
     try {
@@ -135,7 +135,7 @@ record CertificateNames(String commonName, List<AltName> altNames) {
     if (hosts.contains(given)) {
       return true;
     }
-    // Wildcards and the trailing dot apply only to well-formed host names.
+    // Match wildcards and ignore a trailing dot, but only if the host name is well formed.
     String name = given.endsWith(".") ? given.substring(0, given.length() - 1) : given;
     List<String> labels = List.of(name.split("\\.", -1));
     return labels.stream().allMatch(LABEL.asMatchPredicate())

@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The policy extensions of a certificate, and their validation (RFC 5280, 6.1).
  *
- * <p>A member accepts any policy, so a chain fails only if it requires an explicit policy and its
- * certificates have no policy in common. The outcome depends only on the lowest level of the RFC's
- * policy tree, so a set replaces the tree. Each of the three counters is the number of further
- * certificates after which a rule takes effect.
+ * <p>A member accepts any policy, so validation fails in only one case: the chain requires an
+ * explicit policy, but its certificates have no policy in common. The outcome depends only on the
+ * lowest level of the RFC's policy tree, so only that level is stored, as a set. The last three
+ * parameters are counters: each restriction takes effect after that many further certificates.
  *
  * @param asserted the policies of the certificate
  * @param mappings the policy mappings that apply below this CA

@@ -35,7 +35,8 @@ final class CertificatePool {
   }
 
   /**
-   * Creates a pool of trusted CAs. A malformed CA certificate fails only the chains that need it.
+   * Creates a pool of trusted CAs. A malformed CA certificate is skipped, so verification fails
+   * only for chains that depend on it.
    */
   static CertificatePool ofTrusted(Collection<X509Certificate> certificates) {
     CertificatePool pool = new CertificatePool();

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class PeerTrustManager extends X509ExtendedTrustManager {
   private final Rules rules;
 
-  // The earliest expiry time in any accepted chain. Handshakes update it on any thread, and it is
-  // read when an engine is created.
+  // The earliest expiry time of any certificate in an accepted chain. Handshakes update this field
+  // on any thread. The field is read when a TLS engine is created.
   private final AtomicReference<Instant> firstExpiry = new AtomicReference<>(Instant.MAX);
 
   /**

@@ -123,7 +123,7 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     log.warn(
         "automatically generate certificates",
         field("certificate-file", wanted.certificate().toString()));
-    // This may create the data directory, which only its owner may read.
+    // Use owner-only permissions, because this call may also create the data directory.
     Files.createDirectories(
         wanted.folder(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
@@ -132,8 +132,8 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   }
 
   /**
-   * Returns whether an earlier start has left an intact certificate and key. The certificate is
-   * reused until it expires, because clients may have copied it.
+   * Whether an intact certificate and key exist from an earlier start. Clients may have copied the
+   * certificate, so it is reused until it expires.
    */
   private static boolean isUsable(Credentials.Generated wanted) {
     try {

@@ -150,7 +150,8 @@ final class Signatures {
     PublicKey key = issuer.x509().getPublicKey();
     try {
       if (!P224.equals(info(key).getAlgorithm().getParameters())) {
-        // The JDK caches the result, so a returning client costs no signature check.
+        // The JDK caches the result, so the signature is not checked again when a client
+        // reconnects.
         child.x509().verify(key);
       } else if (!P224Signature.isValid(child.x509(), info(key))) {
         throw new SignatureException("the signature does not match");

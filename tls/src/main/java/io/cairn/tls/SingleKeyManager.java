@@ -11,9 +11,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents the member's only certificate, regardless of its key usage and of the CAs that the
- * remote side requests. The remote log then shows why the certificate was refused, instead of
- * reporting that there was none.
+ * Presents the member's only certificate. The certificate's key usage and the remote side's list of
+ * accepted CAs are ignored. If the certificate is unsuitable, the remote side then logs the actual
+ * reason instead of reporting a missing certificate.
  */
 final class SingleKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";

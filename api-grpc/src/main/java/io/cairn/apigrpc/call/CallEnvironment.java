@@ -72,8 +72,8 @@ public final class CallEnvironment {
   }
 
   /**
-   * Checks that {@code caller} has logged in, which is required to send a large request. The check
-   * always passes for services without a store.
+   * Checks that {@code caller} may send a large request, which requires being logged in. The check
+   * always passes if no store has been set.
    */
   public CompletionStage<?> authorizeLargeRequest(Caller caller) {
     StoreService served = store;

@@ -34,7 +34,8 @@ public final class LoopQueue implements Runnable, Executor {
 
   /**
    * The head of a linked list of calls, newest first. Producer threads push calls, and the loop
-   * takes the whole list. The compare-and-set publishes earlier writes to the call's fields.
+   * takes the whole list. The compare-and-set makes the producer's changes to the call visible to
+   * the loop.
    */
   private final AtomicReference<@Nullable EventLoopCall> newest = new AtomicReference<>();
 

@@ -19,7 +19,7 @@ public final class RequestHeaders implements RequestMetadata.Headers {
   private static final String[] NONE = {};
 
   /**
-   * A timeout of at most this many nanoseconds expires before the call can begin. Such a call must
+   * A timeout of this many nanoseconds or less expires before the call can begin, so the call must
    * have no effect.
    */
   private static final long EXPIRED_NANOS = 1_000;

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Data stays outside the heap until its message is complete and the call has asked for it. Flow
  * control keeps the buffered data below {@link #WINDOW_BYTES}, so the rest of a large request stays
  * with the client. The size of a request is known from its prefix. A large request is admitted only
- * if its caller has logged in; then the client may send the whole request. Data that has not been
- * admitted is charged to the connection.
+ * if its caller has logged in; then the client may send the whole request. Until a request is
+ * admitted, its buffered data counts toward the connection's memory use.
  */
 @OnLane("event loop of the connection")
 public final class RequestReader {
@@ -194,8 +194,8 @@ public final class RequestReader {
   }
 
   /**
-   * Decompresses the first buffered message. If the result exceeds the limit for small messages,
-   * the attempt is abandoned. It is repeated after memory has been reserved.
+   * Decompresses the first buffered message. If the output exceeds the limit for small messages,
+   * decompression stops, and starts over once memory has been reserved.
    */
   private @Nullable Bytes inflate() {
     int limit = place == null ? RequestMemoryLimiter.SMALL_BYTES : bytesMax();
@@ -262,8 +262,8 @@ public final class RequestReader {
   }
 
   /**
-   * Schedules a progress check, so that a client that sends an admitted request very slowly does
-   * not block other clients.
+   * Schedules a check that the admitted request is still arriving. If the client sends too slowly
+   * while other requests wait for memory, the check fails the call.
    */
   private void checkLater() {
     stopChecking();

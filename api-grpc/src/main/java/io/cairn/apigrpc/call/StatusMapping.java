@@ -10,10 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Maps each reason for refusing a request to the gRPC status code and message that etcd 3.7 sends.
  *
  * <p>Clients of every language inspect the messages, and several clients compare them for equality.
- * The messages must therefore match etcd's exactly. For two refusals, etcd sends a different code
- * than it declares, and so does this class: {@link Reason.TooManyRequests} and {@link
- * Reason.NotEnoughStarted} are sent as {@code UNKNOWN}. Messages that etcd does not have begin with
- * {@code cairn:}.
+ * The messages must therefore match etcd's exactly. Like etcd, this class sends {@link
+ * Reason.TooManyRequests} and {@link Reason.NotEnoughStarted} as {@code UNKNOWN}, although etcd
+ * declares other codes for them. Messages that etcd does not have begin with {@code cairn:}.
  */
 public final class StatusMapping {
 
@@ -290,9 +289,9 @@ public final class StatusMapping {
   }
 
   /**
-   * Whether {@code reason} applies to every call, or to every call with the same metadata. etcd
-   * checks such conditions before it calls a service, so the status code is the same for all
-   * services.
+   * Whether {@code reason} depends on the member's state or the call's metadata, rather than on the
+   * request. etcd checks such conditions before it calls a service, so the status code is the same
+   * for all services.
    */
   public static boolean concernsEveryCall(Reason reason) {
     return reason instanceof Reason.NotSupportedForLearner

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Bounds the number of responses that are sent in parts; further calls wait in a queue.
  *
- * <p>Each response takes the memory of one or two parts, whatever its length, so the number of
- * responses bounds the memory. A client that reads keeps its slot to the end. A client that has
- * read nothing for a while is cut off, but only if other calls wait.
+ * <p>A response of any length holds only one or two parts in memory, so this bound also limits
+ * memory use. A client keeps its slot as long as it continues to read the response. A client that
+ * has read nothing for a while is cut off, but only if other calls wait.
  */
 @ThreadSafe
 public final class StreamingSlots {

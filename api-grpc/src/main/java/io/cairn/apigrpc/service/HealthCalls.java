@@ -50,14 +50,15 @@ final class HealthCalls {
   }
 
   /**
-   * Returns {@code SERVING}. The result fails instead if this member would refuse every call from
-   * {@code caller}.
+   * Completes with {@code SERVING}, or fails if this member is refusing all calls from {@code
+   * caller}.
    */
   private static CompletionStage<ServingStatus> statusOfServer(
       ClusterService cluster, Caller caller) {
     // Health checks ignore credentials, even invalid credentials.
     Caller anonymous = new Caller(null, null, caller.requireLeader(), false, caller.call());
-    // List the members as a probe. This is the cheapest of the calls that a learner refuses.
+    // Probe the member with a call that a learner would refuse. Listing the members is the cheapest
+    // such call.
     return cluster
         .list(anonymous, false)
         .thenApply(members -> ServingStatus.SERVING)
@@ -133,7 +134,8 @@ final class HealthCalls {
     @Override
     public void drain() {
       loop.execute(() -> {
-        // Close watches of an unknown service too, because shutdown waits for all calls.
+        // Close the call even if it watches an unknown service, because shutdown waits for all
+        // calls.
         if (!isClosed() && (!"".equals(service) || tell(ServingStatus.NOT_SERVING))) {
           closeOk();
         }

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * is being written. The message therefore takes the memory of two parts, however large it is and
  * however slowly the client reads.
  *
- * <p>Reading a part may fail after the message has begun, because the revision has been compacted
- * or the engine is damaged. If the trailers came in the middle of a message, clients would only
- * report a broken stream. So the rest of the announced length is padded with a filler field, whose
- * number no version of the message uses. Clients then get the status with the reason.
+ * <p>If the revision is compacted or the engine is damaged, a read may fail in the middle of the
+ * message. If the trailers came in the middle of a message, clients would only report a broken
+ * stream. So the rest of the announced length is padded with a filler field. Its field number is
+ * unused in every version of the message. Clients can then read the error status in the trailers.
  */
 @OnLane("event loop of the connection")
 final class StreamedResponse {

@@ -18,11 +18,11 @@ import java.util.concurrent.CompletionStage;
 /**
  * A watch stream of a gRPC client.
  *
- * <p>Messages are pulled from the store, and encoded, only while the client reads. Further requests
- * are read only after the client has read the responses to earlier ones.
+ * <p>The call fetches and encodes messages only as long as the client keeps reading. Further
+ * requests are read only after the client has read the responses to earlier ones.
  *
- * <p>The client either receives every event, or gets an error after which it resumes at its last
- * revision.
+ * <p>Events are never skipped silently. If they cannot be delivered, the client gets an error and
+ * resumes at its last revision.
  */
 final class WatchCall extends WatchStreamCall implements WatchOutput.Source {
   private final WatchOutput output;

@@ -15,7 +15,7 @@ import java.util.List;
 /**
  * The wire form of a watch message, which consists of the gRPC prefix, a few leading fields, and
  * the events. This object tracks how much of the message has been written. It does not hold the
- * events, because they may be dropped from memory meanwhile.
+ * events, because they may be dropped from memory while the message is being written.
  */
 @OnLane("event loop of the connection")
 final class WatchFrame {

@@ -28,8 +28,8 @@ import java.util.List;
 /**
  * Reads and writes the messages of etcd's Auth service.
  *
- * <p>Each request has its own message type. The responses differ only in the fields after the
- * header, which start at field 2: nothing, a list of names, a token, a status or permissions.
+ * <p>Each request has its own message type. Every response starts with the header. Any further
+ * fields are numbered from 2, and hold a list of names, a token, a status or permissions.
  */
 public final class AuthMessages {
 

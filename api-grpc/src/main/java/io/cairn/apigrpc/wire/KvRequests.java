@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes the requests of etcd's KV service directly into the store's requests.
  *
- * <p>Each message has a class that collects its fields, because the fields cannot be assigned in
- * one pass. A field may appear twice, in which case the last value wins. A message in a oneof may
- * come in several parts, which are merged.
+ * <p>Each message has a class that collects its fields, because a field's value is not final until
+ * the whole message has been read. A field may appear twice, in which case the last value wins. A
+ * message in a oneof may come in several parts, which are merged.
  *
  * <p><b>Failure.</b> {@link MalformedMessage}, or {@link StoreException} for a transaction with too
  * many elements.

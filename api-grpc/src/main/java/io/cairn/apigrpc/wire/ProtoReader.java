@@ -144,7 +144,7 @@ public final class ProtoReader {
     return outer;
   }
 
-  /** Returns to the message after a packed repeated field. */
+  /** Finishes a packed repeated field, and resumes reading the enclosing message. */
   public void leavePacked(int outer) {
     limit = outer;
   }

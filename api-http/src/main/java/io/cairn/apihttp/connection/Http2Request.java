@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("event loop of the connection")
 public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   /**
-   * The initial flow-control window. The window grows as the body is read, so a request that must
-   * wait buffers little data.
+   * The initial flow-control window. The window grows only as the body is read, so little data is
+   * buffered for a waiting request.
    */
   private static final int WINDOW_BYTES_MIN = 64 << 10;
 
@@ -56,9 +56,9 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   private final ServedRequest served;
 
   /**
-   * The memory charge for queued output. Only the part of a write that exceeds {@link
-   * HttpResponder#PIECE_BYTES} is charged here. The stream's own charge covers that many bytes of
-   * its whole queue.
+   * The memory charge for large writes that are still queued. The stream's own charge already
+   * covers {@link HttpResponder#PIECE_BYTES} of queued output. Each write is charged here only for
+   * its bytes beyond that size.
    */
   private final MemoryCharge unsent;
 

@@ -249,7 +249,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
   }
 
   /**
-   * Closes the connection if the client has half-closed it and there is no response to wait for.
+   * Closes a connection that the client has half-closed, unless the client is still due to receive
+   * a response.
    */
   private void closeIfAbandoned(ChannelHandlerContext context) {
     if (!isInputClosed || state == State.ENDED) {
@@ -313,7 +314,7 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
         || (state == State.RECEIVING && !inFlight.request.response().hasBegun());
   }
 
-  /** Called when the server is stopping. A response in flight may finish first. */
+  /** Called when the server is stopping. A response in flight is allowed to finish first. */
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
     if (state == State.IDLE) {

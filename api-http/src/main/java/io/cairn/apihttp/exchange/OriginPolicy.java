@@ -12,9 +12,10 @@ import java.util.Set;
  * Decides which web pages may use the store, according to {@code --cors} and {@code
  * --host-whitelist}.
  *
- * <p>CORS headers only keep a page from reading a response. A browser posts a form or opens a
- * WebSocket without a preflight request, so the server has to refuse such requests itself. As in
- * etcd, there are no restrictions if neither option is set.
+ * <p>CORS headers are not sufficient, because they only prevent a web page from reading the
+ * response. A browser sends no preflight request before it posts a form or opens a WebSocket, so
+ * the server must check the origin itself. As in etcd, there are no restrictions if neither option
+ * is set.
  */
 public final class OriginPolicy {
   private static final String ANY = "*";
@@ -44,15 +45,18 @@ public final class OriginPolicy {
     return hosts.contains(ANY) || hosts.contains(hostOf(request));
   }
 
-  /** Whether the page that sent {@code request}, if any, is allowed to execute the request. */
+  /**
+   * Whether the origin of {@code request} is allowed to make the request. A request without an
+   * {@code Origin} header is always allowed.
+   */
   boolean allowsOrigin(HttpRequest request) {
     HttpHeaders headers = request.headers();
     String origin = headers.get(HttpHeaderNames.ORIGIN);
     if (isOpen || origin == null || isListed(origin)) {
       return true;
     }
-    // Reads are safe to allow. The response has no Access-Control-Allow-Origin header, so the
-    // browser hides it from the page.
+    // Cross-origin reads are safe. The response has no Access-Control-Allow-Origin header, so the
+    // browser does not let the web page read the response.
     boolean onlyReads =
         (request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD))
             && !headers.contains(HttpHeaderNames.UPGRADE);

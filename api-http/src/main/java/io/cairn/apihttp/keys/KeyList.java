@@ -15,8 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Formats keys and values as readable JSON. Valid UTF-8 appears as a string, and other bytes as
- * Base64 under another field name.
+ * Formats keys and values as readable JSON. Valid UTF-8 is written as a string. Other data is
+ * written as Base64, in a field with a different name.
  */
 final class KeyList {
   private static final Gson JSON = new GsonBuilder().disableHtmlEscaping().create();

@@ -12,8 +12,9 @@ import java.util.TreeMap;
  * Prometheus' text format, version 0.0.4, as etcd's library writes it: metrics and labels sorted by
  * name, numbers in Go's format.
  *
- * <p>Prometheus' own Java library is not suitable. It appends {@code _total} to counters that lack
- * this suffix in etcd, and writes {@code 2.0} where scripts look for {@code 2}.
+ * <p>Prometheus' own Java library is not suitable. It appends {@code _total} to counter names, but
+ * some of etcd's counters lack this suffix. It also writes {@code 2.0} where scripts expect {@code
+ * 2}.
  */
 @OnLane("metrics")
 final class PrometheusText implements MetricSink {

@@ -48,8 +48,8 @@ final class ClientLoad {
   }
 
   /**
-   * Counts a queued attempt for its host and connection. Only failed attempts count against the
-   * user name, because many clients share one user name.
+   * Counts a newly queued login attempt against the client's host and connection. The counter for
+   * the user name grows only when a login fails, because many clients share one user name.
    */
   void arrived(Client client) {
     add(client.host, 1);

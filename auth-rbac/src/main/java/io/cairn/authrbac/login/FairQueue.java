@@ -94,8 +94,8 @@ final class FairQueue<V> {
     List<Waiter<V>> ended;
     List<Waiter<V>> evicted = new ArrayList<>();
     synchronized (this) {
-      // Remove the waiters of cancelled calls periodically. Such a call is no longer charged for
-      // its request, but its waiter still holds that memory.
+      // Periodically remove the waiters of cancelled calls. After a cancellation, the request's
+      // memory is not charged to the call, but the waiter still holds the memory.
       ended = time.nanos() - sweptNanos >= SWEEP_NANOS ? sweep() : List.of();
       Run<V> run = runs.computeIfAbsent(job.id, _ -> new Run<>(job));
       Waiter<V> waiter = new Waiter<>(run, caller.call(), client, WAITER_BYTES + job.bytes, result);
@@ -183,8 +183,9 @@ final class FairQueue<V> {
   }
 
   /**
-   * Returns the index of the waiter with the highest load, which is the one to evict. Each KiB of a
-   * waiter's memory counts as one login attempt. In a tie, the newest waiter is chosen.
+   * Returns the index of the heaviest waiter, which is the next to be evicted. A waiter's weight is
+   * its client's load in login attempts, plus one for each KiB of memory. In a tie, the newest
+   * waiter is chosen.
    */
   private int indexOfHeaviest() {
     int heaviest = 0;

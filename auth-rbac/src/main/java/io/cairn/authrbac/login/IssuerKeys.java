@@ -54,7 +54,8 @@ final class IssuerKeys {
   private static final long REFRESH_NANOS = 60 * SECOND;
 
   /**
-   * While the issuer is reachable, a key that it has withdrawn is accepted for at most this long.
+   * The maximum time for which a withdrawn key is still accepted, provided that the issuer is
+   * reachable.
    */
   private static final long FRESH_NANOS = 300 * SECOND;
 

@@ -27,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * Verifies tokens from an OpenID Connect issuer. Signature, audience and validity are checked on a
  * lane, once for each token and set of keys.
  *
- * <p>The cache holds only the roles that exist, because a token may name hundreds of groups. After
- * a change of users or roles, the role names are read again from the token that the client sends.
+ * <p>A token may name hundreds of groups, so only the names that match an existing role are cached.
+ * After a change of users or roles, the role names are read again from the token that the client
+ * sends.
  */
 @ThreadSafe
 final class IssuerTokens {
@@ -159,7 +160,7 @@ final class IssuerTokens {
       long untilMillis = claims.validate(time.wallMillis());
       return new Verified(claims.identity(users), set.generation(), untilMillis);
     } catch (JoseException | MalformedClaimException | RuntimeException e) {
-      // The library's messages quote the token, so they are not logged.
+      // Do not log the library's exception message, because it quotes the token.
       throw e instanceof TokenRefusal refusal ? refusal : new TokenRefusal(Why.MALFORMED);
     }
   }

@@ -145,8 +145,7 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
       return CompletableFuture.failedFuture(failure);
     }
     refusals.refused(caller, refusal);
-    // Report an outdated signed token with the error that etcd returns when such a token is used to
-    // access keys.
+    // For an outdated signed token, return the same error that etcd returns on a key access.
     return CompletableFuture.failedFuture(
         new StoreException(
             refusal.why() == TokenRefusal.Why.OUTDATED

@@ -8,12 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated login of an account that a login plugin has accepted.
+ * A login that a login plugin has accepted, in the form in which it is replicated.
  *
- * <p>The command is a login with an empty name. Its second field holds the fingerprint, the user
- * and the roles. No user has an empty name, so a member that does not know this form refuses the
- * command. That member's state still equals that of the other members, because tokens are not part
- * of the state.
+ * <p>The login is encoded as an authenticate command with an empty user name. The command's second
+ * field holds the fingerprint, the user and the roles. No user has an empty name, so a member that
+ * does not know this form refuses the command. The refusal does not cause members to diverge,
+ * because tokens are not part of the state.
  *
  * @param fingerprint identifies the token
  */

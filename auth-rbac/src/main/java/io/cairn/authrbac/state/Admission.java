@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the memory of users, roles and permissions by refusing commands before they are proposed.
  *
- * <p>Only commands that add something are refused. Loading and applying enforce no limit, so a
- * member starts with whatever the cluster has accepted.
+ * <p>Only commands that add something are refused. The limit is not enforced when the state is
+ * loaded or commands are applied, so a member can start with any state that the cluster has
+ * accepted.
  */
 @ThreadSafe
 final class Admission {
@@ -43,8 +44,8 @@ final class Admission {
       if (state.bytes() + reservedBytes + growth > bytesMax) {
         throw new StoreException(new Reason.AuthStoreFull());
       }
-      // The memory estimate counts each byte of a row twice, so divide it by two. Include commands
-      // in flight, because they may extend the same row.
+      // Halve the memory estimate, because it counts each byte of a row twice. Include commands in
+      // flight, because they may extend the same row.
       if (rowBytes(state, command) + (reservedBytes + growth) / 2 > ROW_BYTES_MAX) {
         throw new StoreException(
             rowBytes(state, command) + growth / 2 > ROW_BYTES_MAX

@@ -47,8 +47,8 @@ public final class RbacAccess implements AccessControl {
   /**
    * Creates an instance that has no users or roles.
    *
-   * @param tokens the listener for the tokens that commands issue
-   * @param bytesMax the memory limit for admitting new users, roles and permissions
+   * @param tokens notified when a command issues a token
+   * @param bytesMax the memory use above which new users, roles and permissions are refused
    */
   public RbacAccess(IssuedTokens tokens, long bytesMax) {
     this.tokens = tokens;

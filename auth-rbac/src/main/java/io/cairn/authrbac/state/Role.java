@@ -16,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An immutable role, held in its stored form.
  *
- * <p>The stored format has one row for a role, so each change has to produce the whole row. A
- * change finds its position by binary search and copies the bytes around it; nothing is encoded
- * again.
+ * <p>A role is stored as a single row, so each change has to produce a whole new row. The affected
+ * permission is found by binary search. The rest of the row is copied without being encoded again.
  */
 @ThreadSafe
 final class Role {
@@ -26,8 +25,8 @@ final class Role {
   private static final int ROLE_BYTES = 208;
 
   /**
-   * The memory overhead of one permission, which consists of its entry in {@link #offsets} and its
-   * interval in {@link KeyRanges}.
+   * The memory overhead per permission: one entry in {@link #offsets} and one interval in {@link
+   * KeyRanges}.
    */
   private static final int PERMISSION_BYTES = 112;
 

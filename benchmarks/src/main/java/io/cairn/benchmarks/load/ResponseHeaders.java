@@ -16,7 +16,7 @@ import java.util.List;
  *
  * <p>The peer must not use a dynamic header table, so each block is self-contained. Nearly all
  * blocks of a connection are either the headers of a response or the trailers of a successful call.
- * These two blocks are recognized by their bytes; all others are decoded.
+ * These two blocks are recognized by a byte comparison; only other blocks are decoded.
  */
 final class ResponseHeaders {
   private static final int KNOWN_MAX = 16;
@@ -25,7 +25,7 @@ final class ResponseHeaders {
   private final List<Known> known = new ArrayList<>();
   private String lastFailure = "";
 
-  /** A header block and its meaning. */
+  /** A cached header block, and whether it reports a successful call. */
   private static final class Known {
     private final byte[] block;
     private final boolean success;

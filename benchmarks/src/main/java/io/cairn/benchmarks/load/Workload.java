@@ -30,7 +30,7 @@ public record Workload(
     int watchers,
     int watchConnections,
     boolean compacting) {
-  /** The exclusive upper bound for key numbers, including those that end a range. */
+  /** The exclusive upper bound for key numbers. It also applies to the end key of a range. */
   public static final int KEYS_MAX = 100_000_000;
 
   private static final int CONNECTIONS_USUAL = 8;
@@ -46,7 +46,7 @@ public record Workload(
     SGET("/etcdserverpb.KV/Range"),
     /** Reads the keys of a short range. */
     RANGE("/etcdserverpb.KV/Range"),
-    /** Reads the first keys after a given key. */
+    /** Reads a limited number of keys, starting at a given key. */
     PAGE("/etcdserverpb.KV/Range"),
     /** A transaction with one put. */
     TXN("/etcdserverpb.KV/Txn"),

@@ -31,15 +31,15 @@ public interface AccessFixture {
   }
 
   /**
-   * Creates an access control instance and its authenticator. They share no state with those that
-   * other calls return.
+   * Creates an access control instance and its authenticator. Each call returns a new pair that
+   * shares no state with any other pair.
    */
   Pair open();
 
   /**
-   * The credentials with which the kit logs in. The kit creates the user with a different password,
-   * so that only the authenticator's own source can accept these credentials. By default the kit
-   * logs in with a password that it has stored.
+   * The credentials with which the kit logs in. The kit stores a different password for this user,
+   * so the login succeeds only if the authenticator consults its external source. By default there
+   * are no such credentials, and the kit logs in with the stored password.
    */
   default Optional<Credentials> credentials() {
     return Optional.empty();

@@ -276,7 +276,7 @@ abstract class ProposalRules {
       assertThat(converged).isTrue();
     }
 
-    /** A member that has lost its quorum may have log entries that are committed later. */
+    /** Entries that a leader appends after losing its quorum may still be committed later. */
     @Test
     void proposalDroppedWithoutQuorumIsNotAppliedLater() {
       Cluster cluster = clusterOf(3);

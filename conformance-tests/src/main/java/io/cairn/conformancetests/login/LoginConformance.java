@@ -93,8 +93,8 @@ public abstract class LoginConformance {
   }
 
   /**
-   * Asserts that a login is refused. The failure message must not quote a variant of the fixture's
-   * password, because reports are published.
+   * Asserts that a login is refused. The failure message must omit {@code password}: it may
+   * resemble the fixture's real password, and reports are published.
    */
   private static void assertRefused(
       LoginFixture.Subject subject, String name, String password, String what) throws IOException {

@@ -35,8 +35,8 @@ final class Differences {
   private static final String NO_RANGE_STREAM = "RangeStream was added in 3.7";
 
   /**
-   * These differences were tested against etcd 3.4. The differences for 3.5 and 3.6 come from
-   * etcd's documentation.
+   * The behavior of etcd 3.4 was tested directly. The behavior of 3.5 and 3.6 is taken from etcd's
+   * documentation.
    */
   private static final List<Row> ROWS =
       List.of(

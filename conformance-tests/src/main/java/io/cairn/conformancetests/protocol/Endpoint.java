@@ -88,8 +88,9 @@ final class Endpoint implements AutoCloseable {
   }
 
   /**
-   * Opens a separate connection to the same member, with the smallest window. An unread stream uses
-   * up the window of its connection, and then blocks all other streams on that connection.
+   * Opens a separate connection to the same member, with the smallest flow control window. Use it
+   * for a stream that the test does not read: such a stream exhausts the window and blocks all
+   * other streams on its connection.
    */
   Endpoint unshared() {
     return new Endpoint(

@@ -81,7 +81,8 @@ final class HistoryRules {
               .setLimit(chance(30) ? random.nextInt(5) : 0)
               .setCountOnly(chance(10))
               .setKeysOnly(chance(10))
-              // Use serializable reads only with one member, because another member may lag.
+              // Use serializable reads only if there is a single member. With several members, the
+              // read could return stale data.
               .setSerializable(client.members() == 1 && chance(30));
       if (chance(20)) {
         range.setSortOrder(RangeRequest.SortOrder.DESCEND);
@@ -99,8 +100,8 @@ final class HistoryRules {
     }
 
     /**
-     * Generates a random transaction. Each branch may contain either puts or deletes, with equal
-     * probability, so that no key is written twice.
+     * Generates a random transaction. A branch never mixes puts and deletes, so that no key is
+     * written twice. Both kinds of branches are equally likely.
      */
     private TxnRequest.Builder txn(int depth, NaiveStore store) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();

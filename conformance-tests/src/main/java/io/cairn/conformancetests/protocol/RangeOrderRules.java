@@ -29,8 +29,8 @@ final class RangeOrderRules {
   private static final String INVALID_SORT = "etcdserver: invalid sort option";
 
   /**
-   * The comparator for each sort target. Each one sorts the keys that {@link #scatter} writes into
-   * a different order, without ties.
+   * The comparator for each sort target. For the keys written by {@link #scatter}, each comparator
+   * gives a different order and has no ties.
    */
   private static final Map<SortTarget, Comparator<KeyValue>> ORDERS =
       Map.of(
@@ -118,7 +118,8 @@ final class RangeOrderRules {
 
     RangeResponse response = sorted(client, SortTarget.MOD, SortOrder.NONE, 2);
 
-    // The server reads one key beyond the limit, to set the field 'more'.
+    // The server reads one key beyond the limit to determine 'more'. So it sorts the first three
+    // keys, and returns two of them.
     assertThat(response.getKvsList())
         .isEqualTo(
             stored.subList(0, 3).stream()

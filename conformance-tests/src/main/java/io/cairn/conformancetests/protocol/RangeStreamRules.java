@@ -111,8 +111,8 @@ final class RangeStreamRules {
   }
 
   /**
-   * Uses few keys, because etcd sorts each message separately, and the first message has at most
-   * ten keys.
+   * The keys of this test must fit into one message, because etcd sorts each message separately.
+   * etcd's first message holds at most ten keys.
    */
   @Test
   @TestsRule("STREAM-7")

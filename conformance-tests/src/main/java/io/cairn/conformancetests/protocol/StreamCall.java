@@ -41,7 +41,7 @@ public final class StreamCall<Q, R> implements AutoCloseable {
   /**
    * Starts a call with client streaming.
    *
-   * @param aheadMax how many messages the server may send before the test takes one
+   * @param aheadMax how many messages the server may send ahead of the test's reads
    */
   static <Q, R> StreamCall<Q, R> open(
       int aheadMax, Duration timeout, Function<StreamObserver<R>, StreamObserver<Q>> call) {

@@ -27,8 +27,8 @@ final class TxnCompareRules {
           CompareResult.EQUAL, CompareResult.GREATER, CompareResult.LESS, CompareResult.NOT_EQUAL);
 
   /**
-   * Whether the operator {@code result} is true for two values whose comparison returned {@code
-   * sign}.
+   * Evaluates the comparison operator {@code result}. {@code sign} gives the order of the two
+   * operands, as {@code compareTo} does.
    */
   private static boolean holds(int sign, CompareResult result) {
     return switch (result) {

@@ -20,7 +20,10 @@ final class Waiting {
    */
   static final long TTL_SECONDS = 600;
 
-  /** The time within which a call responds if it is not blocked and the server is not busy. */
+  /**
+   * How long a call must stay pending to count as blocked. Unless the server is busy, an unblocked
+   * call responds sooner.
+   */
   private static final long QUIET_MILLIS = 200;
 
   private Waiting() {}

@@ -32,8 +32,8 @@ public final class Watchers implements AutoCloseable {
   }
 
   /**
-   * Opens a stream on which the server may send {@code aheadMax} responses before the test takes
-   * one.
+   * Opens a stream on which the server may send up to {@code aheadMax} responses that the test has
+   * not read yet.
    */
   Watchers(Endpoint endpoint, Duration timeout, int aheadMax) {
     this.timeout = timeout;

@@ -80,7 +80,7 @@ final class Runner {
     return names;
   }
 
-  /** The options that take no value according to their help lines. */
+  /** Returns the options that take no value. They are recognized from the command's help text. */
   private static Set<String> switches(KitCommand command) {
     return command.optionLines().stream()
         .filter(line -> line.matches("\\S+  .*"))
@@ -115,8 +115,8 @@ final class Runner {
   }
 
   /**
-   * Resolves the path of a report file. An invalid path is rejected up front, because the
-   * examination takes a long time.
+   * Resolves the path of a report file, and checks that the file is writable. The check is done up
+   * front, because the tests take a long time.
    */
   private static Optional<Path> fileFor(Optional<String> name) throws CannotRunException {
     if (name.isEmpty()) {

@@ -51,8 +51,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests each rule of the {@code io.cairn.spi.transport} contract on transports that speak etcd's
  * gRPC API.
  *
- * <p>A transport's tests extend this class and create transports; they override nothing else. The
- * suite listens on the loopback address only.
+ * <p>To test a transport, extend this class and override only {@link #fixture}. The suite listens
+ * on the loopback address only.
  */
 public abstract class TransportConformance extends TransportSuite {
   private final List<StoreClient> clients = new ArrayList<>();

@@ -28,8 +28,8 @@ final class Attendance {
   private volatile long observedNanos;
 
   /**
-   * A member that is silent for {@code gapNanos} counts as absent. If this member cannot observe
-   * the others for that long, it measures their silence from zero again.
+   * A member that is silent for {@code gapNanos} counts as absent. If this member's own
+   * observations are interrupted for that long, the silence timers of all members restart.
    */
   Attendance(long gapNanos) {
     this.gapNanos = gapNanos;

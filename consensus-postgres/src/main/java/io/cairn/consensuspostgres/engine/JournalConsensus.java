@@ -61,8 +61,8 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
   private final JournalMetrics metrics = new JournalMetrics();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  // The highest log index that peers have announced and the journal lane has not processed yet. The
-  // value is 0 if no task is queued to process these hints.
+  // The highest log index announced by peers that is still waiting to be processed on the journal
+  // lane. The value is 0 if no task is queued to process it.
   private final AtomicLong hint = new AtomicLong();
 
   // The start method sets this field once. Any thread may read it.

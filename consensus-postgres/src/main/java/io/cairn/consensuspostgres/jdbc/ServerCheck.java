@@ -69,9 +69,9 @@ final class ServerCheck {
   }
 
   /**
-   * Refuses a server that has only asynchronous standbys. After an earlier check has passed, this
-   * method only logs a warning, because a newly promoted primary may have such standbys for a
-   * while.
+   * Handles a server that has only asynchronous standbys. The server is refused if no check has
+   * passed yet. Otherwise only a warning is logged, because the standbys of a newly promoted
+   * primary may be asynchronous for a while.
    */
   private void asynchronous(String standbys) {
     String message =

@@ -154,7 +154,8 @@ final class Session {
 
   /**
    * Enables named prepared statements and binary results, unless the connection goes through a
-   * pooler. A pooler is recognized by the process ID that it invents for each client.
+   * pooler. A pooler can be detected because it reports a made-up process ID, which differs from
+   * {@code pg_backend_pid()}.
    */
   private static void prepareStatementsIfDirect(Connection connection) throws SQLException {
     PGConnection driver = connection.unwrap(PGConnection.class);
@@ -180,8 +181,8 @@ final class Session {
     timedOut = false;
     working = true;
     if (closed) {
-      // Close the socket here, because the closing thread may have seen the session as idle and
-      // left the socket open.
+      // A concurrent close() may have run before the working flag was set. In that case it left the
+      // socket open, so close the socket here.
       closeSocket();
     }
   }

@@ -16,7 +16,10 @@ import org.postgresql.ssl.WrappedFactory;
  * creates it by name.
  */
 public final class SystemCaSockets extends WrappedFactory {
-  /** The provider for the connection that the driver opens on the current thread. */
+  /**
+   * Passes the TLS provider to the constructor while the driver opens a connection on the current
+   * thread.
+   */
   static final ScopedValue<TlsProvider> PROVIDER = ScopedValue.newInstance();
 
   /** Called by the driver, with the parameters of the connection. */

@@ -135,10 +135,10 @@ final class CoreState {
   }
 
   /**
-   * Becomes a follower without a leader in a newer term, in which another member campaigns. The
-   * election timer keeps running: only a granted vote restarts it (Raft paper, 5.2). Otherwise
-   * candidates with outdated logs could restart the timer in every term, and the only member that
-   * can win would never campaign.
+   * Enters a candidate's newer term as a follower with no known leader. The election timer keeps
+   * running, and is restarted only if this member grants its vote (Raft paper, 5.2). If every new
+   * term restarted the timer, candidates with outdated logs could keep the only electable member
+   * from ever campaigning.
    */
   void awaitLeaderOf(long newTerm) {
     boolean led = role instanceof Role.Leader;
@@ -182,7 +182,9 @@ final class CoreState {
     }
   }
 
-  /** Whether a committed entry of this term exists, so that the commit index is current. */
+  /**
+   * Whether an entry of the current term has been committed. If so, the commit index is up to date.
+   */
   boolean termStarted() {
     return log.term(commit) == term;
   }

@@ -9,10 +9,9 @@ import java.util.Deque;
  * committed.
  *
  * <p>A persist is a request to write and sync the log. Each persist has a sequence number, called
- * its token, and persists complete in order. When the log is truncated while persists are in
- * flight, the entries that those persists write after the truncation point are invalid. When those
- * persists complete, the replacement entries are not yet durable, because they belong to a later
- * token.
+ * its token, and persists complete in order. If the log is truncated while a persist is in flight,
+ * that persist counts only up to the truncation point. The replacement entries beyond that point
+ * become durable with a later persist.
  */
 final class Durability {
 
@@ -107,7 +106,8 @@ final class Durability {
   }
 
   void addTo(Fingerprint print) {
-    // Tokens only grow, so the fingerprint includes only the differences between them.
+    // Leave out the tokens, which only grow and would make equivalent states look different. The
+    // number of pending writes is included instead.
     print.add(durable).add(commit).add(pending.size());
     pending.forEach(p -> print.add(p.last).add(p.commit));
   }

@@ -117,8 +117,8 @@ public record Effects(
 
   /**
    * A request to read entries back from the log for member {@code to}, starting at index {@code
-   * from} and limited to {@code bytesMax}. If {@code to} is this member, the entries are to be
-   * applied.
+   * from} and limited to {@code bytesMax}. If {@code to} is this member, it needs the entries for
+   * its own state machine.
    */
   public record Page(long to, long from, int bytesMax) {}
 }

@@ -3,8 +3,8 @@ package io.cairn.consensusraft.core;
 
 /**
  * Identifies a forwarded proposal by member, restart count and sequence number. Unlike other
- * origins, this origin is sent with the entry, so that the proposer recognizes the entry whichever
- * leader replicates it. The origin is not stored in the log.
+ * origins, this origin is sent with the entry, so the proposer can recognize its entry even after a
+ * change of leader. The origin is not stored in the log.
  *
  * @param member the proposer
  * @param boot the restart count of its process

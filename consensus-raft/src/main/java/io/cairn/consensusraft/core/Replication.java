@@ -221,10 +221,11 @@ final class Replication {
       leader.transferTo = 0;
     }
     if (!state.configuration.isVoter(state.self)) {
-      // This member has committed the change that removes its vote. It keeps leading until another
-      // member takes over, but it accepts no proposals and does not count itself toward a quorum.
-      // The other members may not know yet that the change is committed. Under the old
-      // configuration they could need the vote of this member, whose log may be longer than theirs.
+      // This leader has committed a change that removes it from the voters. It keeps leading until
+      // another member takes over, but it accepts no proposals and does not count itself toward a
+      // quorum. Stepping down at once could block the election. The other members may not know that
+      // the change is committed, and so may still need this member's vote. This member would refuse
+      // the vote if its log is longer than theirs.
       chooseSuccessor(leader);
     }
   }
@@ -260,9 +261,9 @@ final class Replication {
   }
 
   /**
-   * The highest index that every follower has acknowledged. A follower is ignored if it needs
-   * entries that are no longer in memory, as after a long downtime. Those entries are read from the
-   * log on disk.
+   * The highest index that every follower has acknowledged. After a long downtime, for example, a
+   * follower may need entries that have been evicted from memory. Such a follower is ignored,
+   * because it is served from the log on disk.
    */
   long heldByAll() {
     long held = Long.MAX_VALUE;
@@ -301,9 +302,9 @@ final class Replication {
     if (leader.transferTo != 0 || leader.quietUntil > state.applied) {
       return DropReason.TRANSFERRING;
     }
-    // A single proposal of any size is accepted when no other is pending. Other members may have
-    // faster disks, so a committed entry may not be durable here yet. Such entries stay in memory
-    // and still count toward the limit.
+    // Limit the total size of pending proposals, but accept a proposal of any size if none is
+    // pending. Committed entries can count as pending too: if other members have faster disks, an
+    // entry commits before it is durable here, and stays in memory meanwhile.
     long weight = leader.pendingBytes + payload.length();
     return leader.pendingBytes > 0 && weight > state.settings.pendingBytesMax()
         ? DropReason.OVERLOADED
@@ -349,8 +350,8 @@ final class Replication {
     if (entries.isEmpty() && !progress.due && progress.state == Progress.State.REPLICATE) {
       // Skip the commit notice while an append is unacknowledged, because the response triggers a
       // step that may send more entries. Send the notice anyway if the follower's own clients are
-      // waiting, or if a membership change is pending. A removed follower gets no more messages
-      // once the leader has applied its removal.
+      // waiting. Also send it if a membership change is pending: the change may remove this
+      // follower, which gets no more messages once the leader has applied the change.
       if (progress.sentCommit < state.commit
           && (progress.inflight.isEmpty()
               || progress.sentCommit < progress.awaited
@@ -393,10 +394,10 @@ final class Replication {
   }
 
   /**
-   * Whether this member has applied nothing for {@link #STALL_TIMEOUTS} election timeouts, although
-   * further entries are committed. This means that either the log's disk or the storage engine
-   * hangs. The cluster continues, but this member responds to none of its clients and expires no
-   * leases.
+   * Whether committed entries have been waiting for {@link #STALL_TIMEOUTS} election timeouts
+   * without this member applying any of them. In that case the log's disk or the storage engine is
+   * hanging. The rest of the cluster keeps working, but this member cannot respond to its clients
+   * or expire leases.
    */
   private boolean isStalled(Leader leader) {
     boolean lacksCommitted = state.applied < state.commit;
@@ -419,9 +420,10 @@ final class Replication {
   /**
    * Returns the voter that has acknowledged the most entries, preferring voters that are
    * replicating from this leader. Ties are broken round-robin, starting after the voter that was
-   * tried last. That voter may be unable to campaign until it has applied a membership change. The
-   * first search starts after this member. As a result, if the storage engines of several members
-   * hang, leadership reaches a working member and does not alternate between two hanging members.
+   * tried last. Retrying the same voter could fail again, because a voter with an unapplied
+   * membership change may be unable to campaign. If no voter has been tried, the search starts
+   * after this member's ID. Leadership thus moves around the cluster until it reaches a working
+   * member, instead of alternating between two members whose storage engines hang.
    */
   @Nullable Progress findSuccessor(Leader leader) {
     List<Progress> followers = leader.followers;

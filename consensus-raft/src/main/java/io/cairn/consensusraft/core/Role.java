@@ -77,9 +77,10 @@ sealed interface Role {
     long lastChange;
 
     /**
-     * The leader refuses commands until this index is applied, because the entry there may remove
-     * this member's vote. If this member's log grew beyond that entry before the other members
-     * learned that the entry is committed, this member would refuse to vote for any of them.
+     * The index of a membership change that may remove the leader from the voters. The leader
+     * refuses commands until the change is applied. Otherwise, its log could get ahead of the other
+     * members' logs before they learn that the change is committed. They would still count on its
+     * vote, but it would refuse to vote for a member with a shorter log.
      */
     long quietUntil;
 
@@ -101,18 +102,15 @@ sealed interface Role {
     long pendingBytes;
 
     /**
-     * The applied index at the last check for a stalled leader, or -1 if all committed entries had
-     * been applied at that time.
+     * The applied index when the leader last checked whether it had stalled. The value is -1 if
+     * that check found all committed entries applied.
      */
     long appliedAtLastCheck = -1;
 
     /** The number of consecutive checks in which the applied index has not advanced. */
     int checksWithoutProgress;
 
-    /**
-     * Records that {@code member} has clients that are waiting for the entry at {@code index} to be
-     * committed.
-     */
+    /** Records that clients of {@code member} are waiting for entry {@code index} to commit. */
     void awaitedBy(long member, long index) {
       Progress progress = find(member);
       if (progress != null) {

@@ -14,13 +14,13 @@ import java.util.List;
  *
  * @param lastIndex the last index of the member's log when this run of the process began; -1 if
  *     unknown
- * @param runs the random numbers that identify this run and earlier runs, newest first; 0 if the
- *     Cairn version that ran did not record a number
+ * @param runs the random numbers that identify this run and earlier runs, newest first; 0 for a run
+ *     under a Cairn version that does not record these numbers
  */
 public record DirectoryEvidence(long lastIndex, List<Long> runs) {
   /**
-   * The number of recent starts that are remembered. A copied directory can be detected only within
-   * this many starts.
+   * The number of recent runs that are remembered. A copy of the directory cannot be detected if it
+   * is older than all of these runs.
    */
   static final int RUNS_MAX = 32;
 

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  * Binds members to their data directories, and records the state of each directory, so that a lost
  * or restored directory is recognized.
  *
- * <p>A leader proposes a binding when it has heard from a member that is not bound yet. The member
- * of a single-member cluster is bound only when others join.
+ * <p>A leader proposes a binding when it has heard from a member that is not bound yet. In a
+ * single-member cluster, binding is deferred until another member joins.
  */
 @OnLane("raft")
 public final class IncarnationGuard {
@@ -36,8 +36,8 @@ public final class IncarnationGuard {
   }
 
   /**
-   * A binding that has not taken effect is proposed again after this many ticks. A leader does not
-   * append the binding while it is transferring leadership or has too many proposals.
+   * The number of ticks after which a pending binding is proposed again. Retries are needed because
+   * a leader drops proposals while it is transferring leadership or has too many in progress.
    */
   private static final int RETRY_TICKS = 20;
 
@@ -75,8 +75,8 @@ public final class IncarnationGuard {
   /**
    * Creates the guard for {@code core}.
    *
-   * @param onRefusal called once when this member is refused. It may return only if this member
-   *     will send no further messages
+   * @param onRefusal called once when this member is refused. Before returning, the callback must
+   *     ensure that this member sends no further messages
    */
   public IncarnationGuard(
       RaftCore core,
@@ -93,8 +93,8 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Updates the peer records on each tick. On the leader, this method also adds proposals to {@code
-   * inputs} that bind unbound members to their data directories.
+   * Updates the peer records on each tick. If a member is not yet bound to its data directory, the
+   * leader also adds a proposal for that binding to {@code inputs}.
    */
   public void tick(List<Input> inputs) {
     ticks++;
@@ -117,9 +117,9 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Schedules a write of the peer records if they have changed. Under load, they change with each
-   * heartbeat. Only one write runs at a time. On a slow disk there are pauses between writes,
-   * because the log has priority.
+   * Schedules a write of the peer records if they have changed, which under load happens with each
+   * heartbeat. Only one write runs at a time. A slow write is followed by a pause, so that the log
+   * gets priority on the disk.
    */
   private void save() {
     if (isSaving.get()) {
@@ -149,13 +149,13 @@ public final class IncarnationGuard {
    * Called when a peer refuses this member, because the peer has seen a later state of this data
    * directory, or another directory.
    *
-   * <p>One refusal by a known member stops this member. The other members may have been
-   * disconnected, and would accept this member's votes if the refusing member failed. Until this
-   * member has found its cluster, a refusal by any member is enough. The reason is that an initial
-   * member with an emptied directory knows only the other initial members, which may all have been
-   * replaced. Once the cluster is found, refusals by unknown members count only if their number
-   * exceeds half the number of known peers. A stray member of a former cluster therefore cannot
-   * stop this member.
+   * <p>One refusal by a known member stops this member. The other members may be unaware of the
+   * problem because they were disconnected. If the refusing member then failed, they would accept
+   * this member's votes. Until this member has found its cluster, a refusal by any member is
+   * enough. This covers an initial member whose directory was emptied: it knows only the other
+   * initial members, and they may all have been replaced. Once the cluster is found, refusals by
+   * unknown members count only if their number exceeds half the number of known peers. A stray
+   * member of a former cluster therefore cannot stop this member.
    */
   public void refusedBy(long member, PeerNetwork.Refusal refusal) {
     if (refusal == PeerNetwork.Refusal.UNWELCOME) {
@@ -173,9 +173,10 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Stops this member if a heartbeat shows that the data directory was replaced by an older copy.
-   * The commit index in a heartbeat never exceeds the index that this member has acknowledged, so
-   * the log must reach that index. The core would detect the loss too, but would not record it.
+   * Stops this member if a heartbeat shows that the data directory was replaced by an older copy. A
+   * heartbeat's commit index covers only entries that this member has acknowledged. If the local
+   * log ends before that index, entries have been lost. The core would detect the loss too, but
+   * would not record it.
    */
   public void check(Message message) {
     if (message instanceof Message.Heartbeat heartbeat
@@ -189,8 +190,8 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Records and reports the refusal. This method runs on the raft lane although it may block,
-   * because this member must not send anything in the meantime.
+   * Records and reports the refusal. This method may block the raft lane. That is deliberate: this
+   * member must not send any messages in the meantime.
    */
   private void end(String why) {
     if (isRefused) {

@@ -19,14 +19,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the data directories and restart counts of other members. These records determine whose
- * messages are accepted.
+ * Tracks the data directories and restart counts of other members. This member uses the records to
+ * decide whether to accept a peer's messages.
  *
- * <p>A member whose data directory was emptied no longer has the incarnation to which the cluster
- * bound it. A member whose directory was replaced by an older copy shows a lower restart count than
- * before, another run number for a known restart, or a log that ends before an acknowledged entry.
- * Both kinds of member may have lost votes and entries on which the cluster relies, so their
- * messages are ignored.
+ * <p>If a member's data directory was emptied, its incarnation (directory ID) differs from the
+ * incarnation that the cluster has recorded. If the directory was replaced by an older copy, the
+ * member reports a lower restart count than before, a different run number for a known restart, or
+ * a log that ends before an acknowledged entry. In both cases the member may have lost votes and
+ * entries on which the cluster relies, so its messages are ignored.
  */
 @ThreadSafe
 public final class PeerIncarnations implements PeerNetwork.Gate {
@@ -76,8 +76,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   private final TreeMap<Long, Seen> seen;
 
   /**
-   * Maps each of this member's last {@code RUNS_MAX} restart counts to the random number that
-   * identifies that run of the process.
+   * This member's last {@code RUNS_MAX} runs. The key is a run's restart count, and the value is
+   * the run's random number.
    */
   private final TreeMap<Long, Long> runs;
 
@@ -124,9 +124,10 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /**
    * Durably records that this member's process has started again.
    *
-   * <p>Starts that failed before this point have raised the restart count, but no peer has seen
-   * them. They get this run's number. A peer that knows another number for one of those counts has
-   * therefore seen another copy of the directory.
+   * <p>An earlier start may have raised the restart count and then failed before calling this
+   * method. No peer has seen such a start, so its restart count is recorded with the current run's
+   * number. If a peer knows a different run number for that count, the peer has seen another copy
+   * of the directory.
    *
    * @param lastIndex the last index of this member's log
    * @param commitIndex the highest known commit index
@@ -176,8 +177,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Checks the directory history in a peer's handshake. If the peer is accepted, the random number
-   * that identifies its process is recorded, so that no other process can pass for that one.
+   * Checks the directory history in a peer's handshake. If the peer is accepted, this method
+   * records the peer's random run number, so that another process cannot be mistaken for the same
+   * run.
    */
   @Override
   public @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence) {
@@ -253,10 +255,10 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Marks this member's directory as permanently outdated, because a peer has seen a later state of
-   * the directory. That peer may be down when this member is started again, and repeated restarts
-   * would raise the restart count until the directory no longer looks outdated. This method
-   * therefore records a count that no directory can reach.
+   * Marks this member's directory as permanently outdated. Called when a peer has seen a later
+   * state of the directory. The mark is a restart count that no directory can reach. Without the
+   * mark, a later start could miss the problem: the peer might be down, or repeated restarts might
+   * have raised the count until the directory looks current.
    */
   public void disown(long self, long incarnation) {
     met(self, incarnation, DISOWNED);
@@ -289,7 +291,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     changed |= seen.remove(self) != null;
   }
 
-  /** Whether messages from the member process that {@code sender} identifies are accepted. */
+  /** Whether this member accepts messages from the peer process {@code sender}. */
   public boolean admits(Sender sender) {
     if (refuses(sender.id(), sender.incarnation(), sender.boot()) != null) {
       return false;
@@ -340,9 +342,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
         writeChanges();
         isWriteFailing = false;
       } catch (IOException e) {
-        // A failure only impairs the detection of outdated directory copies after a restart. The
-        // write is retried after a tick. Log only once, because on a full disk every attempt fails
-        // for the same reason.
+        // The member can continue without this write. The only risk is that it overlooks an
+        // outdated directory copy after a restart. The write is retried after a tick. Log only the
+        // first failure, because on a full disk every attempt fails for the same reason.
         if (!isWriteFailing) {
           events.warn(
               "cannot write the file that tracks the data directories of other members",

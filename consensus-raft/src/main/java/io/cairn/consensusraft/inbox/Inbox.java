@@ -42,11 +42,11 @@ public final class Inbox {
   }
 
   /**
-   * The kinds of events that do not wake the lane by themselves, because another event will wake it
-   * soon.
+   * The kinds of events that do not wake the lane by themselves, because another event will wake
+   * the lane soon.
    *
-   * @param reports results of the member's own lanes
-   * @param proposals proposals, while they form a batch
+   * @param reports results of work on the member's own lanes
+   * @param proposals proposals, while they are being collected into a batch
    * @param reads requests for a read index
    */
   public record WakeUpPolicy(boolean reports, boolean proposals, boolean reads) {
@@ -81,8 +81,8 @@ public final class Inbox {
   private final Object lock = new Object();
   private @Nullable Object[] items = new Object[INITIAL];
   private int size;
-  // Whether the lane is scheduled. True until the first drained(), because startup still runs on
-  // another thread.
+  // Whether the lane is scheduled. The flag stays true until the first call of drained(), so that
+  // the lane is not woken while startup is still running on another thread.
   private boolean scheduled = true;
   private boolean closed;
   private WakeUpPolicy wakeUpPolicy = WakeUpPolicy.NONE;

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Receives messages from other members and queues them for the raft lane.
  *
  * <p><b>Bound.</b> For each member, the queue holds at most {@link #WAITING_BYTES_MAX} bytes plus
- * one frame. Further frames are dropped, as if the network had lost them. The limit is larger than
- * the bytes that a leader has in flight to a follower.
+ * one frame. Further frames are dropped, as if the network had lost them. The limit exceeds the
+ * amount of data that a leader can have in flight to one follower.
  */
 @ThreadSafe
 public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetwork.Gate {

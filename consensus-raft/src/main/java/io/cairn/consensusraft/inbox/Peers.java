@@ -16,9 +16,9 @@ import java.util.List;
  */
 @OnLane("raft")
 public final class Peers {
-  // A frame is sent once it reaches this size. The message that crosses the threshold still leaves
-  // the frame below 1 MiB, unless it carries a very large entry. In a heap with 2 MiB regions, a
-  // larger array would occupy a whole region on both the sender and the receiver.
+  // A frame is sent once it reaches this size. The threshold keeps frames below 1 MiB, unless the
+  // last message carries a very large entry. In a heap with 2 MiB regions, an array above 1 MiB
+  // would occupy a whole region, on both the sender and the receiver.
   private static final int FRAME_BYTES = 256 << 10;
 
   private final PeerNetwork network;

@@ -78,16 +78,16 @@ public final class FetchLog {
     }
     HardState old = found.hardState();
     long commit = Math.max(old.commit(), point.index());
-    // A follower assumes that its leader has every entry that the follower knows to be committed.
-    // So the follower must not accept a leader whose term is older than the term in which the
-    // snapshot was committed.
+    // Adopt the sender's term if it is newer. A follower assumes that its leader has all the
+    // entries that the follower knows to be committed. A leader from a term before the snapshot was
+    // committed might lack some of them, and must be rejected.
     HardState promised =
         leaderTerm > old.term()
             ? new HardState(leaderTerm, 0, commit)
             : new HardState(old.term(), old.vote(), commit);
-    // Keep the later entries only if the log contains the snapshot's last entry, because a majority
-    // may then rely on them. Otherwise the later entries conflict with a committed entry and can
-    // never be committed.
+    // If the log contains the snapshot's last entry, keep the entries after it, because a majority
+    // may rely on them. Otherwise discard those entries: they conflict with a committed entry and
+    // can never be committed.
     boolean continues =
         point.index() <= found.lastIndex() && wal.termAt(point.index()) == point.term();
     wal.append(new Persist(0, promised, continues ? null : point, 0, List.of()));

@@ -27,9 +27,9 @@ import java.util.TreeSet;
  * Lets a member continue alone when the majority is lost for good: all entries of its log count as
  * committed. New entries then make the member a voter and remove all other members.
  *
- * <p>etcd discards entries that it does not know to be committed. Cairn keeps them. A member learns
- * of a commit late, so clients may already have received responses for the last entries. Also, no
- * other member remains whose log could conflict with those entries.
+ * <p>etcd discards entries that it does not know to be committed. Cairn keeps them. The last
+ * entries may have been committed and acknowledged to clients without this member's knowledge.
+ * Also, no other member remains whose log could conflict with those entries.
  */
 public final class ForceNewCluster {
   private ForceNewCluster() {}

@@ -180,8 +180,8 @@ public final class LogOpening {
   }
 
   /**
-   * Writes the first entries of a cluster, one per member. They are committed by definition in term
-   * 1, because every initial member writes the same entries.
+   * Writes the first entries of a cluster, one per member, in term 1. Every initial member writes
+   * the same entries, so they count as committed without being replicated.
    */
   private static Recovered found(Wal wal, ConsensusOptions options) throws IOException {
     List<Entry> entries = new ArrayList<>();

@@ -19,7 +19,10 @@ public final class LogSealer {
   private long lastPersistNanos;
   private boolean due = true;
 
-  /** Creates the sealer. The log may end with entries that were written before the last restart. */
+  /**
+   * Creates the sealer. A seal is due from the start, because the previous process may have left
+   * unsealed entries at the end of the log.
+   */
   public LogSealer(LogWork log, LogPipeline logPipeline, TimeSource time) {
     this.log = log;
     this.logPipeline = logPipeline;
@@ -34,7 +37,7 @@ public final class LogSealer {
   }
 
   /**
-   * Seals the log if nothing has been written for long enough. The seal records the commit index.
+   * Seals the log if it has been idle for {@link #QUIET_NANOS}. The seal records the commit index.
    */
   public void tick(long commit) {
     if (due && time.nanos() - lastPersistNanos >= QUIET_NANOS) {

@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("log")
 public final class LogWork {
   /**
-   * The maximum bytes per sync. A larger sync would delay a follower's acknowledgement. The delay
-   * would stall the leader, which limits the amount of unacknowledged entries.
+   * The maximum number of bytes per sync. A follower would take longer to acknowledge a larger
+   * sync. The leader would then stall, because it limits how much data may be unacknowledged.
    */
   private static final long SYNC_BYTES = 8 << 20;
 
@@ -47,7 +47,8 @@ public final class LogWork {
   private final RecentOrigins origins = new RecentOrigins();
 
   // The raft lane fills this queue, and the log lane empties it. Queued writes share one sync. The
-  // queue is bounded by the core's limits on in-flight bytes for proposals and followers.
+  // queue is bounded, because the core limits the bytes in flight, both for proposals and for
+  // followers.
   private final ConcurrentLinkedQueue<Persist> queue = new ConcurrentLinkedQueue<>();
 
   /**
@@ -92,7 +93,8 @@ public final class LogWork {
 
   /**
    * Makes queued writes durable, up to the size limit of one sync. Returns null if earlier calls
-   * have emptied the queue. The method is called once per queued write, so no write is left behind.
+   * have emptied the queue. The method is called once per queued write, so every write is
+   * eventually synced despite the limit.
    */
   public @Nullable Input persist() {
     long begun = time.nanos();

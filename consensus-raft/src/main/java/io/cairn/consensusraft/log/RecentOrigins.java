@@ -18,8 +18,8 @@ final class RecentOrigins {
   /** The maximum number of forwarded proposals that one member can have outstanding. */
   static final int COUNT = 8192;
 
-  // These arrays are indexed by the log index modulo their length. Index and term identify one
-  // entry, so an entry that another leader has overwritten is never mistaken for its replacement.
+  // These arrays are ring buffers, addressed by log index. The term is stored too, so that an
+  // overwritten entry is never mistaken for a new leader's entry at the same index.
   private final long[] indexes = new long[COUNT];
   private final long[] terms = new long[COUNT];
   private final @Nullable Forwarded[] origins = new Forwarded[COUNT];

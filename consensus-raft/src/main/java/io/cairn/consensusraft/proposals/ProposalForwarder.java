@@ -26,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Each proposal is sent once, to one leader, with a unique number. The number identifies the
  * proposal when the leader replicates its entry to this member. The terms of the log never
  * decrease: once an entry of a later term is committed, no further entry of an earlier term will
- * be. At that point, a proposal from an earlier term is certainly lost if its entry has not
- * arrived. The exception is a proposal whose entry may have arrived without its origin.
+ * be. An outstanding proposal from an earlier term is then known to be lost. However, if an entry
+ * of the proposal's term has arrived without an origin, that entry may be the proposal, so the
+ * outcome remains unknown.
  */
 @OnLane("raft")
 public final class ProposalForwarder {
@@ -44,8 +45,9 @@ public final class ProposalForwarder {
     final long term;
 
     /**
-     * Whether this proposal may have been applied unnoticed. That is possible if an entry from the
-     * same term was applied without a known origin.
+     * Whether this proposal may have been applied without being recognized. The flag is set when an
+     * entry of the proposal's term is applied without a known origin, or when a snapshot replaces
+     * entries that this member has not seen.
      */
     boolean uncertain;
 
@@ -162,8 +164,9 @@ public final class ProposalForwarder {
   }
 
   /**
-   * Finds the proposals that can no longer be committed now that {@code entry} is committed, and
-   * moves them to {@code back}. A proposal that may already have been applied is not moved.
+   * Called when {@code entry} is committed. Outstanding proposals from earlier terms cannot be
+   * committed after this entry, so they are moved to {@code back}. A proposal that may already have
+   * been applied is not moved.
    */
   public void handedOut(Entry entry, Deque<PendingProposal> back) {
     if (entry.origin() == null && mayBeProposed(entry.kind())) {

@@ -220,9 +220,10 @@ final class RaftLoop {
   }
 
   /**
-   * Decides which events need not wake the lane. Results from the state machine can wait if no
-   * entries are queued. Proposals can wait while a batch is forming. Reads can wait while a
-   * read-index round is in flight. While the member is stopping, every event wakes the lane.
+   * Decides which events need not wake the lane. Results from the state machine can wait unless
+   * more committed entries are queued for it. Proposals can wait while a batch is forming. Reads
+   * can wait while a read-index round is in flight. While the member is stopping, every event wakes
+   * the lane.
    */
   private void updateWakeUpPolicy() {
     boolean mayDefer = stopping == null;
@@ -415,8 +416,8 @@ final class RaftLoop {
     if (persist != null) {
       logSealer.persisting();
       syncs.persist(persist);
-      // If log work runs on this lane, the entries are applied before the next events are
-      // processed, so they need no deadline.
+      // Proposals need a deadline only if log work runs on another lane. Otherwise, their entries
+      // are applied before the next events are processed.
       if (!logPipeline.isInline()) {
         ownProposals.watch(persist.entries());
       }
@@ -455,8 +456,7 @@ final class RaftLoop {
     if (!leadership.self()) {
       snapshots.stopSending();
     }
-    // Do not notify the state machine of a new term if there was no leader before and there is none
-    // now.
+    // Skip the notification if the term has changed but there is still no leader.
     if (leadership.leader() != 0 || notifiedLeader != 0) {
       notifiedLeader = leadership.leader();
       logPipeline.onApply(() -> {

@@ -64,10 +64,7 @@ final class SnapshotFetch implements SnapshotOutcomes {
   private boolean stopped;
   private int ticksUntilRequest;
 
-  /**
-   * The header of the heartbeat with the highest term. Only heartbeats since the last scheduled
-   * snapshot request are considered.
-   */
+  /** The header of the highest-term heartbeat received since the last periodic snapshot request. */
   private Message.@Nullable Header leader;
 
   private long asked;

@@ -25,8 +25,8 @@ final class StatusPublisher {
   private long readableFrom = Consensus.NO_INDEX;
 
   /**
-   * The commit index at the last time the cluster had other members. Those members may have
-   * responded to clients for entries up to this index.
+   * The most recent commit index at which the cluster had other members. Another member may have
+   * acknowledged any entry up to this index to a client.
    */
   private long commitWithOtherVoters;
 
@@ -75,9 +75,9 @@ final class StatusPublisher {
   }
 
   /**
-   * Publishes the indexes that other members have acknowledged. One update per tick is sufficient
-   * unless there are learners, because whether a learner can be promoted depends on the newest
-   * entries.
+   * Publishes the indexes that other members have acknowledged. This method normally runs once per
+   * tick. A leader with learners also runs it after every step, because the check for promoting a
+   * learner needs up-to-date indexes.
    */
   void updateAcknowledged() {
     boolean leads = core.role().kind() == RoleKind.LEADER;
@@ -139,10 +139,10 @@ final class StatusPublisher {
     if (!role.ready() || !core.configuration().isSoleVoter(core.self())) {
       readable = Consensus.NO_INDEX;
     } else if (core.applied() >= readableFrom) {
-      // In a single-member cluster, every response follows the publication of its result, so the
-      // published state is new enough for a read. The exception is an entry that another member has
-      // already acknowledged to a client, but that is not applied here yet. That other member may
-      // be a learner, or may just have been removed.
+      // A sole member publishes each result before it responds, so a read can use the published
+      // state. However, a learner or a recently removed member may have acknowledged an entry to a
+      // client before this member has applied the entry. If that is possible, the read waits for
+      // the commit index.
       readable = isSole && core.applied() >= commitWithOtherVoters ? core.applied() : role.commit();
     }
   }

@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends snapshots, at most {@link #SENDING_MAX} at a time. Each has at most {@link
- * #UNACKNOWLEDGED_MAX} parts in flight, and {@link TransferThrottle} limits their combined rate. If
- * the state grows about as fast as it is sent, the snapshot is sent at full speed.
+ * #UNACKNOWLEDGED_MAX} parts in flight, and {@link TransferThrottle} limits their combined rate.
+ * Throttling is lifted if the store grows about as fast as the snapshot is sent.
  *
  * <p>A transfer begins when the receiver reports the position to start from. Each acknowledgement
- * then allows further parts to be sent. Unacknowledged parts are sent again, and a receiver that
- * has vanished is abandoned. The leader is notified and decides whether to begin again.
+ * then allows further parts to be sent. Unacknowledged parts are sent again, and the transfer is
+ * abandoned if the receiver stops responding. The leader is then notified and decides whether to
+ * begin again.
  */
 @OnLane("snapshot")
 final class SnapshotSender {
@@ -32,8 +33,9 @@ final class SnapshotSender {
   static final int UNACKNOWLEDGED_MAX = 8;
 
   /**
-   * The maximum unacknowledged bytes. A part holds at least one record, so large values can make
-   * parts big enough to reach this limit. Beyond the limit, the network's queues would drop frames.
+   * The maximum number of unacknowledged bytes; with more in flight, the network's queues would
+   * drop frames. The limit matters when values are large, because a part always holds at least one
+   * whole record.
    */
   static final long UNACKNOWLEDGED_BYTES_MAX = 8 << 20;
 
@@ -43,8 +45,8 @@ final class SnapshotSender {
 
   /**
    * The timeout for a connected receiver to process one snapshot part. During that time the sender
-   * may hold a view of the engine, and the engine cannot free space until the view is closed. A
-   * receiver whose disk hangs must not fill the disk of the leader.
+   * may hold a view of the engine, and the engine cannot free space until the view is closed.
+   * Without a timeout, a hung disk on the receiver could cause the leader's disk to fill up.
    */
   private static final long PART_NANOS_MAX = 600 * SECOND;
 

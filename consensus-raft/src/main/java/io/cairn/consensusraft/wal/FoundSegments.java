@@ -90,14 +90,14 @@ final class FoundSegments implements AutoCloseable {
   }
 
   /**
-   * Finds missing segments. Segments before a missing segment are leftovers: a crash interrupted
-   * their recycling after the missing segment had been recycled. The remaining records show whether
-   * the missing segments had been compacted away.
+   * Finds gaps in the sequence of segments. A crash during recycling can leave a gap, so the
+   * segments before a gap are treated as obsolete. Recovery later checks that the remaining
+   * segments hold every entry after the compacted index.
    *
    * <p>Segments are prepared in order, and each is durable before the next is prepared. The log
-   * never recycles the segment that it writes to. So if a segment is missing before a prepared
-   * segment, the missing segment had been in use. If the newest segments are all missing, the loss
-   * is detected because the last remaining segment is marked as continued.
+   * never recycles the segment that it writes to. A gap just before a prepared segment therefore
+   * means that a segment in use was lost. If the newest segments are all missing, the loss is
+   * detected because the last remaining segment is marked as continued.
    */
   private void passGap() throws IOException {
     long newest = used.isEmpty() ? 0 : used.lastKey();

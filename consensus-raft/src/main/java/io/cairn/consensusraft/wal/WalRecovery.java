@@ -15,9 +15,9 @@ import java.util.Map;
  *
  * <p>The segments in use form a sequence without gaps, in which each segment records where the
  * previous segment ended. Prepared but unused segments follow them. After an invalid record, all
- * later batches are checked, because their headers show whether the record had been durable. Unused
- * segments are searched too: a segment whose headers were lost must not be mistaken for an unused
- * segment.
+ * later batches are checked, because their headers show whether the invalid record had already been
+ * synced. Unused segments are searched too: a segment whose headers were lost must not be mistaken
+ * for an unused segment.
  */
 final class WalRecovery implements AutoCloseable {
   private final WalOptions options;
@@ -33,7 +33,7 @@ final class WalRecovery implements AutoCloseable {
   private final List<Segment> usedSegments = new ArrayList<>();
   private final List<Segment> unusedSegments = new ArrayList<>();
 
-  /** The highest durable position that is recorded anywhere in the log. */
+  /** The highest position that any record in the log reports as durable. */
   private Position claimedDurable = Position.NOWHERE;
 
   /** The end of the last batch found by the latest call of {@link #claimIn}. */
@@ -167,9 +167,9 @@ final class WalRecovery implements AutoCloseable {
     while (dirtyEnd > at && content.getLong(dirtyEnd - 8) == 0) {
       dirtyEnd -= 8;
     }
-    // A recycled segment has old batches after the end of the log; they do not indicate a torn
-    // write. Overwrite everything up to the last batch written since the recycling, so that stale
-    // bytes cannot be mistaken for the next batch.
+    // In a recycled segment, batches from the file's previous use follow the end of the log. They
+    // do not indicate a torn write. Batches written since the recycling could be mistaken for the
+    // log's next batch, so erase everything up to the end of the last such batch.
     if (lastSign > at) {
       tornBytes += lastSign - at;
       overwrite(segment, at, Math.min(dirtyEnd, lastSign));

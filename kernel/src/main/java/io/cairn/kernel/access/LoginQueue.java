@@ -12,7 +12,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many logins replicate their token at a time; the others wait in order.
+ * Limits the number of logins that replicate their tokens concurrently. Further logins wait in a
+ * queue.
  *
  * <p>After an election all clients may log in at once. If a thousand tokens were proposed together,
  * they would fill the batches that also carry other clients' puts. Each put would then take as long
@@ -83,8 +84,9 @@ final class LoginQueue {
   }
 
   /**
-   * Starts queued logins up to the limit. Only one thread does so at a time, because a login may
-   * complete immediately and would otherwise start the next one recursively.
+   * Starts queued logins up to the limit. A call returns at once if another call is already in this
+   * loop. This prevents recursion, because a login that completes immediately calls this method
+   * again.
    */
   private void startNext() {
     for (Runnable next = next(true); next != null; next = next(false)) {

@@ -38,8 +38,8 @@ final class ClusterLimits {
   // accesses the map.
   private final Map<Long, MemoryLimits> known = new TreeMap<>();
 
-  // Whether the other members were recently asked for their limits. The request that triggers the
-  // queries sets the flag. The background lane clears it when the next queries are due.
+  // Whether the other members were recently asked for their limits. A request thread sets the flag
+  // when it starts a refresh. The background lane clears the flag when the next refresh is due.
   private final AtomicBoolean isFresh = new AtomicBoolean();
 
   // The background lane writes these limits, and request threads read them.

@@ -17,8 +17,8 @@ import io.cairn.spi.memory.ClientMemory;
 @ThreadSafe
 public final class HeapShares {
   /**
-   * The size of the replicated state is rounded down to a multiple of 1/STEPS of the client memory
-   * limit.
+   * The client memory limit is divided into this many steps. The size of the replicated state is
+   * rounded down to a whole step.
    */
   private static final int STEPS = 64;
 

@@ -28,10 +28,10 @@ import java.util.concurrent.atomic.LongAdder;
  * leases is at its limit. Deletions, revocations and compactions are never refused, and no alarm is
  * raised: writes resume as soon as there is memory again.
  *
- * <p>A compaction keeps the tombstones of its own revision. After "delete everything, then compact"
- * those tombstones would fill the index until the next compaction. That compaction requires a newer
- * revision, which only a put can create. To let that put through, such tombstones are counted at
- * only a quarter of their size.
+ * <p>Tombstones that were written at the compact revision survive the compaction, and are counted
+ * at only a quarter of their size. Otherwise the index could stay full forever after "delete
+ * everything, then compact": removing the tombstones requires a compaction at a newer revision, and
+ * only a put can create that revision.
  */
 @ThreadSafe
 public final class MemoryAdmission {
@@ -42,8 +42,9 @@ public final class MemoryAdmission {
   static final int LEASE_BYTES = 288;
 
   /**
-   * In-flight writes are not counted if they add at most this many bytes to the index. The limit on
-   * waiting proposals keeps their total to a few megabytes.
+   * In-flight writes are not counted if they add at most this many bytes to the index. The
+   * uncounted writes add up to a few megabytes at most, because the number of waiting proposals is
+   * limited.
    */
   private static final long UNCOUNTED_BYTES_MAX = 256;
 
@@ -74,7 +75,7 @@ public final class MemoryAdmission {
     this.own =
         new MemoryLimits(
             context.options().memory().indexBytes(),
-            // Leases may take as much of the heap as the value cache.
+            // Leases get a heap budget of the same size as the value cache.
             Math.max(LEASES_MIN, context.options().memory().cacheBytes() / LEASE_BYTES));
     this.limits = new ClusterLimits(context, calls, own);
     this.refusedPuts =

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 @OnLane("owner")
 public final class Compares {
   /**
-   * The maximum number of records that are read at a time. The read blocks applying on every
-   * member. One batched lookup is much faster than several single ones, but each record may be very
-   * large.
+   * The maximum number of records per lookup. Speed matters, because no member can apply entries
+   * during its lookup. Batching is much faster than single lookups, but the batch must be limited
+   * because each record may be very large.
    */
   static final int READ_AT_ONCE = 16;
 

@@ -46,7 +46,7 @@ public final class Recovery {
    * @param appliedIndex the last entry whose effects are included
    * @param appliedTerm that entry's term
    * @param compactRevision the replicated compact revision
-   * @param compacted the compact revision up to which records have been freed here
+   * @param compacted the compact revision up to which records have been freed on this member
    * @param index the key index
    */
   public record Recovered(

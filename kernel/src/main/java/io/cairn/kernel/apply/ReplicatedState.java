@@ -305,7 +305,8 @@ public final class ReplicatedState implements StateMachine {
    * apply lane.
    */
   synchronized IndexCompaction beginTrim(long compactRevision) {
-    // The compactor may have chosen its target before a snapshot was installed.
+    // A snapshot may have been installed since the compactor chose its target, and that snapshot
+    // may already be compacted further.
     IndexCompaction begun =
         store.index().writer().compaction(Math.max(compactRevision, installedCompacted));
     trimming = begun;
@@ -400,7 +401,8 @@ public final class ReplicatedState implements StateMachine {
       traces.applied(envelope.requestId());
     }
     if (command instanceof Command.LeaseRevoke) {
-      // The lease service reports the lease as gone at once, so later reads must not find its keys.
+      // The lease service reports the lease as gone even before this entry is published. Reads that
+      // start afterwards must not find the lease's keys.
       statePublisher.expose(entry.index());
     }
     long compactRevision = keys.compactRevision();

@@ -41,8 +41,8 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
     /** All changes between two points. Every revision between them can be restored. */
     CHANGES,
     /**
-     * All key records between two points. Leases and users are included only as of the second
-     * point.
+     * All key records between two points. For leases and users, the segment holds only their state
+     * at the end point.
      */
     JUMP,
     /**

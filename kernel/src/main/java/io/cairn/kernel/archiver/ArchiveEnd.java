@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * deltas match the leader's own history.
  *
  * <p>The deltas may belong to a different history if the leader's data is a copy, or if a database
- * failover has lost entries of the log. Such a cluster reuses revisions, so comparing revision
- * numbers is not enough.
+ * failover has lost entries of the log. In both cases the same revision number can stand for
+ * different changes, so comparing the numbers is not enough.
  *
  * @param delta the newest delta, or null if there is none
  * @param record the newest record, or null if it could not be found
@@ -83,8 +83,8 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
       return true;
     }
     Bytes key = archived.at().encode();
-    // If the record is missing from the engine, the histories match only if a compaction could have
-    // removed it.
+    // If the engine lacks the archived record, the histories match only if the record is old enough
+    // to have been compacted away.
     boolean[] matches = {archived.at().main() <= stored.compactRevision()};
     view.get(
         Tables.REVISIONS,

@@ -17,21 +17,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uploads one base in small steps. A base has the same content as a snapshot that is sent to a
- * member.
+ * Uploads a base (a full backup) in small steps. A base has the same content as a snapshot that is
+ * sent to a member.
  */
 @OnLane("archive-base")
 final class BaseUpload implements AutoCloseable {
   /**
-   * How long the upload of an object is retried. The time is limited, because the last parts of a
-   * snapshot keep a view of the engine open.
+   * How long the upload of an object is retried. A limit is needed because a view of the engine
+   * stays open while the last parts of the snapshot are uploaded.
    */
   private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
 
   /**
-   * Limits the growth of a base once its upload falls behind client writes. The base may grow to
-   * this multiple of the size that it had at that moment. This is enough to finish if clients write
-   * at up to five sixths of the upload rate.
+   * Limits the growth of a base once its upload falls behind client writes. From then on, the base
+   * may grow by at most this factor. The upload can still finish if the clients' write rate is at
+   * most 5/6 of the upload rate.
    */
   private static final int GROWTH_MAX = 4;
 
@@ -40,8 +40,8 @@ final class BaseUpload implements AutoCloseable {
   private final SnapshotSource snapshot;
 
   /**
-   * A snapshot begins with key-value records. The part that follows them is held here until they
-   * have been uploaded.
+   * The first snapshot part after the key-value records. It is held back until all records have
+   * been uploaded.
    */
   private @Nullable Bytes firstLaterPart;
 
@@ -112,8 +112,8 @@ final class BaseUpload implements AutoCloseable {
   void abandon(Exception failure) {
     close();
     try {
-      // Keep the parts if the upload of the final object was attempted, because that object may
-      // exist despite the failure.
+      // A failed upload of the final object may still have created it. Once that upload may have
+      // begun, the parts must be kept.
       if (!finishing) {
         out.deleteParts();
       }
@@ -138,7 +138,7 @@ final class BaseUpload implements AutoCloseable {
 
     Bytes present = Objects.requireNonNull(part);
     if (SnapshotReader.isRecordPart(present)) {
-      // The snapshot's state is fixed when the last part that contains records is read.
+      // The snapshot reflects the store at the time when its last records are read.
       millis = sources.wallMillis();
       requireProgress(present.length());
     } else if (recordParts < 0) {

@@ -11,17 +11,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Deletes a timeline's expired objects. Restores within the retention period need the newest
- * complete base from before the period, and everything after that base. Those objects are kept.
+ * Deletes a timeline's expired objects. It keeps the newest complete base that precedes the
+ * retention period, and all later objects. These objects are needed to restore to a point within
+ * the period.
  */
 @OnLane("archive-base")
 final class Retention {
   private static final int DELETIONS_MAX = 2000;
 
   /**
-   * The grace period for orphaned parts, whose segment has no final object. An orphan is deleted if
-   * its upload began at least this long before the upload of the oldest retained base. The margin
-   * covers slow uploads and clock skew between members.
+   * The grace period for orphaned parts. A part is orphaned if its segment has no final object. An
+   * orphan is deleted if it is at least this much older than the oldest retained base, measured
+   * from the start of each upload. The period allows for slow uploads and clock skew between
+   * members.
    */
   private static final long ORPHAN_MILLIS = TimeUnit.DAYS.toMillis(1);
 
@@ -51,8 +53,8 @@ final class Retention {
    * @param horizonMillis the beginning of the retention period
    */
   boolean deleteSome(List<Segment> bases, long horizonMillis) throws IOException {
-    // Stop at the first base within the retention period. A later base may have an earlier time if
-    // it was written by a member with a slow clock.
+    // Keep all bases from the first one within the retention period onward, regardless of their
+    // timestamps. A later base can look expired if a member with a slow clock wrote it.
     int kept = (int) bases.stream().takeWhile(base -> base.millis() <= horizonMillis).count() - 1;
     while (kept >= 0 && !isComplete(bases.get(kept))) {
       kept--;

@@ -2,9 +2,9 @@
 /**
  * The continuous backup of a cluster: the leader uploads what it has applied to an object store.
  *
- * <p>The archiver uploads the changes that entries have made, not the requests. Only applied
- * entries are archived, and all members apply the same entries. So two leaders that upload
- * overlapping ranges do no harm, and a restore executes no requests.
+ * <p>The archiver uploads the changes that entries have made, so a restore does not have to execute
+ * requests. Only applied entries are archived, and all members apply the same entries. It is
+ * therefore harmless if two leaders upload overlapping ranges.
  *
  * <p>The lane {@code archive} uploads deltas, and the lane {@code archive-base} uploads bases and
  * deletes expired objects. Both only read the member's state, so no request waits for the object

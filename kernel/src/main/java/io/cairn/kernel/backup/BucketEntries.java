@@ -11,15 +11,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Iterates over the entries of a bucket in key order.
  *
- * <p>A malicious file could contain cycles. The cursor therefore rejects keys that do not ascend,
- * empty leaves and branches, and implausibly deep trees. Every page is then read at most once, and
- * few pages are held in memory.
+ * <p>A malicious file could contain cycles. The cursor therefore rejects out-of-order keys, empty
+ * pages and implausibly deep trees. These checks ensure that every page is read at most once, and
+ * that few pages are held in memory.
  */
 @OnLane("caller")
 public final class BucketEntries {
   /**
-   * The maximum depth of a tree. A branch has at least two children, and usually more than a
-   * hundred.
+   * The maximum depth of a tree. The limit is generous, because a branch page has at least two
+   * children, and usually more than a hundred.
    */
   private static final int DEPTH_MAX = 32;
 

@@ -45,7 +45,7 @@ public final class DatabaseStream implements BackupStream {
    *
    * @param view the source of the entries; the stream takes ownership of the view
    * @param lane the lane that reads the entries
-   * @param failures reports why reading has failed, and returns the refusal that the client gets
+   * @param failures reports a read failure, and converts it to the error for the client
    * @param onEnd runs on the lane when the view has been closed
    */
   public DatabaseStream(

@@ -9,8 +9,8 @@ import java.io.ByteArrayOutputStream;
  * The response to a {@link JoinRequest}. It is a protobuf message with the fields {@code
  * isAdmitted} (1) and {@code refusal} (2).
  *
- * @param refusal why the leader does not admit the caller now, and what an operator can do; empty
- *     if the caller is admitted, or the responding member is not the leader
+ * @param refusal why the leader has refused the caller, and what an operator can do; empty if the
+ *     caller is admitted, or the responding member is not the leader
  */
 record JoinResponse(boolean isAdmitted, String refusal) {
   static final JoinResponse ADMITTED = new JoinResponse(true, "");

@@ -142,8 +142,8 @@ final class JoinService implements PeerNetwork.JoinResponder {
     if (refusal != null) {
       return refused(refusal);
     }
-    // Set the entry's learner limit to the expected number of learners. The entry then has no
-    // effect if another leader has admitted a learner in the meantime.
+    // Set the entry's learner limit to the number of learners expected after this join. If another
+    // leader admits a learner first, the entry exceeds its limit and has no effect.
     MemberChange add =
         MemberChange.add(request.id(), request.peerUrls(), true, checks.learnersAfter(request));
     return now.findMember(request.replaces())

@@ -30,10 +30,10 @@ import java.util.stream.Stream;
  * under a new id, in place of the member with the same peer URLs. The request is retried until it
  * succeeds.
  *
- * <p>The new id is random and exists only in this object until the cluster lists the id. The caller
- * then creates exactly one directory for that id. So no vote or acknowledgement was ever sent under
- * that id. If the process crashes first, its next run draws another id and replaces the unused
- * learner.
+ * <p>The new id has never been used for a vote or an acknowledgement: it is random, and is kept
+ * only in this object until it appears in the member list. The caller then creates exactly one data
+ * directory for the id. If the process crashes before creating the directory, its next run
+ * generates another id and replaces the unused learner.
  */
 @OnLane("join")
 public final class Joiner {
@@ -63,8 +63,9 @@ public final class Joiner {
    * @param founder the process's ids as an initial member; empty if the process must not found a
    *     cluster
    * @param takesAddedId whether the process takes the id of an added member that has never started
-   * @param respectsRemoval whether the process refrains from joining if {@code formerId} has been
-   *     removed and not replaced. False if an earlier run may have asked for that removal
+   * @param respectsRemoval if true, the process does not join when {@code formerId} has been
+   *     removed and not replaced. False if an earlier run of this process may have requested the
+   *     removal
    */
   public record Candidate(
       List<String> peerUrls,
@@ -99,14 +100,14 @@ public final class Joiner {
   private long id;
 
   /**
-   * Whether this process may join even if its former member ID has been removed. The process's own
-   * join request can cause that removal.
+   * Whether this process may join even if its former member ID has been removed. The flag is set
+   * before the first join request, because that request may itself remove the former ID.
    */
   private boolean mayReturn;
 
   /**
-   * The peer URLs of the voters in the latest responses. The leader's URL may be in this list but
-   * not among the configured contacts.
+   * The peer URLs of the voters, taken from the latest responses. They are contacted too, because
+   * the configured contacts may not include the leader.
    */
   private List<String> learnedUrls = List.of();
 

@@ -10,8 +10,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.List;
 
 /**
- * Derives the ids of members and clusters as etcd does, so that the same addresses and token give
- * the ids that operators and dashboards already know. SHA-1 only generates names here; it has no
+ * Derives the ids of members and clusters. The same addresses and token give the same ids as in
+ * etcd, so operators and dashboards see familiar ids. SHA-1 only generates names here; it has no
  * security function.
  *
  * <p>An id is the first eight bytes, big endian, of the digest; ids are unsigned.

@@ -19,8 +19,8 @@ import java.util.concurrent.CompletableFuture;
 @ThreadSafe
 public final class RemovalDetector implements MemberRegistry.Listener {
   /**
-   * How long a member keeps running after applying its removal, so that the other members learn
-   * that it has applied the entry.
+   * How long a member keeps running after applying its own removal. The delay lets the other
+   * members learn that the removal was applied.
    */
   private static final long LINGER_NANOS = 1_000_000_000;
 

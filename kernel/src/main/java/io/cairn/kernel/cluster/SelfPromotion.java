@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the leader to promote this learner once its connections are stable and it has caught up. The
+ * Asks the leader for promotion once this learner has stable connections and has caught up. The
  * learner initiates the promotion, so no progress has to be stored, and the attempts continue after
- * a restart of either member. The leader and all other members that respond must permit automatic
- * changes.
+ * a restart of either member. The learner first queries the members' join modes. It proceeds only
+ * if the leader responds and every response permits automatic changes.
  */
 @ThreadSafe
 final class SelfPromotion {
@@ -32,7 +32,7 @@ final class SelfPromotion {
   private volatile boolean stopped;
 
   // The members that were in manual join mode at the previous attempt. Only one attempt uses the
-  // field at a time, on the lane that completes the query of join modes.
+  // field at a time. The access happens on whichever lane completes the join mode query.
   private volatile List<String> lastManual = List.of();
 
   SelfPromotion(

@@ -14,17 +14,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encoding of commands in the log: etcd's envelope message, so that a request is refused as too
- * large at the same size as in etcd.
+ * Encodes commands for the log. The format is etcd's envelope message, so that the size limit
+ * rejects the same requests as in etcd.
  *
  * <p>The encoding is canonical: fields ascend, zero fields are omitted, and there are no unknown
  * fields. An envelope holds the command under its own field number and, as field 100, a header with
  * request id (1), user (2) and revision of access control (3). {@link CommandBodies} defines the
  * message of each command.
  *
- * <p>Decoding shares the array of the encoded command. The decoder accepts only what the encoder
- * produces, although the fields may come in any order. The decoder is strict because an entry that
- * is only partly understood must not be applied.
+ * <p>A decoded command shares its byte array with the encoded input. The decoder accepts only what
+ * the encoder produces, although the fields may come in any order. The decoder is strict because an
+ * entry that is only partly understood must not be applied.
  */
 public final class CommandCodec {
   private static final int HEADER = 100;

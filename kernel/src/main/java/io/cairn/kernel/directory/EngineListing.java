@@ -19,8 +19,8 @@ final class EngineListing {
   static final String COMPLETE = ".complete";
 
   /**
-   * The suffix of the file that marks an engine directory as belonging to a different backend than
-   * the member uses.
+   * The suffix of the marker file for an engine directory whose backend differs from the member's
+   * current backend.
    */
   static final String MIGRATING = ".migrating";
 
@@ -44,8 +44,8 @@ final class EngineListing {
    * The content of CURRENT.
    *
    * @param number the engine in use
-   * @param backend that engine's backend, if FORMAT may still name a different backend; null
-   *     otherwise
+   * @param backend that engine's backend, recorded by an engine swap until FORMAT names the same
+   *     backend; null otherwise
    */
   record Current(long number, @Nullable String backend) {}
 
@@ -83,8 +83,9 @@ final class EngineListing {
   }
 
   /**
-   * Whether the engine that CURRENT names is missing while another engine exists. CURRENT has no
-   * checksum, so the other engine may be the member's state and must not be removed.
+   * Whether CURRENT names a missing engine although another engine exists. CURRENT has no checksum,
+   * so it may be damaged. The other engine may then hold the member's data, and must not be
+   * removed.
    */
   boolean isInDoubt(long current) throws IOException {
     List<Long> numbers = list(DIRECTORY);
@@ -156,7 +157,7 @@ final class EngineListing {
       if (number > current) {
         removeDirectory(number);
       }
-      // Remove the marker last, so that a directory of the wrong backend always has its marker.
+      // Remove the marker last. Otherwise a crash could leave another backend's directory unmarked.
       disk.remove(directory(number) + MIGRATING);
     }
   }

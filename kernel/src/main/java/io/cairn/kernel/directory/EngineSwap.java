@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <table>
  *   <caption>The state after a crash between two steps</caption>
- *   <tr><th>step</th><th>after a crash that follows it</th></tr>
+ *   <tr><th>step</th><th>state if a crash follows this step</th></tr>
  *   <tr><td>{@code engine-<n>.migrating} is written, then the directory is created and filled</td>
  *       <td>the old engine is in use; the next start or swap removes the directory</td></tr>
  *   <tr><td>CURRENT names the new engine and its backend</td>
  *       <td>the directory belongs to the new backend; the next start or swap completes the steps</td></tr>
  *   <tr><td>FORMAT names the new backend</td><td>as in the previous row</td></tr>
- *   <tr><td>CURRENT names the new engine alone</td><td>as in the previous row</td></tr>
- *   <tr><td>the old engine and {@code .migrating} are removed</td><td>nothing is left</td></tr>
+ *   <tr><td>CURRENT names the new engine, without its backend</td><td>as in the previous
+ * row</td></tr>
+ *   <tr><td>the old engine and {@code .migrating} are removed</td><td>the swap is
+ * complete</td></tr>
  * </table>
  *
  * <p><b>Failure.</b> {@link IllegalStateException} for a directory whose engine cannot be replaced;
@@ -50,9 +52,9 @@ public final class EngineSwap {
   }
 
   /**
-   * Completes a swap whose new engine is in use already.
+   * Completes an interrupted swap that has already switched to the new engine.
    *
-   * @return that engine's backend; null if there is no such swap
+   * @return the new engine's backend; null if there is no such swap
    */
   public @Nullable String resume() throws IOException {
     EngineListing.Current current = readCurrent();
@@ -70,7 +72,7 @@ public final class EngineSwap {
 
   /**
    * Creates the empty directory of the next engine, and removes the leftover files of earlier
-   * attempts. That includes a partly received snapshot, which the member will receive again.
+   * attempts. A partly received snapshot is also removed; the member will receive it again.
    *
    * @throws IllegalStateException if a received snapshot is complete but not in use yet
    */

@@ -56,8 +56,8 @@ public final class Repairs implements MetricSource {
   private final int limit;
   private final KeptFiles kept;
 
-  // Written under the lock. Metrics read this field without locking, because the lock is held
-  // during disk writes.
+  // Written under the lock. Metrics read this field without locking, so that they do not wait while
+  // the lock is held for a disk write.
   private volatile List<Repair> history = List.of();
 
   // Guarded by this.
@@ -109,8 +109,8 @@ public final class Repairs implements MetricSource {
   }
 
   /**
-   * Records durably that a repair begins. A pending repair of the same kind continues instead, so a
-   * restart during a repair is not counted. A pending repair of another kind is abandoned.
+   * Records durably that a repair begins. If a repair of the same kind is pending, it is resumed,
+   * so a restart does not count as another repair. A pending repair of another kind is abandoned.
    *
    * @throws TooMany if the limit is reached; the message says what to do
    */
@@ -143,8 +143,8 @@ public final class Repairs implements MetricSource {
   /**
    * Moves a file or a directory tree to the directory of the latest repair, and does nothing if the
    * path does not exist. A crash may leave a part of a tree behind; the call can then be repeated.
-   * The files of the last two repairs are kept, as long as the disk also has space for the data
-   * that replaces them.
+   * The files of the last two repairs are kept, unless their disk space is needed for the
+   * replacement data.
    */
   public synchronized void keepAside(String path) throws IOException {
     kept.keep(history.isEmpty() ? 0 : history.getLast().number(), path);

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Writes or reads the frames that follow the header of an image file.
  *
  * <p>A frame consists of the content length (4 bytes), a cumulative CRC-32C (4 bytes), and the
- * content. The checksum covers the content of this frame and all earlier frames. So a frame is
- * verified before it is decoded, and the last checksum identifies the whole sequence.
+ * content. The checksum covers the content of this frame and all earlier frames. The last checksum
+ * therefore identifies the whole sequence. Each frame is verified before it is decoded.
  */
 @OnLane("owner")
 final class ImageFrames {

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the revisions that changed a key range by reading the history of each key. The search
- * gives up if the range has too many keys and records, so that the caller can scan all revisions
+ * Reads the history of each key in a range to find the revisions in which the range changed. If the
+ * range has too many keys and records, the search gives up, and the caller can scan all revisions
  * instead.
  */
 @OnLane("owner")

@@ -4,8 +4,8 @@ package io.cairn.kernel.index;
 /**
  * Receives the records that a compaction has removed from the index.
  *
- * <p>The records of one key come oldest first. If only some of the deletions survive a crash, a
- * deleted key therefore still ends with its tombstone, and the compaction can be repeated.
+ * <p>The records of one key come oldest first. So if a crash interrupts their removal, the newest
+ * remaining record of a deleted key is still its tombstone, and the compaction can be repeated.
  */
 @FunctionalInterface
 public interface DroppedRecords {

@@ -205,7 +205,10 @@ final class HistoryPages {
     return id;
   }
 
-  /** Follows a record's longest link without overshooting {@code revision}. */
+  /**
+   * Returns the next record to visit in a search for {@code revision}. It follows the link that
+   * skips the most records without passing that revision.
+   */
   private static int towards(PageSlab slab, int id, long revision) {
     if (slots(slab, id) != PLAIN) {
       int jump = get(slab, id, AT_JUMP);

@@ -177,7 +177,8 @@ public final class IndexCompaction {
   /**
    * Whether any record of a chain must be dropped, or moved away from a page that is mostly empty.
    *
-   * @param superseded whether a newer record of the key is at or below the compact revision already
+   * @param superseded whether the key has a record that is newer than this chain, but still at or
+   *     below the compact revision
    */
   private boolean trims(int link, boolean superseded) {
     int reached = HistoryPages.seek(slab, link, compactRevision);

@@ -42,8 +42,8 @@ public final class IndexLoader {
   private final List<Partition> partitions = new ArrayList<>();
 
   /**
-   * Empty sort buffers that closed partitions have released for reuse. A partition needs one
-   * buffer, and only while the partition is being filled.
+   * A pool of empty sort buffers. A partition uses one buffer while it is being filled, and returns
+   * the buffer when it is closed.
    */
   private final Queue<LoadRun> spareRuns = new ConcurrentLinkedQueue<>();
 
@@ -195,7 +195,7 @@ public final class IndexLoader {
       return packer.finish();
     }
 
-    /** Copies the records of the chain {@code newer} on top of the chain {@code older}. */
+    /** Moves the records of chain {@code newer} to the head of chain {@code older}. */
     private int stack(int older, int newer) {
       int[] ids = new int[8];
       int count = 0;

@@ -173,9 +173,9 @@ public final class IndexWriter implements IndexReader {
   }
 
   /**
-   * Starts to drop the records that reads at {@code compactRevision} and later do not need; {@link
-   * IndexCompaction#step} does the work. Only one compaction may run at a time, and each must run
-   * to its end.
+   * Starts a compaction, which keeps only the records needed to read {@code compactRevision} and
+   * later revisions. {@link IndexCompaction#step} does the work. Only one compaction may run at a
+   * time, and each must run to completion.
    */
   public IndexCompaction compaction(long compactRevision) {
     return compaction(compactRevision, Scale.count(IndexCompaction.LONG));

@@ -13,7 +13,7 @@ import java.util.List;
  * adjacent, in byte order.
  *
  * <p>A key is in this tree if and only if its row in the main tree names a lease. A put or a
- * deletion reads that row to find the entry to remove from this tree.
+ * deletion looks up the old lease in that row, in order to remove the key's entry from this tree.
  */
 final class LeasedKeys {
   private final PageSlab slab;
@@ -100,8 +100,8 @@ final class LeasedKeys {
       Bytes entry = entry(lease, keys.get(taken));
       int leaf = descend(entry);
       int i = find(leaf, entry);
-      // The keys are adjacent in the tree, so the following rows of the leaf hold the lease's next
-      // keys.
+      // A lease's keys are adjacent in the tree, so all its keys in this leaf can be removed as one
+      // range of rows.
       int rowsAfter = Page.count(slab.memory(leaf), PageSlab.base(leaf)) - i;
       int rows = Math.min(rowsAfter, keys.size() - taken);
       editor.remove(i, i + rows);

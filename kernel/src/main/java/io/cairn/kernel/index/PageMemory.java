@@ -11,8 +11,8 @@ import java.nio.ByteOrder;
  *
  * <p>Numbers are read and written through a buffer that wraps the memory segment. The segment's own
  * accessors are chains of method handles, which are slow until the optimizing compiler has inlined
- * them, and make each method that reads a page expensive to compile. A new server pays both costs
- * during its first requests.
+ * them. These chains also increase the compilation time of every method that reads a page. Both
+ * costs would slow down the first requests after startup.
  */
 final class PageMemory {
   private final MemorySegment segment;

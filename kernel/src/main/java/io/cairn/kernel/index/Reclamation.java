@@ -91,8 +91,8 @@ final class Reclamation {
     long oldestPinnable = Math.max(1, batch - 1);
     batch++;
     if (count == 0) {
-      // There is nothing to free, so there is no need to refuse any view. The next batch that
-      // retires a page raises pinnable.
+      // No pages are waiting to be freed, so older epochs can still be pinned. The pinnable field
+      // will advance when a later batch retires a page.
       return;
     }
     pinnable = oldestPinnable;

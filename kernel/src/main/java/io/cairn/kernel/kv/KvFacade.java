@@ -251,8 +251,8 @@ public final class KvFacade implements KvService {
   }
 
   /**
-   * Delays the response to a compaction until its records are freed, even if the revision had
-   * already been compacted.
+   * Delays the response to a compaction request until the compacted records are freed. An "already
+   * compacted" error is delayed too.
    */
   private CompletableFuture<HeaderResult> whenFreed(
       CompletableFuture<HeaderResult> compacted, long revision) {

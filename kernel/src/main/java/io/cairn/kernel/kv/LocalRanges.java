@@ -17,8 +17,8 @@ final class LocalRanges {
   /**
    * Reads the range.
    *
-   * @return null if {@code records} gave up, or if this read is long and {@code records} accepts
-   *     only short reads
+   * @return null if {@code records} could not supply the records, or if this read is long and
+   *     {@code records} accepts only short reads
    * @throws io.cairn.spi.store.StoreException if the revision cannot be read
    */
   static @Nullable RangeResult read(
@@ -26,8 +26,8 @@ final class LocalRanges {
     long at = ReadRevision.of(request.revision(), view.state());
     RangeReader read = new RangeReader(view.keys(), request, at);
     if (records.isShort() && !request.range().isSingle()) {
-      // Treat a read at an older revision as long. Counting its keys requires a scan, so even
-      // finding out whether the read is short could be slow.
+      // A read at an older revision always counts as long. Determining its real size would require
+      // a scan, which could itself be slow.
       if (at != IndexReader.LATEST || read.keysMax() > Scale.count(ReadExecutor.SHORT_KEYS)) {
         return null;
       }

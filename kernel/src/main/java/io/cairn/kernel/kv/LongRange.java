@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * Reads a key range of any size in several parts on the read lanes. All parts are read at the same
  * revision as the first part.
  *
- * <p>The records are kept while there is memory for them, and then form the response. Otherwise
- * they are dropped, and the remaining parts are only measured; all parts are read a second time
- * when the transport asks for them. Records never change, so both passes give the same result. So a
- * long response is held in memory if memory is free, and is read twice otherwise.
+ * <p>If all records fit into memory, they are buffered and returned as the response. If memory runs
+ * out, the buffer is dropped, and the remaining parts are read only to measure their size. All
+ * parts are then read a second time when the transport asks for them. Records never change, so both
+ * passes give the same result.
  *
  * <p>The revision stays pinned until the response is complete, so that compaction does not free its
  * records. If the pin is revoked anyway ({@link RevisionPins}), a read of the newest state starts
@@ -215,7 +215,8 @@ final class LongRange implements LongRangeResult {
     }
     attempt++;
     if (held != null) {
-      // If `held` is null, it stays null, and the new attempt only measures the range.
+      // Discard the buffered records. If memory has already run out, `held` stays null and the new
+      // attempt only measures the range.
       held = new ArrayList<>();
     }
     heldBytes = 0;
@@ -245,8 +246,8 @@ final class LongRange implements LongRangeResult {
   }
 
   /**
-   * Truncates {@code kvs} to the records that may be held in memory while the client reads the
-   * previous part of the response.
+   * Truncates {@code kvs} to the size of one part. These records stay in memory while the client
+   * reads the previous part of the response.
    */
   private static List<Bytes> bounded(List<Bytes> kvs) {
     long bytes = 0;

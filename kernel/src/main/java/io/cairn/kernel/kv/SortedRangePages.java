@@ -14,9 +14,9 @@ import java.util.concurrent.CompletionStage;
  * Streams a range in parts, sorted by a field other than the key. The first part is known only
  * after all keys have been read.
  *
- * <p>etcd sorts each part on its own and continues after its last key, so that keys are repeated or
- * missing as soon as there is more than one part. This class instead sorts the whole range and then
- * splits it into parts.
+ * <p>etcd sorts each part separately, and starts the next part after the last key sent. A response
+ * with several parts therefore repeats or omits keys. This class instead sorts the whole range and
+ * then splits it into parts.
  */
 @OnLane("caller")
 final class SortedRangePages implements RangeStream {
@@ -44,6 +44,7 @@ final class SortedRangePages implements RangeStream {
 
   @Override
   public void close() {
-    // The memory is released at the end of the call.
+    // There is nothing to release here. The range's memory is released when the client's call
+    // finishes.
   }
 }

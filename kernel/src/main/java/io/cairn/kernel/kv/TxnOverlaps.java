@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Enforces the rule that a list of operations must not put a key twice, nor put a key that it
- * deletes. The rule has the same gaps as in etcd. First, the branches of one nested transaction
- * exclude each other and may put the same key. Second, a put is not compared with deletes of later
- * siblings. Third, an open-ended range delete is treated as covering no keys, because its range end
- * is taken literally.
+ * deletes. As in etcd, the rule has three exceptions. First, both branches of a nested transaction
+ * may put the same key, because only one of them runs. Second, a put in a nested transaction is not
+ * compared with deletes in later nested transactions of the same list. Third, an open-ended range
+ * delete is treated as covering no keys, because its range end is taken literally.
  */
 final class TxnOverlaps {
-  // The keys that are put. When two sets are merged, the smaller is added to the larger, because
-  // deeply nested transactions may have most operations in the innermost one.
+  // The keys that are put. A merge adds the smaller set to the larger set. Otherwise the keys of a
+  // large, deeply nested transaction would be copied at every nesting level.
   private TreeSet<Bytes> puts = new TreeSet<>();
   // The deleted key ranges, which are disjoint. Each entry maps a start key (inclusive) to an end
   // key (exclusive).

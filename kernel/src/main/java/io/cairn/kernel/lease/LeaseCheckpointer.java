@@ -41,7 +41,7 @@ final class LeaseCheckpointer {
   // The IDs of leases that await a checkpoint. A thousand of them are processed per second.
   private final ArrayDeque<Long> backlog = new ArrayDeque<>();
   private long backlogTerm;
-  // Completes when no checkpoint proposed so far is in flight.
+  // Completes when all checkpoint proposals made so far have succeeded or failed.
   private CompletableFuture<?> proposed = CompletableFuture.completedFuture(null);
   private Scheduler.@Nullable Cancellable next;
 
@@ -90,7 +90,7 @@ final class LeaseCheckpointer {
     while (ids.size() < Scale.count(LEASES_PER_ENTRY) && !backlog.isEmpty()) {
       ids.add(backlog.remove());
     }
-    // A renewal after this point reverts the checkpoint.
+    // If one of these leases is renewed after this call, its checkpoint is reverted.
     Command.LeaseCheckpoint checkpoint = clock.note(ids, intervalNanos / NANOS_PER_SECOND);
     if (!checkpoint.leases().isEmpty()) {
       // If the proposal fails, the next checkpoint follows in five minutes.

@@ -53,8 +53,9 @@ final class LeaseClock implements LeaseRegistry.Listener {
     /**
      * The lease was renewed for another {@code ttlSeconds}.
      *
-     * @param checkpointed whether the log has a checkpoint that would let a later leader give the
-     *     lease less time; the checkpoint has to be reverted before the renewal is confirmed
+     * @param checkpointed whether the log has a checkpoint of the lease. A later leader would use
+     *     the checkpoint's shorter time, so the checkpoint has to be reverted before the renewal is
+     *     confirmed
      */
     record Renewed(long ttlSeconds, boolean checkpointed) implements Renewal {}
 
@@ -66,7 +67,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
      */
     record Due(CompletionStage<Renewal> outcome) implements Renewal {}
 
-    /** This member is not tracking lease deadlines, which only the leader does. */
+    /** This member is not tracking lease deadlines. Only the leader tracks them. */
     record NotLeading() implements Renewal {}
   }
 
@@ -76,7 +77,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
     private final long grantIndex;
     // Whether the applied state has a checkpoint of the lease.
     private boolean checkpointed;
-    // The number of the latest checkpoint that was proposed for the lease; 0 once it is reverted.
+    // The sequence number of the latest checkpoint proposed for the lease; 0 once that checkpoint
+    // has been reverted.
     private long noted;
     private long atMillis;
     // The future on which renewals wait once the lease has passed its deadline.
@@ -126,10 +128,10 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * Starts tracking lease deadlines. Every lease gets its full TTL, or the time that a checkpoint
-   * recorded, plus {@code extensionMillis}, so that its client has time to find this leader. If
-   * there are many leases, their deadlines are spread, so that leases that expired while there was
-   * no leader are not all revoked at once.
+   * Starts tracking lease deadlines. Each lease gets its full TTL, or its remaining time if it has
+   * a checkpoint. {@code extensionMillis} is added to give clients time to find this leader. If
+   * there are many leases, their deadlines are staggered. Otherwise, all leases that expired while
+   * there was no leader would be revoked at once.
    */
   void promote(long newTerm, List<Lease> leases, long extensionMillis) {
     demote();
@@ -240,7 +242,7 @@ final class LeaseClock implements LeaseRegistry.Listener {
         }
         return new Renewal.Due(waiting);
       }
-      // A deadline that was delayed beyond the TTL is not moved earlier.
+      // An extended deadline may be more than one TTL away. A renewal must not move it earlier.
       deadline.atMillis = Math.max(deadline.atMillis, after(now, deadline.ttlSeconds));
       renewals++;
       return new Renewal.Renewed(deadline.ttlSeconds, deadline.checkpointed || deadline.noted != 0);
@@ -310,7 +312,10 @@ final class LeaseClock implements LeaseRegistry.Listener {
     }
   }
 
-  /** Called when a lease's checkpoints up to number {@code upTo} have been reverted in the log. */
+  /**
+   * Called when the log has reverted the lease's checkpoints, up to and including sequence number
+   * {@code upTo}.
+   */
   void reverted(long id, long upTo) {
     synchronized (lock) {
       Deadline deadline = deadlines.get(id);

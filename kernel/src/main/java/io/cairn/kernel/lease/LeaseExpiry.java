@@ -109,8 +109,8 @@ final class LeaseExpiry {
       if (id == null) {
         return;
       }
-      // The term was read before the lease was found expired. So the command never carries a later
-      // term than the one in which the expiry was decided.
+      // backlogTerm was read before the expiry check. The term in the command is therefore never
+      // newer than the term in which the lease was found to have expired.
       Command.@Nullable LeaseRevoke revoke = clock.revokeIfDue(id, backlogTerm);
       if (revoke != null) {
         outstanding++;
@@ -126,7 +126,8 @@ final class LeaseExpiry {
   }
 
   /**
-   * Returns the delay for a late revoke, which is half of the retry interval for expired leases.
+   * Returns the delay that the {@link #REVOKE_LATE} probe injects: half of the retry interval for
+   * expired leases.
    */
   private long lateNanos() {
     return TimeUnit.MILLISECONDS.toNanos(retryMillis) / 2;
@@ -134,8 +135,9 @@ final class LeaseExpiry {
 
   private void propose(Command.LeaseRevoke revoke) {
     CompletionStage<HeaderResult> outcome = proposer.propose(revoke);
-    // A refusal needs no action: the lease is gone, the term is over, or the clock will report the
-    // lease again. Only a success counts as an expiry.
+    // A failed revoke needs no handling. Either the lease is already gone, or the term has changed,
+    // or the lease clock will report the lease as expired again. Only successful revokes are
+    // counted.
     outcome.whenComplete((result, failure) -> {
       if (failure == null) {
         expired.increment();

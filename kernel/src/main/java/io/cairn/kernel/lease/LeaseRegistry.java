@@ -17,8 +17,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated registry of lease IDs and TTLs, stored in {@link Tables#LEASES}. The keys attached
- * to a lease are known to the key index ({@link AttachedKeys}), because every stored key-value
+ * The replicated registry of lease IDs and TTLs, stored in {@link Tables#LEASES}. The key index
+ * tracks which keys are attached to a lease ({@link AttachedKeys}), because every stored key-value
  * names its lease.
  *
  * <p><b>Threads.</b> Only the apply lane changes the registry. Any thread may read: the lock is
@@ -43,7 +43,7 @@ public final class LeaseRegistry {
   public record Lease(long id, long ttlSeconds, long remainingSeconds, long grantIndex) {}
 
   /**
-   * A user that was allowed to write every key of a lease when access control was at {@code
+   * A user with permission to write all keys of a lease, as of auth revision {@code
    * accessRevision}.
    */
   record Writer(String user, long accessRevision) {}
@@ -59,7 +59,7 @@ public final class LeaseRegistry {
      */
     void revoked(long id);
 
-    /** Called when the remaining time of a lease was recorded, or a checkpoint was reverted. */
+    /** Called when a checkpoint records a lease's remaining time or restores its full TTL. */
     void checkpointed(Lease lease);
   }
 
@@ -97,8 +97,8 @@ public final class LeaseRegistry {
 
   /**
    * Replaces all leases with those in {@code other}, which must not be used afterwards. This method
-   * runs on the apply lane, and never on the leader. A follower keeps no deadlines, and a later
-   * leader resets every lease to its TTL.
+   * runs on the apply lane, and never on the leader. No deadlines need updating: a follower tracks
+   * none, and a member computes them afresh on becoming the leader.
    */
   public void replaceWith(LeaseRegistry other) {
     synchronized (leases) {
@@ -138,8 +138,8 @@ public final class LeaseRegistry {
   }
 
   /**
-   * Stores a user that may write every key of a lease, or null if no such user is known. The stored
-   * user stays valid while no other user attaches keys. Runs on the apply lane.
+   * Remembers that {@code writer} may write all keys of a lease; null means that no such user is
+   * known. This information stays valid until another user attaches a key. Runs on the apply lane.
    */
   void noteWriter(long id, @Nullable Writer writer) {
     synchronized (leases) {

@@ -10,10 +10,10 @@ import io.cairn.spi.environment.OnLane;
  * Decides when this member starts and stops tracking lease deadlines.
  *
  * <p>Being the leader is not enough: entries of earlier terms may still have to be applied,
- * including revokes by the former leader. Such a revoke would break the promise of a keep-alive
- * that was confirmed meanwhile. Once an entry of the member's own term has been applied, all
- * entries of earlier terms have been applied too. A revoke that was decided in an earlier term and
- * enters the log later has no effect, because it carries that term.
+ * including revokes by the former leader. If this member confirmed a keep-alive too early, such a
+ * revoke could delete the lease that was just renewed. Once an entry of the member's own term has
+ * been applied, all entries of earlier terms have been applied too. A former leader's revoke may
+ * still enter the log afterwards, but it carries the old term and therefore has no effect.
  */
 @OnLane("apply")
 final class PrimaryLessor {

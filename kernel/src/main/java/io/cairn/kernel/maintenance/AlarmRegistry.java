@@ -109,8 +109,8 @@ public final class AlarmRegistry {
       case GET -> list(alarm.kind());
       case ACTIVATE -> raise(alarm, batch);
       case DEACTIVATE -> end(alarm, batch);
-      // An unknown action is refused before it is proposed. A later release may add actions, but it
-      // cannot use them at this feature level.
+      // A request with an unknown action is refused before it reaches the log. If a later release
+      // adds actions, they cannot be used at this feature level.
       case UNKNOWN -> List.of();
     };
   }

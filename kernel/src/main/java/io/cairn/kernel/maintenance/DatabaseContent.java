@@ -31,16 +31,16 @@ import java.util.function.Function;
  * The content of an etcd database, derived from a view of the engine.
  *
  * <p>A compaction may be running: the compact revision has been raised, and some records below it
- * still exist. etcd has the same state for a compaction that is scheduled and not finished, and
- * continues it after a restore.
+ * still exist. etcd treats this state as a scheduled but unfinished compaction, and finishes the
+ * compaction after a restore.
  */
 public final class DatabaseContent {
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
   private static final Bytes REMOVED = Bytes.utf8("removed");
 
   /**
-   * The oldest version of etcd's storage that has these buckets. etcd refuses a storage version
-   * later than its own, and accepts earlier versions.
+   * The oldest etcd storage version that has all the buckets produced here. Declaring the oldest
+   * version is safest, because etcd accepts earlier storage versions but refuses later ones.
    */
   private static final Bytes STORAGE_VERSION = Bytes.utf8("3.6.0");
 
@@ -131,8 +131,8 @@ public final class DatabaseContent {
   }
 
   /**
-   * The cluster bucket. It omits the agreed cluster version: an etcd older than that version would
-   * not start, and restored members agree on a version again.
+   * The cluster bucket. The cluster version is omitted, because it would prevent an older etcd from
+   * starting. The restored members agree on a new cluster version anyway.
    */
   private NavigableMap<Bytes, Bytes> cluster() {
     NavigableMap<Bytes, Bytes> entries = new TreeMap<>();

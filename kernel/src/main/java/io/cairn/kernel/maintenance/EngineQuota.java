@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * The quota, a bound on the space that the engine uses. Free space within the engine's files is not
  * counted, because later records will reuse that space. Otherwise an engine that never shrinks its
- * files would stay over the quota after any compaction.
+ * files could never get back under the quota by compacting.
  *
  * <p>The engine must not be queried on the request path, so its size is sampled ten times a second.
  * Sampling runs while writes arrive. It also runs while the size is near the quota, because
  * compaction or defragmentation may reduce the size at any time. Between two samples, the estimated
  * size of each admitted write is added to the last sample.
  *
- * <p>The alarm stops writes on all members until an operator clears it. So the alarm is raised only
- * on the basis of a recent sample from an engine that has not failed.
+ * <p>The alarm stops writes on all members until an operator clears it. To avoid a false alarm, the
+ * quota raises it only if the sample is recent and the engine has not failed.
  */
 @ThreadSafe
 public final class EngineQuota implements Quota {
@@ -116,8 +116,8 @@ public final class EngineQuota implements Quota {
     try {
       sampledBytes = engine.size().inUseBytes();
     } catch (StorageException.Refused failedOrClosed) {
-      // The engine has failed, so this member is about to stop. The size of a failed engine says
-      // nothing about the size of the store.
+      // The engine has failed, so this member is about to stop. The store's size is unknown; use 0
+      // so that no false alarm is raised.
       sampledBytes = 0;
     }
     if (busy || sampledBytes > quotaBytes / 10 * 9) {
@@ -148,8 +148,8 @@ public final class EngineQuota implements Quota {
   }
 
   /**
-   * Completes the future of the writes that wait for the alarm. It runs even if raising the alarm
-   * has failed, because those writes are refused in either case.
+   * Releases the writes that are waiting for the alarm to be raised. This method is called even if
+   * the alarm could not be raised, because the writes are refused either way.
    */
   private void raised(CompletableFuture<Void> mine) {
     synchronized (this) {

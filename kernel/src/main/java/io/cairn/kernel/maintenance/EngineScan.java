@@ -5,8 +5,8 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.StorageView;
 
 /**
- * Reads a large part of a view in steps, so that other scans can run in between and a scan ends
- * soon after its caller has disconnected.
+ * Reads a large part of a view in steps. Between steps, other scans can run, and the scan can stop
+ * if its caller has disconnected.
  *
  * @param <R> the result
  */

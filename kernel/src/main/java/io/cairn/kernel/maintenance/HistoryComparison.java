@@ -30,11 +30,12 @@ import java.util.concurrent.TimeUnit;
 /**
  * Detects members whose data differs from that of the others.
  *
- * <p>Every member hashes the history that a compaction frees. The leader requests the hash of the
- * last compaction from the other members, so the comparison itself reads no data. If a majority of
+ * <p>Every member hashes the history that a compaction frees. The leader only collects these
+ * existing hashes for the last compaction, so the comparison itself reads no data. If a majority of
  * the voters agrees, the members that differ are at fault, and are told to rebuild their engines.
- * Learners do not count, because their data may be a copy of a diverged leader's. The leader
- * repeats the comparison until all members report the same hash, or until the next compaction.
+ * Learners do not count toward the majority, because they may have copied their data from a leader
+ * that had diverged. The leader repeats the comparison until all members report the same hash, or
+ * until the next compaction.
  *
  * <p>An operator can also make all members read all their data for a comparison, periodically or
  * before a member serves clients.
@@ -217,9 +218,9 @@ public final class HistoryComparison {
     }
 
     /**
-     * The members whose hash differs from that of a majority of the voters. The list is empty while
-     * the result depends on missing hashes. It holds {@code UNKNOWN_MEMBER} if no majority is
-     * possible.
+     * The members that disagree with the hash reported by a majority of the voters. If there is no
+     * majority but the missing hashes could still form one, the list is empty. If no majority is
+     * possible, the list holds {@code UNKNOWN_MEMBER}.
      */
     List<Long> atFault() {
       List<Integer> votes = voters.stream().filter(known::containsKey).map(known::get).toList();
@@ -253,9 +254,9 @@ public final class HistoryComparison {
   }
 
   /**
-   * Compares data with the other members, and returns those that respond with a different hash. The
-   * stage fails with {@link io.cairn.spi.storage.StorageException.Damaged} if this member's data
-   * differs from the majority's and this member's engine can be rebuilt.
+   * Compares data with the other members, and returns the IDs of the members that report a
+   * different hash. The stage fails with {@link io.cairn.spi.storage.StorageException.Damaged} if
+   * this member's data differs from the majority's and this member's engine can be rebuilt.
    */
   public CompletableFuture<List<Long>> findDifferingMembers() {
     return compareContent()
@@ -360,7 +361,8 @@ public final class HistoryComparison {
                     : atFault.stream().map(Long::toHexString).toList().toString()));
     if (raisesAlarms) {
       for (long member : atFault) {
-        // If this proposal fails, the alarm is raised when a mismatch is found at a later revision.
+        // A failed proposal is not retried. The alarm is proposed again if a mismatch is found at a
+        // later revision.
         var _ =
             context
                 .proposer()
@@ -371,7 +373,7 @@ public final class HistoryComparison {
     }
   }
 
-  /** Tells each member whose hash differs from the majority's to rebuild its engine. */
+  /** Requests an engine rebuild from each member that disagrees with the majority's hash. */
   private void contradict(long revision, Hashes hashes) {
     for (long member : hashes.atFault()) {
       if (member == context.options().memberId()) {

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * The hash over the history of keys up to a revision R. The hash is the same on all members and
  * equal to etcd's hash.
  *
- * <p>{@link RecordHasher} decides which records are included. It needs the index. The index is
- * pinned for one step at a time, because a long-lived view would keep pages in use. The caller
- * ensures that nothing above the compact revision is freed meanwhile.
+ * <p>{@link RecordHasher} uses the index to decide which records are included. The index is pinned
+ * for one step at a time, because a long-lived view would keep pages in use. The caller ensures
+ * that nothing above the compact revision is freed meanwhile.
  */
 @OnLane("background")
 final class HistoryHash implements EngineScan<Outcome> {
@@ -83,11 +83,11 @@ final class HistoryHash implements EngineScan<Outcome> {
   }
 
   /**
-   * Starts to hash the history that a compaction to {@code revision} is about to free. The history
-   * is hashed as it was readable under the previous compact revision, {@code floor}.
+   * Starts to hash the history that a compaction to {@code revision} is about to free. The hash
+   * covers the history as readers saw it while the compact revision was still {@code floor}.
    *
-   * @param bytesMax the most bytes to hash; a longer history is refused as too large. The outcome
-   *     is the same on all members, because they hash the same records
+   * @param bytesMax the maximum number of bytes to hash; a longer history is refused as too large.
+   *     The outcome is the same on all members, because they hash the same records
    */
   static HistoryHash beforeFreeing(
       StorageView view, Supplier<IndexView> indexes, long floor, long revision, long bytesMax) {

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Measures how long entries take to be applied. The clock is read once per batch, not per entry, so
- * each entry of a batch is recorded with the batch's mean.
+ * the time recorded for each entry is the average for its batch.
  */
 @OnLane("apply")
 public final class ApplyMetrics {

@@ -33,8 +33,8 @@ public final class LeaderForwarder {
    */
   public interface Work<R> {
     /**
-     * Executes the request on this member: completes {@code result} eventually, or runs {@code
-     * again} if this member no longer leads.
+     * Executes the request on this member. The implementation must eventually complete {@code
+     * result}, or run {@code again} if this member has lost leadership.
      */
     void locally(CompletableFuture<R> result, Runnable again);
 

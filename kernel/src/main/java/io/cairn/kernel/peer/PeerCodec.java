@@ -14,9 +14,9 @@ import java.util.List;
  * The encoding of requests and responses between kernels. A message has a version byte, a kind
  * byte, and then the fields in order. Numbers take eight bytes, big endian.
  *
- * <p>A member fails a request of an unknown version or kind, and the sender tries again until
- * another member leads or the request times out. A release may therefore add kinds. If the sender
- * depends on the response, it may send a new kind only after all members have been upgraded.
+ * <p>A release may add new kinds of request. A member rejects any request of an unknown version or
+ * kind, and the sender retries until the leader changes or the request times out. If the sender
+ * cannot do without the response, it must not use a new kind until all members have been upgraded.
  */
 final class PeerCodec {
   private static final byte VERSION = 1;

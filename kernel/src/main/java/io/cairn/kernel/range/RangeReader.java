@@ -44,8 +44,8 @@ public final class RangeReader {
   private static final int UNREPORTED_BYTES_MAX = 64 << 10;
 
   /**
-   * The memory overhead, in bytes, of a row that is collected for sorting, and of a key that is
-   * copied into a separate array.
+   * The memory overhead in bytes. {@code ROW_BYTES} applies to each row collected for sorting, and
+   * {@code KEY_BYTES} to each key copied into a separate array.
    */
   private static final int ROW_BYTES = 48;
 
@@ -169,8 +169,8 @@ public final class RangeReader {
     IndexCursor cursor = index.scan(range, revision);
     boolean filtered = request.isFiltered();
     boolean more = !filtered && count() > limit;
-    // Without filters the number of keys is known, so the scan can stop before trailing deleted
-    // keys.
+    // Without filters, the number of matching keys is known in advance. Stopping at that number
+    // avoids scanning deleted keys at the end of the range.
     long wanted = filtered ? limit : Math.min(limit, count());
     while (out.size < wanted && cursor.next()) {
       if (!filtered || passes(cursor)) {
@@ -247,8 +247,8 @@ public final class RangeReader {
   }
 
   /**
-   * Reports to the source the memory that the read uses for keys and rows. Returns false if the
-   * source refuses that memory.
+   * Accounts for {@code bytes} more bytes of keys and rows, and periodically reports this memory
+   * use to {@code source}. Returns false if the source denies the memory.
    */
   private boolean gather(RecordSource source, long bytes) {
     unreportedBytes += bytes;

@@ -214,9 +214,9 @@ final class CacheShard implements AutoCloseable {
   }
 
   /**
-   * Empties a segment that has left the queue. Records that are kept go to the newest segment. If
-   * the newest segment is full or about to be swept itself, the swept segment becomes the newest,
-   * and the kept records move towards its start.
+   * Empties a segment that has left the queue. Surviving records move to the newest segment. If the
+   * newest segment is full or is also due for a sweep, {@code swept} is requeued as the newest
+   * segment, and its surviving records are compacted in place.
    *
    * @return whether the segment is in the queue again
    */

@@ -132,8 +132,8 @@ final class CacheSlots {
   }
 
   void clear() {
-    // Clear the table in pieces. A garbage collection cannot begin during a fill, so one large fill
-    // would stall all threads.
+    // Clear the table in pieces. A garbage collection has to wait until fill() returns, so a single
+    // long call would stall all threads.
     for (long at = 0; at < words.byteSize(); at += CLEARED_BYTES) {
       words.asSlice(at, Math.min(CLEARED_BYTES, words.byteSize() - at)).fill((byte) 0);
     }

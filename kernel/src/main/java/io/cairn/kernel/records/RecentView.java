@@ -20,9 +20,9 @@ public final class RecentView {
   private final RecentChunk[] chunks;
 
   /**
-   * The arrays of the chunks. Each view has its own list, because a shared list would be promoted
-   * to the old generation and keep dropped arrays alive until the garbage collector's next marking
-   * cycle.
+   * The arrays of the chunks. Each view has its own list of them. A shared list would be promoted
+   * to the old generation, where it would keep dropped arrays alive until the garbage collector's
+   * next marking cycle.
    */
   private final byte[][] arrays;
 
@@ -101,8 +101,8 @@ public final class RecentView {
 
   /**
    * Returns a cursor that starts at {@code position}. The position must be the start of a record or
-   * the end of the view. The records from there on must still be in the log, as unflushed records
-   * always are.
+   * the end of the view. All records from that position on must still be in the log. This is always
+   * true of unflushed records.
    */
   public RecentCursor fromPosition(long position) {
     for (int c = chunks.length - 1; c >= 0; c--) {

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * system to provide memory.
  *
  * <p>On a virtual machine, allocating a segment can take as much processor time as thousands of
- * reads from the engine. So the lane pauses for twice as long as the allocation took, and the cache
- * grows more slowly on machines where allocation is slow.
+ * reads from the engine. To limit that cost, the lane pauses after each allocation for twice the
+ * time that the allocation took. The cache therefore grows more slowly on such machines.
  */
 @ThreadSafe
 final class SegmentSupply implements AutoCloseable {

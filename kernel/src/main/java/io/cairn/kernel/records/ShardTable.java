@@ -9,9 +9,9 @@ import java.nio.ByteOrder;
 /**
  * The table of a {@link CacheShard}: open addressing with linear probing, outside the heap.
  *
- * <p>An entry has 32 bits of {@link CacheSlots#hash} and the address of a record, which is never 0.
- * So a table can be resized without reading any record. As in {@link CacheSlots}, probing goes from
- * one CPU cache line to the same word of the next.
+ * <p>An entry holds a record's address (never 0) and 32 bits of its {@link CacheSlots#hash}. The
+ * stored hash allows the table to be resized without reading any record. As in {@link CacheSlots},
+ * each probe moves to the same position in the next CPU cache line.
  *
  * <p><b>Threads.</b> Callers must hold the shard's lock.
  */

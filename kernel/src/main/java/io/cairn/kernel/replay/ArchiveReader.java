@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds a past state of the store in an archive timeline, and reads that state.
  *
- * <p>A damaged object is bypassed if an older base or an overlapping delta allows that. Otherwise
- * the reader's error names the damaged object and the last revision that could be read. The reader
- * either returns exactly the requested state or fails.
+ * <p>If an object is damaged, the reader uses an older base or an overlapping delta instead, where
+ * possible. Otherwise the reader's error names the damaged object and the last revision that could
+ * be read. The reader either returns exactly the requested state or fails.
  *
  * <p><b>Blocking.</b> Methods block on the object store. <b>Failure.</b> {@link ArchiveException}
  * if the archive lacks the state; other {@link IOException}s if the store cannot be reached.
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class ArchiveReader {
   private static final int PROBLEMS_SHOWN = 3;
 
-  /** The approximate heap size of a key in a result, without its record. */
+  /** The approximate heap overhead for each key in a result, in addition to the key's record. */
   private static final long ENTRY_BYTES = 224;
 
   /** Receives the progress of each pass over the archive. */
@@ -207,8 +207,8 @@ public final class ArchiveReader {
     if (before != null && before.to().index() >= delta.from().index()) {
       return before.to();
     }
-    // The preceding delta has expired or is missing. A base that ends where this delta begins may
-    // still supply the time of that point.
+    // The preceding delta has expired or is missing, so it cannot tell when this delta begins. If a
+    // base ends at this delta's starting point, use the base's timestamp instead.
     boolean reachedEarlier =
         listed.segments().stream()
             .anyMatch(other -> other.to().equals(delta.from()) && other.millis() <= millis);
@@ -322,7 +322,10 @@ public final class ArchiveReader {
                     .formatted(end.revision())));
   }
 
-  /** Records the predecessor of {@code delta} as missing if that predecessor is not listed. */
+  /**
+   * Checks that the segment before {@code delta} is in the archive's listing. A missing segment is
+   * recorded as damage.
+   */
   private void findMissingBefore(Segment delta) throws IOException {
     try {
       if (ItemStream.first(timeline, delta.objectName(0)) instanceof Item.Previous(String name)

@@ -28,8 +28,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The verified state of a store at one revision. It holds the leases and users, and the key index
- * outside the heap. The records are read from the archive again when they are needed.
+ * The verified state of a store at one revision. It holds the leases, the users and an off-heap key
+ * index. The records are read from the archive again when they are needed.
  */
 @OnLane("caller")
 public final class ArchivedState implements AutoCloseable {

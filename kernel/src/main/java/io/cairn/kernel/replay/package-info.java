@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Reads an archive: which revisions it can restore, and the state of the store at one of them.
+ * Reads an archive to find the restorable revisions, and to reconstruct the store at one of these
+ * revisions.
  *
  * <p>No commands are executed. The records of a base and of the deltas after it form one ascending
  * sequence, and changes to leases and users are stored as row mutations. The archive is read twice.
@@ -8,7 +9,7 @@
  * leave out the records that compaction has made unreadable. So the result does not depend on the
  * base that was used, and is never larger than the original store.
  *
- * <p>This package does not know files or engines. Start at {@link
+ * <p>This package does not depend on files or engines. Start at {@link
  * io.cairn.kernel.replay.ArchiveReader}.
  */
 @NullMarked

@@ -25,8 +25,8 @@ public final class ConsensusProposer implements Proposer {
   private static final long APPLY_LAG_MAX = 5000;
 
   /**
-   * A command of at least this size is decoded again from its payload, so that its bytes are held
-   * in memory only once.
+   * A command above this size is replaced by one decoded from its payload. The decoded command
+   * shares the payload's memory, so the bytes are held only once.
    */
   private static final int LARGE_BYTES = 8 << 10;
 

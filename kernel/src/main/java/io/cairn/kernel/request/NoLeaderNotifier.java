@@ -10,9 +10,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Closes the streams that require a leader once the leader is lost. As in etcd, a check runs once
- * per election timeout. The streams are closed after the third check without a leader, so they
- * survive an ordinary election.
+ * Detects the loss of the leader, and closes the streams that require a leader. As in etcd, a check
+ * runs once per election timeout. The streams are closed after the third check without a leader, so
+ * they survive an ordinary election.
  */
 @ThreadSafe
 public final class NoLeaderNotifier {

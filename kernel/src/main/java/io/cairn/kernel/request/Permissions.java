@@ -53,7 +53,7 @@ public final class Permissions {
         Reason success = rejectionFor(access, identity, txn.success());
         yield success != null ? success : rejectionFor(access, identity, txn.failure());
       }
-      // A missing operation is refused before permissions are checked.
+      // There is nothing to check, because a request with a missing operation is refused earlier.
       case Operation.Missing _ -> null;
     };
   }

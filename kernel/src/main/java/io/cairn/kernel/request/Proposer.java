@@ -38,16 +38,16 @@ public interface Proposer {
   }
 
   /**
-   * Proposes a command on behalf of {@code caller}. The command's response must be small, because
-   * its memory is not limited.
+   * Proposes a command on behalf of {@code caller}. No memory limit applies to the response, so use
+   * this method only for commands with small responses.
    */
   default <R> CompletableFuture<R> propose(Command<R> command, Identity identity, Caller caller) {
     return propose(command, identity, AnswerRoom.UNBOUNDED, caller.call().memory());
   }
 
   /**
-   * Proposes a command on behalf of this member. The command's response must be small, because its
-   * memory is not limited.
+   * Proposes a command on behalf of this member. No memory limit applies to the response, so use
+   * this method only for commands with small responses.
    */
   default <R> CompletableFuture<R> propose(Command<R> command, Identity identity) {
     return propose(command, identity, AnswerRoom.UNBOUNDED);

@@ -10,9 +10,9 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * Helpers for futures that fail only with a {@link StoreException}, even if one future depends on
- * another. The JDK's composed futures fail with a wrapper exception, which must not reach callers
- * of the store.
+ * Helpers that compose futures so that a failure is always a plain {@link StoreException}. The
+ * JDK's own methods wrap the failure in another exception, which must not reach callers of the
+ * store.
  */
 public final class StoreFutures {
   private StoreFutures() {}

@@ -23,8 +23,8 @@ import java.io.IOException;
 @OnLane("caller")
 final class HistoryEntries {
   /**
-   * The highest accepted revision. No real store reaches it, and a higher one would leave too few
-   * numbers for new revisions.
+   * The highest revision that a backup may contain. No real store reaches this limit, which leaves
+   * enough numbers for new revisions after a restore.
    */
   static final long REVISION_MAX = 1L << 62;
 

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * use.
  *
  * <p>Each snapshot part is written in one commit, which also updates a row with the progress of the
- * transfer. After a crash an engine shows a prefix of the commits (S4), so that row always matches
- * the records.
+ * transfer. After a crash, an engine recovers all commits up to some point and none after it (S4).
+ * The progress row therefore always matches the stored records.
  */
 @OnLane("snapshot")
 final class IncomingSnapshot implements SnapshotSink {
@@ -55,8 +55,8 @@ final class IncomingSnapshot implements SnapshotSink {
   private long bytesSinceBarrier;
 
   /**
-   * The receiver's records before this key have been compared with the sender's list of surviving
-   * records.
+   * The key up to which (exclusive) the received records have been checked against the sender's
+   * list of surviving records.
    */
   private Bytes compared = Bytes.EMPTY;
 
@@ -108,9 +108,9 @@ final class IncomingSnapshot implements SnapshotSink {
   }
 
   /**
-   * Decides what happens to the engine after a failure. A full disk endangers the member's own log
-   * and engine, so the transfer's space is released at once. After any other failure the next
-   * transfer resumes.
+   * Decides what happens to the receiving engine after a failure. If the disk is full, the received
+   * data is deleted at once, because the member's own log and engine need the space. After any
+   * other failure, the data is kept so that the next transfer can resume.
    */
   private static NextEngine.Remains remainsOf(StorageException failure) {
     return failure instanceof StorageException.Full
@@ -155,8 +155,7 @@ final class IncomingSnapshot implements SnapshotSink {
     if (sent == null || received != null) {
       throw new IllegalStateException("the snapshot is incomplete, or was already completed");
     }
-    // Discard the engine if a later step fails, because that step would fail again with the same
-    // content.
+    // If any step below fails, discard the engine: a retry with the same data would fail again.
     remains = NextEngine.Remains.DISCARDED;
     requireSame(sent.numbers());
     ReceivedState built = builder().complete(sent);

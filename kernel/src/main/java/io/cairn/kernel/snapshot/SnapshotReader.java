@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a stored snapshot without an engine. The parts that follow the records are read through a
- * second source, so the records that a compaction removed during the transfer can be skipped.
+ * Reads a stored snapshot without an engine. Records that were compacted away during the transfer
+ * must be skipped, but the list of surviving records is stored after all records. The reader
+ * therefore uses two sources: one for the records, and one for the remaining parts.
  *
  * <p><b>Failure.</b> Methods throw {@link IllegalArgumentException} if the parts are malformed.
  */
@@ -39,16 +40,16 @@ public final class SnapshotReader {
   private Bytes record = Bytes.EMPTY;
 
   /**
-   * A cursor over the next unread snapshot part after the record parts. The cursor has already
-   * passed the part's kind field.
+   * A cursor over the current part from {@link #laterParts}, positioned after the part's kind
+   * field.
    */
   private WireCursor later = new WireCursor(Bytes.EMPTY);
 
   private long laterKind;
 
   /**
-   * A record before this key belongs to the snapshot only if the sender lists it as having survived
-   * compaction.
+   * The end of the range that the sender's list of surviving records covers. Within that range,
+   * unlisted records have been compacted away and are skipped.
    */
   private Bytes survivorsEnd = Bytes.EMPTY;
 
@@ -156,8 +157,8 @@ public final class SnapshotReader {
       if (records.varint() != PartFormat.RECORDS) {
         throw records.malformed("the parts of the snapshot are out of order");
       }
-      // Skip the view's compact revision and revision. Only a receiver that may resume a transfer
-      // needs them.
+      // Skip two fields: the compact revision and the current revision of the sender's view. They
+      // are needed only for resuming a transfer.
       var _ = records.varint();
       var _ = records.varint();
       if (records.hasMore()) {

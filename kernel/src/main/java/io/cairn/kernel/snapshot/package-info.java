@@ -8,8 +8,8 @@
  * <ol>
  *   <li><em>begin</em>: format, cluster, and the record to start from;
  *   <li><em>records</em>: table {@code revisions} in key order. Each part is read through a
- *       separate short view, so that the sender's engine can free space meanwhile. The transfer
- *       also sends the records that are written meanwhile;
+ *       separate short-lived view, so that the sender's engine can free space meanwhile. The
+ *       transfer also sends the records that are written meanwhile;
  *   <li>when a view has fewer records left than fit into a part, that view becomes the
  *       <em>cut</em>. The flush lane commits whole entries together with the matching small tables
  *       and numbers: applied index, term and revisions (O4). So every view is the state after some
@@ -37,12 +37,12 @@
  * first record, the first view's compaction had finished deleting records, and the cut has the same
  * compact revision.
  *
- * <p>The receiver could also <em>lack</em> a record that the cut holds. That cannot happen with one
- * sender. With a second sender it could: the first sender may have deleted records that the second
+ * <p>The receiver could also <em>lack</em> a record that the cut holds. This is possible only if a
+ * second sender resumes the transfer: the first sender may have deleted records that the second
  * still holds. So a sender resumes another sender's transfer only if it has deleted everything
- * below the highest compact revision that the receiver has seen. The new sender then lacks all
- * records that the first sender had deleted, because a record that is unreadable at one compact
- * revision is unreadable at a higher one. The new sender must also have reached the receiver's
+ * below the highest compact revision that the receiver has seen. A record that is unreadable at one
+ * compact revision stays unreadable at higher ones. The new sender has therefore deleted every
+ * record that the first sender had deleted. The new sender must also have reached the receiver's
  * revision, or the receiver would hold records newer than the snapshot. If either condition fails,
  * the transfer starts from the beginning. If the receiver lacks a listed survivor, it refuses the
  * snapshot and discards the received data. So an error in this reasoning wastes a transfer but
@@ -57,8 +57,8 @@
  * <p>Both sides hold one part at a time. The receiver also holds the new registries and a second
  * key index (outside the heap, with a run of records on the heap). That index is built from the
  * engine by the same code as at startup. It is built while the parts arrive, so little is left to
- * read after the last part. The index is rebuilt only if survivors show that records must be
- * removed.
+ * read after the last part. The index is rebuilt only if the list of survivors shows that records
+ * must be removed.
  *
  * <p>This package must never know how parts are transported, or when a transfer is needed. Start at
  * {@link io.cairn.kernel.snapshot.EngineSnapshots}.

@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The committed data is always a prefix of the applied entries. It includes their records, their
  * changes to the small tables, and the matching applied index. There are two exceptions. An entry
  * that is too large for one commit is split. An entry that is too large for the heap is partly
- * committed while it is still being applied ({@link #flushAhead}). Such records lie beyond the
- * stored revision: scans of the engine end before them, and recovery removes them. A durability
- * barrier is issued once enough bytes have been written to the engine or the consensus log to
- * justify the barrier's cost. Only then may the log be truncated. A start after a crash reads the
- * entries after the last barrier into memory.
+ * committed while it is still being applied ({@link #flushAhead}). The records of a partly
+ * committed entry lie beyond the stored revision, so scans of the engine stop before them, and
+ * recovery removes them. A durability barrier is issued once enough bytes have been written to the
+ * engine or the consensus log to justify the barrier's cost. Only then may the log be truncated.
+ * Crash recovery loads all entries since the last barrier into memory.
  *
  * <p>A state is held back until its entries are durable in the consensus log ({@link #logged}), so
  * the engine is never ahead of the log. The state's records may be committed earlier, like those of
@@ -133,17 +133,18 @@ public final class EngineFlusher implements FlushedEngine {
     this.whenDamaged = whenDamaged;
     this.newest = recovered;
     this.committedIndex = recovered.appliedIndex();
-    // Keep the log until the first barrier, because the state that an engine recovers is not
-    // guaranteed to survive another crash (S4). That barrier is cheap, since nothing has been
-    // written yet.
+    // The engine's recovered state is not guaranteed to survive another crash (S4), so the log must
+    // not be truncated before the first barrier. Issue that barrier at once. It is cheap, since
+    // nothing has been written yet.
     this.durableIndex = 0;
     this.bytesSinceBarrier = ENTRY_BYTES;
     lane.execute(this::barrierNow);
   }
 
   /**
-   * Makes {@link #flush} wait for the next {@link #submit}. Call this method before that state
-   * becomes visible, because other threads can ask for it from then on.
+   * Makes {@link #flush} also wait for the state that the next {@link #submit} will queue. Call
+   * this method before publishing the state, because another thread may request a flush as soon as
+   * the state is visible.
    */
   public void announce() {
     synchronized (queue) {
@@ -208,8 +209,8 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Whether the queue can accept more states that have to wait for {@link #logged}. Any thread may
-   * call this method.
+   * Whether the queue has capacity to hold back more states until their entries are durable ({@link
+   * #logged}). Any thread may call this method.
    */
   public boolean canHoldMore() {
     return queuedMutationBytes <= options.unflushedBytesMax();
@@ -255,16 +256,15 @@ public final class EngineFlusher implements FlushedEngine {
         batch.commit(null, position);
       }
     }
-    // Futures that wait for a flush are not completed here. Their callers have woken the flush
-    // lane, which completes the futures.
+    // This method does not complete the futures that flush() has returned. Each call of flush()
+    // wakes the flush lane, which completes them.
   }
 
   /**
-   * Schedules a barrier in five seconds, unless another barrier comes first. So there is at most
-   * one additional barrier in that time. This method is called after a compaction, because
-   * deletions are too small to reach the byte threshold for a barrier. The barrier is needed
-   * because an engine that frees space by merging files can start only after the deletions are in a
-   * file.
+   * Schedules a durability barrier in five seconds. It is skipped if another barrier occurs first,
+   * so repeated calls add at most one barrier in five seconds. This method is called after a
+   * compaction. Some engines free space by merging files, and cannot start until a barrier has
+   * written the deletions to a file. The deletions alone are too small to trigger a barrier.
    */
   public void scheduleBarrier() {
     long seen = barrierCount;
@@ -323,9 +323,9 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Continues from a received snapshot, which replaces the current state. Submitted changes that
-   * are not committed yet are already part of the snapshot and are dropped. After this returns,
-   * there are no commits to the former engine.
+   * Continues from a received snapshot, which replaces the current state. Changes that are still
+   * queued are dropped, because the snapshot includes them. After this method returns, the flusher
+   * commits nothing to the old engine.
    *
    * @param installed creates the new state, which must be durable in its store and have an empty
    *     recent log
@@ -350,7 +350,7 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Completes the futures that were waiting to flush the batches that {@link #install} dropped. */
+  /** Completes the pending flush futures for the batches that {@link #install} dropped. */
   @OnLane("apply")
   public void installed(long sequence) {
     synchronized (commits) {

@@ -5,8 +5,8 @@ import io.cairn.spi.storage.Mutation;
 import java.util.List;
 
 /**
- * A published state that waits to be flushed to the engine. The unit does not refer to the state's
- * records, which may be flushed and dropped while the unit is held back.
+ * A published state that waits to be flushed to the engine. The unit holds no reference to the
+ * state's records, so they can be flushed and dropped while the unit is still waiting.
  *
  * @param end the position in the recent log at which the state's records end
  * @param mutations the changes to the small tables and the deletions of compacted records since the

@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine and the key index that hold a state. All later states that result from applying
- * entries share the same store.
+ * The engine and the key index that hold a state. Applying an entry produces a new state in the
+ * same store.
  *
  * <p>Every {@link State} refers to the store that holds its data. Installing a snapshot from
  * another member creates a new store. The former store is retired ({@link #retire}), and closed

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Closes retired stores after their last use, such as a read, backup or hash that began before the
- * store was retired. This class polls until a store is unused, so it adds no cost to reads.
+ * Closes each retired store once it is unused. A read, backup or hash that began before the store
+ * was retired may still be using it. This class polls for such users, so it adds no cost to reads.
  */
 @ThreadSafe
 public final class StoreRetirement {
@@ -20,8 +20,8 @@ public final class StoreRetirement {
   private final Scheduler scheduler;
   private final Lane lane;
 
-  // Guarded by this. The list has one element for each snapshot that was installed while a
-  // long-running read used the former store.
+  // The stores that are waiting to be closed. Installing a snapshot retires the old store, which
+  // stays in this list while a long-running read uses it. Guarded by this.
   private final List<Retired> retired = new ArrayList<>();
   private boolean isCheckScheduled;
 

@@ -61,8 +61,8 @@ public final class Tables {
   public static final Bytes FORMAT = Bytes.utf8("format");
 
   /**
-   * The id of the cluster's timeline in an archive. Members of older releases do not store it, so
-   * the state machine never reads it.
+   * The id of the cluster's timeline in an archive. The state machine must not depend on this
+   * value, because members that run older releases do not store it.
    */
   public static final Bytes ARCHIVE_TIMELINE = Bytes.utf8("archive-timeline");
 

@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
  * Collects the events of one response, revision by revision.
  *
  * <p>A response ends at a revision boundary: after {@link #REVISIONS_MAX} revisions, or before the
- * revision that would make the response larger than {@link #BYTES_MAX}. A single larger revision
- * gets a response of its own. If the watcher allows fragments, that revision is split as in etcd:
- * each fragment contains at least one event, and more events are added while its encoded size stays
- * below the threshold. A revision larger than {@link #WHOLE_BYTES_MAX} is split for every watcher:
- * a deletion of many keys, with their previous values, can be larger than the heap.
+ * revision that would make the response larger than {@link #BYTES_MAX}. A revision that exceeds
+ * this size by itself gets a response of its own. If the watcher allows fragments, that revision is
+ * split as in etcd: each fragment contains at least one event, and more events are added while the
+ * fragment's encoded size stays below the threshold. A revision larger than {@link
+ * #WHOLE_BYTES_MAX} is split for every watcher, because the events of a bulk deletion can exceed
+ * the heap if they include previous values.
  */
 @OnLane("owner")
 final class BatchBuilder {
@@ -189,7 +190,8 @@ final class BatchBuilder {
   }
 
   /**
-   * The size limit of a response that is built from whole revisions without visiting their events.
+   * The size limit of a response when whole revisions are added in bulk, rather than event by
+   * event.
    */
   long bytesMax(Watcher target) {
     return target.fragment

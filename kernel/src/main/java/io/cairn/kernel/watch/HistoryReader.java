@@ -140,9 +140,9 @@ final class HistoryReader {
   /**
    * Reads the events of a message again. May block.
    *
-   * <p>A compaction since the first read matters only if it has removed some of the events, or
-   * previous values that they contain. Records never change, so such a removal shows as a smaller
-   * total size of the events.
+   * <p>Since the first read, a compaction may have removed some of the events or their previous
+   * values. Records never change, so comparing the total size of the two reads detects any such
+   * removal.
    *
    * @throws StoreException if compaction has removed something
    */

@@ -27,8 +27,9 @@ final class IndexedPreviousRecords implements PreviousRecords {
     try (StateView view = StateView.pin(statePublisher)) {
       place = view.keys().get(key, at);
     }
-    // Check the compact revision after the lookup. A compact revision is published before the index
-    // is trimmed, so this check detects a lookup that saw a trimmed index.
+    // Check the compact revision after the lookup. Compaction publishes the compact revision before
+    // it trims the index. So if the lookup saw a trimmed index, this check sees the new compact
+    // revision.
     if (place == null || at < statePublisher.state().compactRevision()) {
       return Bytes.EMPTY;
     }

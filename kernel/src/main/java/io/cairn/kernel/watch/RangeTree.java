@@ -25,7 +25,8 @@ final class RangeTree {
 
     private Node(KeyRange range) {
       this.range = range;
-      // Mix the bits as in MurmurHash3, because similar ranges have similar hash codes.
+      // Similar ranges have similar hash codes. Mix the bits as in MurmurHash3, so that such ranges
+      // get unrelated priorities.
       int hash = 31 * range.key().hashCode() + range.end().hashCode();
       hash = (hash ^ (hash >>> 16)) * 0x85ebca6b;
       hash = (hash ^ (hash >>> 13)) * 0xc2b2ae35;

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the requests of a stream in order. Requests are queued while a caller is being
- * authenticated, and while the stream sends a sequence of messages that no response may interrupt.
- * This class also queues the responses until the stream sends them.
+ * authenticated. They are also queued while the stream sends messages that must follow each other
+ * without a response in between. Responses are queued here too, until the stream sends them.
  */
 @OnLane("caller")
 final class RequestOrder {

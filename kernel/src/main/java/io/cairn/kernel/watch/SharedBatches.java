@@ -13,11 +13,12 @@ import org.jspecify.annotations.Nullable;
  * Caches the batches that the catch-up lane has read most recently, so that other watchers can
  * reuse them.
  *
- * <p>Watchers fall behind together: after a restart, or in a burst of writes. Reading the engine
- * for each of them would be slower than the writes, so the watchers would never catch up.
+ * <p>Watchers fall behind together: after a restart, or in a burst of writes. Separate engine reads
+ * for each watcher could not keep pace with new writes, so the watchers would never catch up.
  *
- * <p>Watchers at different revisions share nothing at first. So a read ends where a cached batch
- * begins or ends, and from there on the watchers ask for the same batches.
+ * <p>Watchers that start at different revisions would request different batches. To align them, a
+ * read stops at the next boundary of a cached batch. From that boundary on, the watchers request
+ * the same batches.
  */
 @OnLane("watch-catch-up")
 final class SharedBatches {
@@ -40,8 +41,9 @@ final class SharedBatches {
   }
 
   /**
-   * Drops all batches if history was compacted since the last call, because the batches may contain
-   * events or previous values that a watcher must not get any more. Called before each read.
+   * Drops all batches if a compaction has run since the last call. The batches may contain
+   * compacted events or previous values, which must not be sent to a watcher. Called before each
+   * read.
    */
   void dropUnless(long compactRevision) {
     if (compactRevision != this.compactRevision) {

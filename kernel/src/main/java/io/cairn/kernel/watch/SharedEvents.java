@@ -8,9 +8,9 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches large events that include a previous key-value, so that each is encoded only once for
- * watchers that need it at about the same time. Events without previous key-values are slices of
- * the recent log, which watchers share in any case.
+ * Caches large encoded events that include a previous key-value. If several watchers need an event
+ * at about the same time, the event is encoded only once. Events without a previous key-value need
+ * no cache, because they are slices of the shared recent log.
  *
  * <p>The references are weak: an event is freed when no response needs it any more.
  */
@@ -23,7 +23,10 @@ final class SharedEvents {
 
   private record Encoded(long main, int sub, WeakReference<byte[]> event) {}
 
-  /** Any thread may replace an entry. A lost entry only causes its event to be encoded again. */
+  /**
+   * Any thread may overwrite an entry. This is harmless, because the evicted event can be encoded
+   * again.
+   */
   private final AtomicReferenceArray<@Nullable Encoded> entries = new AtomicReferenceArray<>(SLOTS);
 
   /**

@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
  * Connects a stream's thread with the other threads. The inbox guards the queue of watchers that
  * may have events to send, and the fields of {@link Watcher} that several threads use.
  *
- * <p>Everything is guarded by one lock, held for a few operations on arrays. Wake-ups are
- * coalesced: after an added item has woken the stream, further items do not wake it until its queue
- * has been empty. So while a client does not read, its stream is not woken again, and only one
- * revision number is stored per event.
+ * <p>One lock guards everything, and is held only for a few array operations at a time. Wake-ups
+ * are coalesced: once woken, the stream is not woken again until it has drained its queue. A client
+ * that stops reading therefore causes no further wake-ups, and costs only one stored revision
+ * number per event.
  */
 @ThreadSafe
 final class StreamInbox {
@@ -45,11 +45,11 @@ final class StreamInbox {
   private final Object lock = new Object();
   // Guarded by the lock, like the fields below. Contains no watcher twice.
   private final ArrayDeque<Watcher> ready = new ArrayDeque<>();
-  // Whether the stream has been woken and its queue has not been empty since.
+  // Whether the stream has been woken and has not drained its queue yet.
   private boolean woken;
   // These flags are changed under the lock. The stream's thread reads them without the lock before
-  // each message. If that read misses a change, the writing thread sees that the queue was empty,
-  // and wakes the stream.
+  // each message. A change cannot be lost: if the stream misses it and goes idle, the writing
+  // thread wakes the stream.
   private volatile boolean ticked;
   private volatile boolean identified;
   private volatile boolean accessChanged;
@@ -70,8 +70,8 @@ final class StreamInbox {
   // The following methods run on the stream's thread.
 
   /**
-   * Removes and returns the next watcher in the queue, or returns null. If the queue is empty, the
-   * next item that is added wakes the stream again, unless {@link #isSignalled} is already true.
+   * Removes and returns the next watcher, or returns null if the queue is empty. Polling an empty
+   * queue re-enables wake-ups, unless a signal is pending ({@link #isSignalled}).
    */
   @Nullable Watcher poll() {
     synchronized (lock) {
@@ -112,7 +112,7 @@ final class StreamInbox {
     }
   }
 
-  /** Whether the caller of a request has been authenticated since the last call. */
+  /** Whether a request has been authenticated since this method was last called. */
   boolean takeIdentified() {
     synchronized (lock) {
       boolean taken = identified;
@@ -135,8 +135,8 @@ final class StreamInbox {
   }
 
   /**
-   * Parks the stream if it is only waiting for the catch-up read of {@code watcher}. Returns
-   * whether the stream is parked. The result of the read, or any other item, wakes the stream.
+   * Parks the stream if the catch-up read of {@code watcher} is outstanding, and returns whether
+   * the stream is parked. The stream is woken when the read completes or other work arrives.
    */
   boolean parkWhileFetching(Watcher watcher) {
     synchronized (lock) {

@@ -131,8 +131,8 @@ final class StreamRequests {
   }
 
   /**
-   * Returns the range to watch. An empty key stands for the smallest possible key. This also
-   * applies to permission checks.
+   * Returns the range to watch, which is also used for the permission check. An empty key stands
+   * for the smallest possible key.
    */
   private static KeyRange rangeOf(WatchRequest request) {
     Bytes key = request.key().isEmpty() ? KeyRange.ZERO : request.key();

@@ -123,8 +123,8 @@ final class WatchHub {
   long add(Watcher watcher) {
     synchronized (lock) {
       registry.add(watcher);
-      // The watcher cannot miss a revision above `now`. The hub needs this lock to queue such a
-      // revision, so the watcher will be registered by then.
+      // The watcher cannot miss a revision above `now`. The hub queues revisions under this lock,
+      // so it can queue a newer revision only after the watcher is registered.
       long now = statePublisher.state().revision();
       watcher.stream.inbox().begin(watcher, now);
       return now;
@@ -199,8 +199,9 @@ final class WatchHub {
     }
     RecentCursor records = state.recent().from(from);
     if (records == null) {
-      // A snapshot from another member was installed, or an entry has written more than is kept in
-      // memory. The changed keys are not known, so every watcher may have events.
+      // The recent log lacks these records: either a snapshot was installed, or one entry wrote
+      // more data than the log retains. The changed keys are therefore unknown, so any watcher may
+      // have events.
       registry.forEachOfSome(new Gap(from, state.revision(), wakes.streams));
       return;
     }

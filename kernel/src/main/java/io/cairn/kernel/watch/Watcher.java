@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * A range that a client watches, and the position up to which its events have been sent.
  *
  * <p>Everything below {@link #next} has been sent. While {@code next < liveFrom} the watcher is
- * catching up, and the revisions between the two are searched. From {@link #liveFrom} on, the apply
- * lane queues ("notes") the numbers of the revisions that have events for the watcher. The lane
- * notes at most {@link #NOTED_MAX}, and only as many as the client's memory account allows. Beyond
- * that limit, the numbers are dropped and the watcher catches up again. For a watcher of the whole
- * key space no numbers are noted: every published revision has events for it.
+ * catching up, and its events below {@code liveFrom} are found by searching the history. From
+ * {@link #liveFrom} on, the apply lane queues ("notes") the numbers of the revisions that have
+ * events for the watcher. The queue is limited by {@link #NOTED_MAX} and by the client's memory
+ * account. If the queue overflows, the numbers are dropped and the watcher catches up again. For a
+ * watcher of the whole key space no numbers are noted: every published revision has events for it.
  *
  * <p>Fields are grouped by the lock or thread that owns them; no other fields are shared between
  * threads.
@@ -156,9 +156,9 @@ final class Watcher {
   // The following methods are called under the stream's lock.
 
   /**
-   * Records that {@code revision} has an event for the watcher. This method is called once per
-   * change. The revision is already published, so the stream may send the whole revision between
-   * two calls.
+   * Records that {@code revision} has an event for the watcher. This method is called once for each
+   * matching change in the revision. The revision is already published, so the stream may send the
+   * whole revision between two of these calls.
    *
    * @return whether the watcher has something new to send
    */
@@ -216,8 +216,8 @@ final class Watcher {
    */
   void catchUpTo(long revision) {
     if (next >= liveFrom) {
-      // The watcher was live, so it has no events before the first queued revision. A partly sent
-      // revision is still queued, and sending resumes where it stopped.
+      // The watcher had caught up, so it has no unsent events before the first queued revision. A
+      // partly sent revision is still queued, and sending resumes where it stopped.
       long from = forgottenFrom != 0 ? forgottenFrom : notedCount > 0 ? notedAt(0) : next;
       next = Math.max(next, from);
     }

@@ -23,8 +23,8 @@ final class WatcherRegistry {
   }
 
   /**
-   * Whether changed keys have to be looked up, because at least one watcher covers only part of the
-   * key space.
+   * Whether any watcher covers only part of the key space. If so, each changed key must be looked
+   * up in this registry.
    */
   boolean asksForKeys() {
     return !singles.isEmpty() || !ranges.isEmpty();
@@ -63,13 +63,13 @@ final class WatcherRegistry {
     everything.forEach(action);
   }
 
-  /** Visits all watchers except those that watch everything. */
+  /** Visits the watchers that cover only part of the key space. */
   void forEachOfSome(Consumer<Watcher> action) {
     singles.values().forEach(group -> group.forEach(action));
     ranges.forEach(action);
   }
 
-  /** Visits the watchers of {@code key}, except those that watch everything. */
+  /** Visits the watchers of {@code key}. Watchers of the whole key space are skipped. */
   void forEach(Bytes key, Consumer<Watcher> action) {
     if (!singles.isEmpty()) {
       WatcherGroup group = singles.get(key);

@@ -69,7 +69,7 @@ public final class AuditLog implements MetricSource, AutoCloseable {
   private final EventLog log;
   private final long queueBytesMax;
 
-  // Guarded by this. The queued bytes include the records that are being written.
+  // Guarded by this object's monitor. queuedBytes includes the records that are being written.
   private List<AuditRecord> queue = new ArrayList<>();
   private long queuedBytes;
   private long refusedCreditBytes;

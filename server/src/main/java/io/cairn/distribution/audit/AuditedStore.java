@@ -16,8 +16,9 @@ import io.cairn.spi.store.WatchService;
 import java.util.function.Function;
 
 /**
- * A store that records who does what: every call that only administrators may make, every login,
- * and the reads and writes of audited keys. Calls made by the process itself are not recorded.
+ * A store that records calls and their callers in the audit log. It records every
+ * administrator-only call, every login, and the reads and writes of audited keys. Calls made by the
+ * process itself are not recorded.
  */
 @ThreadSafe
 public final class AuditedStore implements StoreService {

@@ -30,8 +30,8 @@ public final class ArchiveSettings {
   private static final int KEY_FILE_BYTES_MAX = 1 << 20;
 
   /**
-   * The minimum retention period. A shorter period almost certainly has the wrong unit, and would
-   * delete the backup.
+   * The minimum retention period. A smaller value was almost certainly given in the wrong unit, and
+   * would cause the backup to be deleted.
    */
   private static final long RETENTION_NANOS_MIN = TimeUnit.HOURS.toNanos(1);
 

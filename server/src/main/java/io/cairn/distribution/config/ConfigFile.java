@@ -51,11 +51,16 @@ final class ConfigFile {
           "discovery-config",
           DiscoveryOptions.KEYS);
 
-  /** This key has no effect, as in etcd: a client's address need not be in its certificate. */
+  /**
+   * This key has no effect, as in etcd, because a client's address is never checked against its
+   * certificate.
+   */
   private static final String ANY_CLIENT_ADDRESS =
       "client-transport-security.skip-client-san-verification";
 
-  /** Options that etcd had before version 3.4, and that older files still have. */
+  /**
+   * Options that etcd supported before version 3.4. They still appear in old configuration files.
+   */
   private static final Set<String> RETIRED = Set.of("ca-file", "peer-ca-file");
 
   private static final String UNKNOWN = "unknown key in the configuration file has no effect";
@@ -64,7 +69,7 @@ final class ConfigFile {
   private static final Map<String, String> SWITCHES =
       Map.of("yes", "true", "y", "true", "on", "true", "no", "false", "n", "false", "off", "false");
 
-  /** Options for which an empty string in the file keeps the default. */
+  /** Options that keep their default if the file sets them to an empty string. */
   private static final Set<String> UNSET_IF_EMPTY =
       Set.of("cors", "host-whitelist", "initial-cluster-state");
 
@@ -190,8 +195,8 @@ final class ConfigFile {
   }
 
   /**
-   * Returns the option that a key in a security section was probably meant to set. etcd ignores
-   * such keys. Some guides use flag names there, or the retired {@code ca-file}.
+   * Guesses which option was meant by an unknown key in a security section. Some guides put flag
+   * names or the retired {@code ca-file} in these sections, although etcd ignores such keys.
    */
   private @Nullable Option intendedBy(String key, Map<String, String> names) {
     String flag = RETIRED.contains(key) ? key.replace("ca-file", "trusted-ca-file") : key;
@@ -220,8 +225,8 @@ final class ConfigFile {
   }
 
   /**
-   * Handles a security key on a server without TLS. If the key asks for protection, the server must
-   * refuse the file, because the server cannot provide that protection.
+   * Handles a security setting on a server that has no TLS plugin. If the setting requires TLS, the
+   * configuration file is refused.
    */
   private void withoutTls(String key, Object value) {
     if (!Set.of("", "false").contains(scalar(value)) && !key.equals("self-signed-cert-validity")) {
@@ -295,8 +300,8 @@ final class ConfigFile {
   }
 
   /**
-   * Formats a scalar. A whole number is written without an exponent even if the file has one:
-   * templates write 8589934592 as 8.589934592e+09.
+   * Formats a scalar. Whole numbers are always formatted without an exponent, because a file
+   * generated from a template may contain 8.589934592e+09 for 8589934592.
    */
   private static String scalar(@Nullable Object value) {
     return value instanceof Double number && Double.isFinite(number) && number == Math.rint(number)

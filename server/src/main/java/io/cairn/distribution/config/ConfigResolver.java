@@ -52,8 +52,8 @@ final class ConfigResolver {
   private static final long PROGRESS_INTERVAL_NANOS = 600_000_000_000L;
 
   /**
-   * The longest interval between watch progress notifications, about 24 days, because the kernel
-   * stores it as milliseconds in an {@code int}.
+   * The longest interval between watch progress notifications. The kernel stores the interval as
+   * milliseconds in an {@code int}, which can hold about 24 days.
    */
   private static final long PROGRESS_INTERVAL_NANOS_MAX = Integer.MAX_VALUE * NANOS_PER_MILLI;
 
@@ -305,8 +305,8 @@ final class ConfigResolver {
   }
 
   /**
-   * Returns the initial members and their peer URLs. This member's own entry matters only if it has
-   * no data directory yet.
+   * Returns the initial members and their peer URLs. This member's own entry matters only if the
+   * member has no data directory yet.
    */
   private Map<String, List<String>> initialCluster(String name, List<String> advertised) {
     if (!values.isGiven("initial-cluster")) {

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /**
  * Decodes a configuration file as section 5.2 of YAML 1.2 specifies. The byte-order mark determines
  * the encoding. Without a mark, the position of the first zero byte decides, and the default is
- * UTF-8. This is needed because Windows editors save UTF-16.
+ * UTF-8. The encoding must be detected because Windows editors may save files as UTF-16.
  */
 final class ConfigText {
   private static final char BYTE_ORDER_MARK = '\uFEFF';

@@ -72,7 +72,8 @@ public final class Configuration implements Settings {
       List<String> arguments,
       Map<String, String> environment,
       Function<Optional<Path>, Plugins> plugins) {
-    // Drop-ins declare options, so their directory must be known before the rest is parsed.
+    // Drop-in plugins declare their own options, so find the drop-in directory before parsing the
+    // other options.
     String file = namesVersionFlag(arguments) ? "" : peek(arguments, environment, FILE);
     List<Notice> notices = new ArrayList<>();
     Map<?, ?> entries = file.isEmpty() ? Map.of() : ConfigFile.load(path(FILE, file), notices);
@@ -126,8 +127,8 @@ public final class Configuration implements Settings {
   }
 
   /**
-   * Returns a configuration with the same values but with the plugins {@code others}. Options that
-   * only those plugins declare have their defaults.
+   * Returns a copy of this configuration for a different set of plugins. Any additional options
+   * that these plugins declare take their default values.
    */
   public Configuration forPlugins(Plugins others) {
     return new Configuration(new OptionTable(others), given, new ArrayList<>(), fromFile);

@@ -8,8 +8,8 @@ import java.util.Map;
 
 /**
  * etcd's feature gates. {@code CompactHashCheck}, {@code InitialCorruptCheck}, {@code
- * LeaseCheckpoint} and {@code SetMemberLocalAddr} work as in etcd. The others concern stalls that
- * Cairn does not have, or behavior that is always on.
+ * LeaseCheckpoint} and {@code SetMemberLocalAddr} work as in etcd. The other features either
+ * address stalls that do not occur in Cairn, or enable behavior that is always on.
  */
 final class FeatureGates {
   private static final String ALPHA = "ALPHA";
@@ -64,7 +64,10 @@ final class FeatureGates {
     return stage == null ? gate.isOn() : stage;
   }
 
-  /** The last value that the operator has given each gate. */
+  /**
+   * Returns the gates that the operator has set. If a gate is set more than once, the last value
+   * wins.
+   */
   private Map<String, Boolean> given() {
     Map<String, Boolean> given = new HashMap<>();
     for (String gate : values.words("feature-gates")) {

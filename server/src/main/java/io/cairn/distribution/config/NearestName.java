@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Suggests the closest known name for a misspelled name. */
 final class NearestName {
-  /** The allowed edit distance is one, plus the name's length divided by this number. */
+  /** A name may contain one typo, and one more for each group of this many letters. */
   private static final int LETTERS_PER_TYPO = 6;
 
   private NearestName() {}

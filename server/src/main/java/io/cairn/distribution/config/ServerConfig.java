@@ -140,7 +140,7 @@ public record ServerConfig(
     record Dns(String domain, String suffix) implements Discovery {}
 
     /**
-     * Each member registers itself under a token in another cluster.
+     * Another cluster serves as a registry, in which each member registers itself under a token.
      *
      * @param dialNanos the connect timeout
      * @param requestNanos the request timeout

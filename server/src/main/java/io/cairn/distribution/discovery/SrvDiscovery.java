@@ -20,9 +20,9 @@ import javax.naming.directory.InitialDirContext;
  * Finds the founders of a cluster in the SRV records of a domain: {@code _etcd-server-ssl._tcp} for
  * members with TLS, {@code _etcd-server._tcp} for others.
  *
- * <p>SRV records do not contain member names. Each member would invent different names for the
- * others, but the logs of a new cluster must start identically. A founder is therefore named by its
- * URL until it has published its real name.
+ * <p>SRV records do not contain member names. The members cannot each make up names for the others,
+ * because all logs of a new cluster must start with identical entries. A founder is therefore named
+ * by its URL until it has published its real name.
  *
  * <p>The JDK asks the name servers of the system, or those in its property {@code
  * java.naming.provider.url}.
@@ -84,8 +84,8 @@ final class SrvDiscovery {
           "cannot find local etcd member \"%s\" in SRV records: --initial-advertise-peer-urls=%s is none of %s"
               .formatted(name, String.join(",", configured.advertisedPeerUrls()), urls));
     }
-    // All founders must derive the same IDs, and older builds derive them from the domain.
-    // The domain therefore replaces the default token.
+    // Use the domain in place of the default token. Older builds derive the IDs from the domain,
+    // and all founders must arrive at the same IDs.
     String token = configured.token().equals(DEFAULT_TOKEN) ? dns.domain() : configured.token();
     return new DiscoveredOrigin(
         self, new Origin(founders, configured.joins(), token, configured.advertisedPeerUrls()));

@@ -78,8 +78,9 @@ public final class ServerMetrics implements AutoCloseable {
   }
 
   /**
-   * Publishes through {@code telemetry} until {@link #close}. Call it after all parts have been
-   * added. A repeated call does nothing, so that values are not counted twice.
+   * Publishes through {@code telemetry} until {@link #close}. Call this method after all metric
+   * sources have been added. A second call with the same instance does nothing, so that values are
+   * not counted twice.
    */
   public synchronized void publish(OpenTelemetry telemetry) {
     if (published.stream().noneMatch(each -> each.isFor(telemetry))) {

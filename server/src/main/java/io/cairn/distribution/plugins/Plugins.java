@@ -74,7 +74,8 @@ public final class Plugins {
    * Returns these plugins plus the drop-ins in a directory. Drop-ins are loaded only if {@link
    * DropIns} is installed.
    *
-   * @param directory the directory; if empty, {@code plugins} in the installation
+   * @param directory the drop-in directory; defaults to the installation's {@code plugins}
+   *     directory
    */
   public Plugins withDropIns(Optional<Path> directory) {
     if (all.stream().noneMatch(each -> each.plugin() instanceof DropIns)) {
@@ -134,7 +135,7 @@ public final class Plugins {
     List<Installed> candidates = candidates(choice);
     List<String> names = candidates.stream().map(Installed::name).toList();
     if (!name.isEmpty() && !names.contains(name)) {
-      // Released programs match this text.
+      // Keep this wording, because programs that have already been released depend on it.
       throw new PluginException("no %s '%s'; there are %s".formatted(choice.noun(), name, names));
     }
     if (names.isEmpty()) {

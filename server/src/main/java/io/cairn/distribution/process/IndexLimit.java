@@ -21,13 +21,14 @@ public record IndexLimit(long systemBytes, long budgetBytes) {
   private static final long BYTES_MIN = 16L << 20;
 
   /**
-   * The highest index limit. A key index can address only 64 GiB, which must also cover temporary
-   * growth.
+   * The highest index limit. A key index can address only 64 GiB, and must stay within that size
+   * even when it grows temporarily.
    */
   private static final long BYTES_MAX = (64L << 30) / PEAK_FACTOR;
 
   /**
-   * The index limit is at least 1/SHARE_MIN of system memory, even if the budget claims all memory.
+   * The default index limit is at least 1/SHARE_MIN of system memory, even if the memory budget
+   * leaves nothing for the index.
    */
   private static final int SHARE_MIN = 16;
 

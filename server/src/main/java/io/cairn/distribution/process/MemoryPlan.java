@@ -7,15 +7,15 @@ import io.cairn.kernel.options.KernelOptions;
 /**
  * Divides the memory budget. Half of the budget is heap, and the launcher sizes the heap
  * accordingly. If the JVM has a larger heap, the excess is not used. This class divides the heap,
- * and gives the storage engine a quarter of the budget outside the heap.
+ * and gives the storage engine up to a quarter of the budget outside the heap.
  *
  * @param kernel the kernel's shares of the heap
  * @param unflushedBytes the limit on published state that has not been flushed to the engine
  * @param engineBytes the engine's caches and buffers
  * @param waitingBytes the limit on the total size of proposals that are waiting to be logged or
- *     applied. Further proposals are refused. Each proposal takes twice its size, because its
- *     request also stays in memory. Large requests wait before they are proposed, and take at most
- *     the same amount
+ *     applied. Further proposals are refused. A proposal uses twice its size in memory, because its
+ *     request is retained too. Large requests wait before they are proposed, and take at most the
+ *     same amount
  * @param waitingProposals the limit on the number of waiting proposals, which matters for small
  *     proposals: each client call takes {@link #CALL_BYTES}
  * @param clientBytes the memory that all client connections may hold, on the heap and in network
@@ -34,8 +34,8 @@ public record MemoryPlan(
   private static final long UNFLUSHED_BYTES_MAX = 64L << 20;
 
   /**
-   * The maximum size of the recent log, enough for several seconds of writes at the highest rate. A
-   * watcher that lags further reads from the engine.
+   * The maximum size of the recent log, enough for several seconds of writes at the highest rate.
+   * If a watcher lags by more than this size, it reads from the engine instead.
    */
   private static final long RECENT_BYTES_MAX = 256L << 20;
 
@@ -103,9 +103,9 @@ public record MemoryPlan(
 
   /**
    * Returns how much memory a member without a configured budget may borrow for its secondary
-   * cache, including {@code borrowedBytes}. The limit is a quarter of the system's memory. It is
-   * lowered as needed to keep another quarter available to other processes and to the rest of this
-   * process.
+   * cache. The result includes the {@code borrowedBytes} that the member already holds. It is at
+   * most a quarter of the system's memory, and is lowered as needed to leave another quarter
+   * available for all other uses.
    */
   public static long spareBytes(SystemMemory system, long borrowedBytes) {
     long quarter = system.totalBytes() / 4;

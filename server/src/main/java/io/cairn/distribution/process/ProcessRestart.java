@@ -16,9 +16,9 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Restarts this process with the same command line, using execv(3). The effect on the data
- * directory is that of a crash followed by a start. A supervisor does not notice the restart,
- * because the process ID does not change.
+ * Restarts this process with the same command line, using execv(3). For the data directory, this is
+ * equivalent to a crash and a new start. A supervisor does not notice the restart, because the
+ * process ID does not change.
  */
 public final class ProcessRestart {
   private static final Path SELF = Path.of("/proc/self");

@@ -9,9 +9,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells systemd when the server is ready. The {@code Type=notify} units in etcd's packages need
- * this notification to start the server. This class sends one datagram to the socket named in the
- * environment, as in sd_notify(3).
+ * Tells systemd when the server is ready. etcd's packages use {@code Type=notify} units, so systemd
+ * waits for this notification before it considers the server started. This class sends one datagram
+ * to the socket named in the environment, as in sd_notify(3).
  */
 public final class SystemdNotifier {
   /**
@@ -24,8 +24,8 @@ public final class SystemdNotifier {
   private SystemdNotifier() {}
 
   /**
-   * Reports that the server accepts clients. A failure is only logged: a service manager that waits
-   * for the report kills the server after its own timeout.
+   * Reports that the server accepts clients. If the notification cannot be sent, this method only
+   * logs the error. The service manager will time out and kill the server.
    *
    * @param address a path, or a name in Linux's abstract namespace prefixed with {@code @}
    */

@@ -30,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * docs/simulator.md.
  *
  * <p>A wrong vote or an unconfirmed read does harm only if several other things go wrong at the
- * same time. These checks fail at the wrong decision itself. The checks see only the effects of
- * each step. A step may have several inputs, so a decision may be based on the state before or
- * after the step.
+ * same time. These checks report the wrong decision at once, even if no harm follows. The checks
+ * see only the effects of each step. A step may have several inputs, so a decision may be based on
+ * the state before or after the step.
  */
 @OnLane("simulation")
 public final class RaftDecisions {
@@ -132,8 +132,8 @@ public final class RaftDecisions {
           "member %d commits entry %d, but leaders have committed only %d"
               .formatted(core.self(), role.commit(), commit));
     }
-    // Include the commit index of a core's first step, because initial members start with committed
-    // entries.
+    // Update the highest commit index even on a core's first step, because the initial members
+    // start with entries that are already committed.
     commit = Math.max(commit, role.commit());
     process.role = role;
     process.configuration = core.configuration();

@@ -82,8 +82,9 @@ public final class SearchCheck {
   }
 
   /**
-   * Whether an operation takes part in the search. Refused calls have no effect, and serializable
-   * reads and reads of old revisions need no position in the order.
+   * Whether an operation takes part in the search. Refused calls are excluded because they have no
+   * effect. Serializable reads and reads of old revisions are excluded because they need no
+   * position in the order.
    */
   private static boolean isJudged(Operation operation) {
     boolean past = operation.call() instanceof Call.Range(var range) && range.revision() > 0;

@@ -238,7 +238,7 @@ public final class StoreModel {
     return switch (command) {
       case Command.Put(PutRequest put) ->
           entry(() -> {
-            // In a transaction, the store makes these checks in the opposite order.
+            // Like the store, check the lease first.
             checkLease(put);
             checkPresence(put);
             return put(put, header(revision + 1));

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the order of messages on a watch stream. No message may come between the fragments of a
- * revision, because clients join fragments without checking the watcher. The revision of a progress
- * notification must be at least the highest revision already sent. A watcher may have messages only
- * between its creation and its cancellation. {@link WatchCheck} checks the events.
+ * revision, because clients concatenate fragments without checking their watch IDs. The revision of
+ * a progress notification must be at least the highest revision already sent. A watcher may have
+ * messages only between its creation and its cancellation. {@link WatchCheck} checks the events.
  */
 @OnLane("owner")
 final class StreamCheck {
@@ -39,8 +39,9 @@ final class StreamCheck {
 
   private List<Violation> check() {
     @Nullable Said fragment = null;
-    // Several watchers may lose their permission at once. Clients drop pending fragments at the
-    // first cancellation, so the watcher that the fragments belong to must be cancelled too.
+    // Several watchers may lose their permission at once, so one watcher's cancellation may
+    // interrupt another watcher's fragments. Clients then drop the pending fragments, so the
+    // interrupted watcher must be cancelled too.
     boolean isDropped = false;
     for (Said said : conversation.messages()) {
       hear(said);
@@ -64,9 +65,9 @@ final class StreamCheck {
   }
 
   /**
-   * Whether a message may follow a fragment. A cancellation due to compaction is allowed, because
-   * compaction may remove the rest of a revision; clients then drop the fragments that they have
-   * received.
+   * Whether a message may follow a fragment. Compaction can remove the rest of a partly sent
+   * revision, so a cancellation due to compaction is allowed. Clients then drop the fragments that
+   * they have received.
    */
   private static boolean goesOnOrEnds(Said said) {
     return said.kind() == Kind.EVENTS

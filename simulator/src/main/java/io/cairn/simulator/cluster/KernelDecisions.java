@@ -11,16 +11,14 @@ import java.util.stream.Stream;
 
 /**
  * Checks that the kernel serves a linearizable read or renews a lease only after consensus has
- * confirmed the leader (D6 and D7 of docs/simulator.md). A client would notice a missing
- * confirmation only if another leader was elected at that moment.
+ * confirmed the leader (D6 and D7 of docs/simulator.md). A client's view rarely reveals a skipped
+ * confirmation: another leader would have to be elected at that very moment.
  */
 @OnLane("simulation")
 public final class KernelDecisions {
   private final SimulatedCluster cluster;
 
-  /**
-   * Maps each member to the time at which it requested the newest read index that it has received.
-   */
+  /** For each member, the time at which it made its latest successful read index request. */
   private final Map<Long, Long> confirmed = new TreeMap<>();
 
   /**
@@ -36,8 +34,8 @@ public final class KernelDecisions {
   }
 
   /**
-   * Returns the logical time. The value increases with each call, so it also orders moments within
-   * one event.
+   * Returns the logical time. The value increases each time it is read, so it also orders actions
+   * within a single simulation event.
    */
   public long now() {
     return ++moments;
@@ -56,7 +54,7 @@ public final class KernelDecisions {
     }
   }
 
-  /** Checks a member's response to a call that it received at {@code calledAt}. */
+  /** Checks a member's response to a call. The member received the call at {@code calledAt}. */
   public void answers(SimulatedMember member, Call call, long calledAt, Object response) {
     if (needsReadIndex(call) && confirmed.getOrDefault(member.id(), 0L) < calledAt) {
       cluster.found(
@@ -77,8 +75,8 @@ public final class KernelDecisions {
   }
 
   /**
-   * Whether a call needs a read index. As in etcd, a nested transaction goes through the log even
-   * if it only reads.
+   * Whether a call needs a read index. A nested transaction never does: as in etcd, it goes through
+   * the log even if it only reads.
    */
   private static boolean needsReadIndex(Call call) {
     boolean isNested =

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 /**
  * Checks the invariants I2, I3 and I6, and the obligations O1 to O3 of the code that drives the
  * Raft core. This class observes the effects of all Raft cores, the data that becomes durable, and
- * the messages that are sent. docs/simulator.md defines the names.
+ * the messages that are sent. The invariants and obligations are defined in docs/simulator.md.
  */
 @OnLane("simulation")
 public final class LogInvariants {
@@ -76,7 +76,7 @@ public final class LogInvariants {
 
     private final SimulatedMember member;
 
-    /** The entries that survive any crash that leaves the disk intact. */
+    /** The entries that survive a crash, provided that the disk stays intact. */
     private final ModelLog durable = new ModelLog();
 
     /**
@@ -178,8 +178,8 @@ public final class LogInvariants {
     }
 
     /**
-     * Whether a rebuild has installed a snapshot whose last entry differs from the durable log
-     * entry at that index.
+     * Whether a rebuild has installed a snapshot that conflicts with the durable log. They conflict
+     * if they have different terms at the snapshot's last index.
      */
     private boolean conflictsWith(Recovered recovered) {
       long index = recovered.applied();
@@ -201,8 +201,8 @@ public final class LogInvariants {
               || found.vote() == durableState.vote(),
           "I14",
           () -> member + " has forgotten its vote in " + durableState + "; it recovered " + found);
-      // If an entry conflicts with a committed entry, the entries after it can never be committed,
-      // so they need not be recovered.
+      // If the log conflicts with the recovered snapshot, the entries after the conflict can never
+      // be committed. They need not be recovered.
       long upTo = conflictsWith(recovered) ? recovered.applied() : durable.last();
       for (Persist persist : pending) {
         if (persist.snapshot() != null) {
@@ -271,8 +271,9 @@ public final class LogInvariants {
     }
 
     /**
-     * I3: a leader has every entry committed in earlier terms. A member that was suspended may
-     * learn of its election late, after a later leader has committed more entries.
+     * I3: a leader has every entry committed in earlier terms. Later terms are exempt: by the time
+     * a suspended member learns that it was elected, a newer leader may have committed more
+     * entries.
      */
     private void elected() {
       for (long index = appended.base() + 1; index < committedTerms.size(); index++) {
@@ -371,8 +372,9 @@ public final class LogInvariants {
                     || !response.granted()
                     || durableState.term() > response.header().term()
                     || durableState.vote() == response.header().to();
-            // One sync may cover both the entries and their replacement in a later term. The
-            // acknowledgement then equals one that was sent in time and delayed by the network.
+            // The acknowledged entries may have been overwritten in a later term, with one sync
+            // covering both writes. This is safe: it is as if the acknowledgement had been sent
+            // before the overwrite and delayed by the network.
             case Message.AppendAccepted accepted ->
                 accepted.match() <= durable.last()
                     || durableState.term() > accepted.header().term();

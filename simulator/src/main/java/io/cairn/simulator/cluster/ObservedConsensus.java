@@ -67,7 +67,8 @@ final class ObservedConsensus implements Consensus {
   /** D8: only a leader that has applied an entry from its own term may expire a lease. */
   private void checkExpiry(Command.LeaseRevoke revoke) {
     long term = revoke.decidedInTerm();
-    // A fail point may delay the proposal until the member no longer leads.
+    // A fail point can delay the proposal until the member has lost leadership. So if fail points
+    // are enabled, accept any term in which this process was the leader.
     boolean led = cluster.knobs().probePerMille() > 0 ? ledTerms.contains(term) : leadsIn == term;
     if (!led || appliedTerm < term) {
       cluster.found(

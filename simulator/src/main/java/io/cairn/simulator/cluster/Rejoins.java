@@ -46,7 +46,10 @@ public final class Rejoins {
     return isEnabled;
   }
 
-  /** Stops injecting crashes into joining members and leaders during a join. */
+  /**
+   * Stops the crashes that are injected during a join, both on the joining member and on the
+   * leader.
+   */
   public void endFaults() {
     areFaultsOver = true;
   }
@@ -78,8 +81,8 @@ public final class Rejoins {
   }
 
   /**
-   * Whether {@code member} may lose its log now. It must be down, and must have served before. A
-   * majority of the voters must keep their logs.
+   * Whether the simulator may destroy the log of {@code member} at this point. The member must be
+   * down, and must have served clients earlier. A majority of the voters must keep their logs.
    */
   public boolean mayLoseLog(SimulatedMember member) {
     List<Long> voters = cluster.invariants().configuration().voters();
@@ -90,8 +93,8 @@ public final class Rejoins {
         && member.rejoin().hasPublished()
         && (voters.contains(member.id()) || isDrawn(member.id()))
         && 2 * (damaged.size() + 1) < voters.size()
-        // Require that no directory is rolled back, because a member that joins later could not
-        // detect the rollback.
+        // No member's directory may be in a rolled-back state, because a member that joins later
+        // could not detect the rollback.
         && damaged.stream().noneMatch(SimulatedMember::isRolledBack);
   }
 

@@ -34,7 +34,10 @@ final class SimulatedRebuild {
   private static final long SCRUB_NANOS = 1_000_000_000;
   private static final int RESTART_NANOS_MAX = 50_000_000;
 
-  /** The power may fail within this many disk operations after the last part of a snapshot. */
+  /**
+   * The maximum number of disk operations between the last part of a snapshot and an injected power
+   * failure.
+   */
   private static final int OPERATIONS_MAX = 24;
 
   private final SimulatedCluster cluster;
@@ -125,8 +128,8 @@ final class SimulatedRebuild {
   }
 
   /**
-   * Whether the member may need a rebuild. The need is not certain, because compaction may have
-   * removed the damaged record.
+   * Whether the engine has been damaged. The member does not necessarily need a rebuild, because
+   * compaction may have removed the damaged record.
    */
   boolean isSpoiled() {
     return damage != null;
@@ -142,7 +145,10 @@ final class SimulatedRebuild {
     damage = damageInCopy;
   }
 
-  /** Whether the running member has found damage in its engine, or will find damage later. */
+  /**
+   * Whether the running member has found damage in its engine, or the engine still contains the
+   * damaged record.
+   */
   boolean isDue() {
     return hasFoundDamage
         || (damage != null
@@ -197,7 +203,8 @@ final class SimulatedRebuild {
   /** Called before the kernel starts. */
   void opened(Kernel kernel) {
     if (isPossible) {
-      // A checksum always detects the injected damage, so no member's data can diverge.
+      // The divergence callback is not needed, because a checksum always detects the injected
+      // damage.
       kernel.enableRebuild(() -> hasFoundDamage = true, _ -> {});
     }
     if (wasSpoiled) {
@@ -207,7 +214,8 @@ final class SimulatedRebuild {
 
   /** Called when consensus has accepted the state of the engine. */
   void started(Kernel kernel, CompletionStage<Void> announced) {
-    // A deleted engine has been refilled from the log, or a damaged engine has been replaced.
+    // Forget the damage if it has been repaired: either the deleted engine has been refilled from
+    // the log, or the damaged engine has been replaced.
     String current = Objects.requireNonNull(engines).current();
     if (damage != null && (damage.record() == null || !damage.directory().equals(current))) {
       damage = null;
@@ -234,7 +242,10 @@ final class SimulatedRebuild {
     return found.isPresent();
   }
 
-  /** Restarts the process later, because its code is still on the stack. */
+  /**
+   * Schedules a restart of the process. The restart cannot happen immediately, because the process
+   * itself is calling this method.
+   */
   private void restart(MemberLife life, StorageException.@Nullable Damaged found) {
     cluster
         .queue()

@@ -13,8 +13,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Obtains a new id for one member whose log is lost, as a server does. This class also crashes
- * joining members and leaders between the steps of a join.
+ * Obtains a new id for a member that has lost its log, in the same way as a real server. Between
+ * the steps of a join, this class also injects crashes of the joining member and of the leader.
  */
 @OnLane("simulation")
 final class SimulatedRejoin {

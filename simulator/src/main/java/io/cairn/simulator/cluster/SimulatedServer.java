@@ -46,8 +46,8 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   private static final int CACHE_BYTES_MIN = 6 << 10;
 
   /**
-   * The upper bound for the secondary cache's random memory limit. With the simulator's scaled-down
-   * sizes, limits up to this bound give each shard anywhere from zero to many segments.
+   * The secondary cache gets a random memory limit of up to this many bytes. With the simulator's
+   * scaled-down sizes, a shard then has anywhere from zero to many segments.
    */
   private static final int SPARE_BYTES_MAX = 1 << 20;
 

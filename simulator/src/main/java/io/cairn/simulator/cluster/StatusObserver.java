@@ -17,7 +17,7 @@ final class StatusObserver {
   private @Nullable ConsensusStatus last;
 
   /**
-   * The highest index up to which a leader has relied on this member's log. The value is kept
+   * The highest committed index that this member has acknowledged to a leader. The value is kept
    * across the member's restarts.
    */
   private long acknowledged;

@@ -92,8 +92,8 @@ record ChosenParts(List<String> words, Optional<Parts> others) {
   }
 
   /**
-   * Whether members use the default consensus and storage implementations. Some counted situations
-   * occur only with those implementations.
+   * Whether members use the default consensus and storage implementations. Some of the situations
+   * that the simulator counts for coverage cannot occur with other implementations.
    */
   boolean areOfCairn() {
     return others.isEmpty();

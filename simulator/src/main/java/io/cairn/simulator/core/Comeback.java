@@ -36,7 +36,10 @@ final class Comeback {
     this.dice = dice;
   }
 
-  /** Runs the re-election scenario as far as the cluster's state allows. */
+  /**
+   * Runs the re-election scenario. It stops early if the cluster is not in the right state for the
+   * next step.
+   */
   void play() {
     List<CoreMember> all = List.copyOf(cluster.members.values());
     CoreMember first = leaderAmong(all);

@@ -42,8 +42,9 @@ final class CoreInvariants {
   private long acknowledged;
 
   /**
-   * The checker of Raft decisions; null in a copied cluster. The checker depends on the order of
-   * earlier steps, and would therefore keep the explorer from recognizing equal states.
+   * The checker of Raft decisions; null in a copied cluster. The checker's state depends on the
+   * order of earlier steps. If copies included the checker, the explorer could not recognize equal
+   * cluster states.
    */
   private @Nullable RaftDecisions decisions;
 
@@ -89,7 +90,7 @@ final class CoreInvariants {
         acknowledged);
   }
 
-  /** Counts how often each rare situation occurred. A situation that never occurs is not tested. */
+  /** Returns how often each rare situation occurred. The counts reveal gaps in test coverage. */
   Map<String, Integer> reached() {
     return reached;
   }
@@ -184,7 +185,8 @@ final class CoreInvariants {
       }
     }
     if (role.kind() == RoleKind.LEADER && role.commit() > member.commit) {
-      // I6: entries of older terms are committed only through a later entry of the current term.
+      // I6: a leader commits entries of older terms only indirectly, by committing an entry of its
+      // own term.
       check(
           core.window().stream()
               .allMatch(entry -> entry.index() != role.commit() || entry.term() == role.term()),
@@ -286,8 +288,8 @@ final class CoreInvariants {
   }
 
   private void elected(CoreMember member) {
-    // I3: a leader has every entry committed in earlier terms. A member may learn of its election
-    // late, after other members have led later terms.
+    // I3: a leader has every entry committed in earlier terms. Later terms are exempt: by the time
+    // a member learns that it was elected, other leaders may have succeeded it.
     RaftCore core = member.core();
     long term = core.role().term();
     TreeMap<Long, Entry> window = new TreeMap<>();

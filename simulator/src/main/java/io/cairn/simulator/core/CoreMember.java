@@ -153,8 +153,8 @@ final class CoreMember {
   }
 
   /**
-   * Returns the entries as the log loads them at startup. Once the backlog limit is exceeded, the
-   * content of further commands stays on disk.
+   * Simulates loading the log at startup. Once the loaded entries exceed the backlog limit, the
+   * remaining commands are returned without their content, which stays on disk.
    */
   private List<Entry> loaded(Collection<Entry> stored) {
     List<Entry> loaded = new ArrayList<>();
@@ -168,8 +168,8 @@ final class CoreMember {
   }
 
   /**
-   * Simulates a crash. The member loses everything in memory, and its newest {@code lost} unsynced
-   * log writes.
+   * Simulates a crash. The member loses everything in memory. Of its unsynced log writes, the last
+   * {@code lost} are discarded and the rest reach the disk.
    */
   void crash(int lost) {
     int kept = pending.size() - Math.min(lost, pending.size());
@@ -293,13 +293,13 @@ final class CoreMember {
   }
 
   private void release() {
-    // There is a single queue, as in the runtime: a waiting message delays all later messages.
+    // Send messages from the head of the queue, up to the first message that still needs a sync.
     while (!waiting.isEmpty() && waiting.getFirst().after() <= durableToken) {
       Message message = waiting.removeFirst().message();
       cluster.invariants().sent(this, message);
       cluster.send(message);
     }
-    // Messages that do not wait for a sync may overtake the other messages.
+    // Send any later messages that are ready. They may overtake messages that still need a sync.
     waiting.removeIf(outgoing -> {
       if (outgoing.after() <= durableToken) {
         cluster.invariants().sent(this, outgoing.message());

@@ -23,7 +23,7 @@ import java.util.TreeMap;
  * cluster must converge and accept proposals again.
  *
  * <p>There is no clock and no engine, so this class reaches corner cases of the protocol thousands
- * of times faster than whole members do.
+ * of times faster than a simulation of complete members.
  */
 @OnLane("owner")
 public final class RandomCluster {
@@ -102,7 +102,7 @@ public final class RandomCluster {
   }
 
   private void run() {
-    // Use a separate random stream, so that this choice does not change the runs of other clusters.
+    // Comebacks use their own random stream, so that runs without comebacks are not affected.
     Rng chance = dice.split("comebacks");
     Comeback comeback = new Comeback(cluster, chance);
     boolean leadersReturn = size >= Comeback.MEMBERS_MIN && chance.below(2) == 0;
@@ -266,11 +266,11 @@ public final class RandomCluster {
   }
 
   /**
-   * Whether the cluster is stuck waiting for the vote of a removed member. This can happen after
-   * one of two voters is removed: before learning of the removal, the other voter crashes and loses
-   * an acknowledged entry. The cause is that membership changes take effect only when they are
-   * applied. etcd has the same known limitation. About one in 40,000 of these clusters reaches this
-   * state.
+   * Whether the cluster is stuck waiting for the vote of a removed member. Suppose that one of two
+   * voters is removed. The remaining voter crashes before it learns of the removal, and loses an
+   * acknowledged entry. It still needs the removed member's vote, because membership changes take
+   * effect only when they are applied. etcd has the same known limitation. About one in 40,000 of
+   * these clusters reaches this state.
    */
   private boolean dependsOnARemovedMember() {
     for (CoreMember removed : cluster.members.values()) {
@@ -287,7 +287,7 @@ public final class RandomCluster {
   }
 
   private boolean proposalIsAppliedEverywhere() {
-    // Leadership may move once more: the last change may be the removal of the leader.
+    // Allow time for one more election, because the last membership change may remove the leader.
     for (int tick = 0; tick < 60; tick++) {
       if (tick < 40 && !leaders().isEmpty()) {
         leaders().getFirst().propose("last" + tick);

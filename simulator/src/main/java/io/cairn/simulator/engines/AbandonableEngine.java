@@ -20,9 +20,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a real engine for a simulated process that may exit without closing anything. The operating
- * system would release the engine's resources; this class releases them in the order that storage
- * rule S11 requires.
+ * Wraps a real engine for a simulated process that may exit without closing anything. For a real
+ * process, the operating system would then release the engine's resources. Here this class releases
+ * them, in the order that storage rule S11 requires.
  */
 @ThreadSafe // A simulation has only one thread.
 final class AbandonableEngine implements ForwardingEngine {

@@ -20,9 +20,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engines of a real backend. While a process runs, each directory of the simulated disk is a
- * real directory. Between processes, each directory is an immutable image in memory, so copying it
- * costs nothing.
+ * Provides engines from a real backend. While a simulated process runs, each directory of its disk
+ * is backed by a real directory. While the process is down, the directory is kept in memory as an
+ * immutable image, which costs nothing to copy.
  */
 @OnLane("simulation")
 final class RealStorage implements Storage {

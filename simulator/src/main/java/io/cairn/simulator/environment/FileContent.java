@@ -25,8 +25,9 @@ final class FileContent {
     final Write write;
 
     /**
-     * The virtual time of the write. Tasks run without interruption, so a task that has waited for
-     * a sync is ahead of the rest of the simulation. This time may therefore be in the future.
+     * The virtual time of the write, which may be in the future. A simulated task is never
+     * interrupted, so when it waits for a sync, its clock moves ahead of the rest of the
+     * simulation.
      */
     final long writtenAtNanos;
 
@@ -35,7 +36,7 @@ final class FileContent {
     /** The completion time of the sync that makes the write durable. */
     long durableAtNanos = Long.MAX_VALUE;
 
-    /** The end of the durable data that this write was appended to; 0 if it is not an append. */
+    /** For an append, the end offset of the durable data at the time of the write; otherwise 0. */
     final long follows;
 
     Pending(Write write, long writtenAtNanos, long follows) {
@@ -51,7 +52,10 @@ final class FileContent {
   int durableSize;
   final List<Pending> pending = new ArrayList<>();
 
-  /** The end of the durable data. Zeros and writes under an earlier name do not count. */
+  /**
+   * The end offset of the durable data, ignoring zeros and data written before the file was last
+   * renamed.
+   */
   private long dataEnd;
 
   /** See {@link SimulatedDisk#coveredBytes}. */
@@ -75,7 +79,7 @@ final class FileContent {
     pending.add(new Pending(write, nowNanos, write.at() >= dataEnd ? dataEnd : 0));
   }
 
-  /** Treats the present content as stale, because a log recycles a file by renaming it. */
+  /** Treats the current content as stale. A log renames a file in order to recycle it. */
   void renamed() {
     dataEnd = 0;
     coveredBytes = 0;

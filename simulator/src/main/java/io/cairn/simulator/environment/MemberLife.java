@@ -114,10 +114,10 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   }
 
   /**
-   * Whether the effects of the running task are invisible until the task's simulated duration has
-   * elapsed. This is true for the lanes that run overlapping syncs. It is also true for the log
-   * lane if the consensus lane waits for the log lane in this run. On any other lane, the result
-   * may be visible at once, as if the task had taken no time.
+   * Whether the effects of the running task stay invisible until its simulated duration has
+   * elapsed. This is true on the lanes that run overlapping syncs, and on the log lane if {@link
+   * #waitsForLog} is set. On any other lane, the effects may be visible at once, as if the task had
+   * taken no time.
    */
   public boolean isInvisible() {
     SimulatedLane lane = running;
@@ -267,8 +267,8 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     @Override
     public void execute(Runnable task) {
       if (alive) {
-        // If the submitting task's effects are deferred (see isInvisible), the new task must not
-        // run before that task's sync completes. This applies even if this lane is already
+        // If the current task's effects are deferred (see isInvisible), delay the new task until
+        // the current task's sync completes. The delay applies even if this lane is already
         // scheduled to run earlier.
         tasks.add(new Task(task, isInvisible() ? queue.now() : Long.MIN_VALUE));
         schedule();

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * keeps a random subset of later changes: each write survives whole, torn at sector boundaries, or
  * not at all, and directory changes survive independently of file data.
  *
- * <p>A sync returns at once and {@linkplain EventQueue#elapse takes} virtual time. If the sync's
- * effect is {@linkplain #syncsAreInvisibleWhile deferred}, a power failure during that time can
- * still lose the data. Otherwise the data is durable at once.
+ * <p>A sync returns at once but {@linkplain EventQueue#elapse takes} virtual time. Normally the
+ * data is durable immediately. If the sync's effect is {@linkplain #syncsAreInvisibleWhile
+ * deferred}, a power failure can still lose the data until that time has elapsed.
  *
  * <p>After a failed sync the operating system considers the pages clean, although they never
  * reached the medium. A repeated sync reports success, and the data is missing after a crash.
@@ -114,7 +114,10 @@ public final class SimulatedDisk implements Disk {
     goesOn = invisible;
   }
 
-  /** The time at which the last slow sync completes. Repairing the disk does not shorten it. */
+  /**
+   * The time at which the last slow sync completes. A slow sync that has already started takes its
+   * full time even if the disk is repaired.
+   */
   public long slowUntilNanos() {
     return slowUntilNanos;
   }
@@ -209,9 +212,9 @@ public final class SimulatedDisk implements Disk {
   }
 
   /**
-   * Returns how many bytes of a file were already durable when its last durable append was written.
-   * A log can prove that these bytes were durable. Damage to later bytes may look like a torn
-   * write.
+   * Returns the length of the file prefix that a log can prove to have been durable. The prefix was
+   * already durable when the last durable append was written. Damage beyond the prefix may look
+   * like a torn write.
    */
   public long coveredBytes(String path) {
     FileContent content = names.get(path);
@@ -250,8 +253,8 @@ public final class SimulatedDisk implements Disk {
 
   private void change(NameChange change) {
     if (goesOn.getAsBoolean()) {
-      // A directory change is never deferred. It must not outlive a sync that its task has waited
-      // for.
+      // Directory changes take effect at once, while syncs may be deferred. Complete the syncs that
+      // this task has waited for, so that a crash cannot keep the change but lose the synced data.
       names.values().forEach(content -> content.settle(queue.now()));
     }
     operation();
@@ -451,8 +454,8 @@ public final class SimulatedDisk implements Disk {
       } catch (IOException failed) {
         content.settle(queue.eventTime());
         for (FileContent.Pending pending : content.pending) {
-          // Lose only the writes that no earlier sync covers. A sync started by a process that has
-          // since died may still be in progress, and this failure does not affect its data.
+          // The failed sync loses a write only if no earlier sync covers that write. An earlier
+          // sync can still be in progress after its process has died.
           pending.lost |= pending.durableAtNanos == Long.MAX_VALUE;
         }
         throw failed;

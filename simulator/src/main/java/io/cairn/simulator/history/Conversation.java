@@ -4,8 +4,8 @@ package io.cairn.simulator.history;
 import java.util.List;
 
 /**
- * The order of the messages on one watch stream. The {@link Watching} records of its watchers do
- * not contain that order.
+ * The order of the messages on one watch stream. Each {@link Watching} record covers one watcher,
+ * and so does not show the order across watchers.
  *
  * @param client the client of the stream
  * @param member the member that served it

@@ -31,13 +31,13 @@ public final class RandomCalls {
 
   /**
    * The number of frequently used leases. The other leases are renewed or revoked only every few
-   * seconds, so that they collect keys, are checkpointed and expire.
+   * seconds, which gives them time to accumulate keys, to be checkpointed and to expire.
    */
   private static final int BUSY_LEASES = 4;
 
   /**
-   * A client that pauses at least this long between calls chooses all leases with equal
-   * probability.
+   * The think time at or above which a client chooses among all leases uniformly. Faster clients
+   * prefer the frequently used leases.
    */
   private static final int QUIET_MICROS = 250_000;
 

@@ -16,7 +16,8 @@ final class ScarceMemory implements AnswerRoom {
 
   @Override
   public boolean take(long bytes) {
-    // Always succeed, because the model expects the response to a write to be complete.
+    // Writes reserve memory with this method. It always succeeds, because the model expects every
+    // write to get a complete response.
     return true;
   }
 

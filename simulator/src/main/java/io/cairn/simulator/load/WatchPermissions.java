@@ -65,8 +65,9 @@ final class WatchPermissions {
   }
 
   private void checkRefusal(Watcher watcher, Reason reason) {
-    // Check only the refusals that permissions must explain. An ordinary user can also be refused
-    // because of the token, but root uses a certificate and has no token.
+    // Check a refusal only if missing permissions are its only possible cause. An ordinary user can
+    // also be refused for an invalid token. Root authenticates with a certificate, so every refusal
+    // of root is checked.
     boolean needsCause = reason instanceof Reason.PermissionDenied || user.equals(Users.ROOT);
     if (needsCause && isPermittedSince(watcher.sinceIndex(), watcher)) {
       violated("wrongly responds with " + reason + " to", watcher);

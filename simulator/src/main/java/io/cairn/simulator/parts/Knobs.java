@@ -16,8 +16,8 @@ import io.cairn.spi.environment.Rng;
  * @param windowBytes applied entries kept in memory for followers
  * @param flushOperations records per engine commit
  * @param flushBytes bytes per engine commit
- * @param flushMillis how long a change waits for the engine
- * @param unflushedBytes the limit on changes that wait for the engine
+ * @param flushMillis how long a change waits before it is flushed
+ * @param unflushedBytes the size limit for unflushed changes
  * @param barrierBytes the flushed bytes that trigger a barrier
  * @param progressMillis the interval of progress notifications
  * @param requestMillis the request timeout

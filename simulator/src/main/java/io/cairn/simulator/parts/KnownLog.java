@@ -13,7 +13,7 @@ public interface KnownLog {
   String logDirectory();
 
   /**
-   * The index after which the log begins.
+   * The index just before the log's first entry.
    *
    * @deprecated {@link io.cairn.spi.consensus.Consensus#truncatedIndex} replaces it
    */

@@ -173,8 +173,8 @@ public final class Batch {
   }
 
   /**
-   * Whether the linearizability search gave up on more than one in fifty groups of keys. If so, its
-   * results are unreliable.
+   * Whether the linearizability search gave up on more than 2% of the key groups. If so, the
+   * results of the search are unreliable.
    */
   public boolean leavesTooMuchUndecided() {
     long undecided = reached.getOrDefault("search undecided", 0L);

@@ -71,8 +71,8 @@ public sealed interface Fault {
   /**
    * One bit flips in a stopped member's log.
    *
-   * @param perMille the bit's relative position, in thousandths. Only the log data that is known to
-   *     be durable counts
+   * @param perMille the bit's relative position, in thousandths. The position refers to the part of
+   *     the log that is known to be durable
    */
   record Rot(long member, int perMille) implements Fault {}
 

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 
 /**
  * Shrinks a failing plan. It removes whole classes of faults first, then watchers, clients and
- * kinds of calls, then single faults by bisection, and finally shortens the run. A step is kept if
- * the run still violates the same invariant.
+ * kinds of calls, then single faults by bisection, and finally shortens the run. Each reduction is
+ * kept only if the run still violates the same invariant.
  */
 @OnLane("owner")
 public final class Minimizer {
@@ -35,7 +35,7 @@ public final class Minimizer {
    *
    * @param run runs a plan
    * @param runsMax the maximum number of runs
-   * @param progress receives each step that was kept
+   * @param progress receives each reduction that was kept
    */
   public static Plan minimize(
       Plan plan,

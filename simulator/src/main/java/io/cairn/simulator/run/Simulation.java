@@ -51,8 +51,8 @@ public final class Simulation {
   private static final int FIRST_WATCHER = 100;
 
   /**
-   * If there are more watching clients than this, they watch single keys. This limits the number of
-   * clients that receive every event.
+   * Above this number of watching clients, the clients watch single keys. This limits how many
+   * clients receive every event.
    */
   private static final int MANY_WATCHERS = 20;
 
@@ -69,8 +69,8 @@ public final class Simulation {
   private final List<Violation> violations = new ArrayList<>();
 
   /**
-   * The number of initial calls that must get a response, because they were made while all members
-   * were healthy.
+   * The number of calls made at the start of the run, while all members were healthy. Each of these
+   * calls must get a response.
    */
   private int mustComplete;
 
@@ -131,8 +131,8 @@ public final class Simulation {
         cluster.reached().count("halts caused by injected damage");
       }
     } catch (InvariantFailure failure) {
-      // A member removal that was in progress may shrink the cluster until half of its members are
-      // damaged. The cluster then cannot make progress.
+      // A pending member removal can leave a smaller cluster in which half of the members are
+      // damaged. Such a cluster cannot make progress, so the halt is not a violation.
       if (failure.isAboutProgress() && !repairs.canProceed()) {
         cluster.reached().count("halts caused by injected damage");
       } else {
@@ -298,7 +298,7 @@ public final class Simulation {
     Call number(int i);
   }
 
-  /** Repeats a call, at one member at a time, until the call succeeds. */
+  /** Retries a call on each member in turn, until the call succeeds. */
   private void probeUntilOk(
       Supplier<List<SimulatedMember>> at,
       LoadClient probe,

@@ -23,10 +23,10 @@ public interface AccessDirectory extends AccessView {
   }
 
   /**
-   * Returns the earliest auth revision at which a valid token for {@code user} can have been issued
-   * (A9). This revision is never earlier than the user's creation, the user's last password change,
-   * or the last time access control was disabled. The result may differ between members, so it must
-   * not affect how an entry is applied.
+   * Returns the cutoff for the tokens of {@code user}: a token issued at an earlier auth revision
+   * is invalid (A9). The cutoff is at least as recent as the user's creation, the user's last
+   * password change, and the last time access control was disabled. The result may differ between
+   * members, so it must not affect how an entry is applied.
    */
   default long credentialsSince(String user) {
     return revision();

@@ -20,9 +20,10 @@ public interface Consensus {
   long NO_INDEX = -1;
 
   /**
-   * Returns the index after which the log begins. This is the index of the last truncated entry, or
-   * of the last received snapshot that the log has recorded (C15). This method is called before
-   * {@link #start}, so that the state machine can open the state that matches the log.
+   * Returns the index just before the log's first entry. This is the index of the last truncated
+   * entry, or of the last snapshot whose receipt is recorded in the log (C15). This method is
+   * called before {@link #start}, so that the state machine can open the state that matches the
+   * log.
    *
    * <p>An engine that never receives snapshots may always return 0.
    *
@@ -60,8 +61,9 @@ public interface Consensus {
   CompletionStage<Long> readIndex();
 
   /**
-   * Returns a read index without waiting, or {@link #NO_INDEX}. In an engine that {@linkplain
-   * #needsMajority decides by majority}, a sole voter is that majority and never has to wait.
+   * Returns a read index if one is available without waiting, and {@link #NO_INDEX} otherwise. If
+   * the engine {@linkplain #needsMajority decides by majority}, a cluster's only voter never has to
+   * wait, because it forms a majority by itself.
    */
   long tryReadIndex();
 

@@ -14,9 +14,9 @@ public interface Proposal {
   Bytes payload();
 
   /**
-   * Whether the proposer already has many proposals or bytes in flight. An engine may drop such a
-   * proposal shortly before the limit on pending proposals is reached (C6), so that one client
-   * cannot fill the queue for all others.
+   * Whether the proposer already has many proposals or bytes in flight. An engine may drop a busy
+   * client's proposal when the queue of pending proposals is nearly full (C6). This prevents one
+   * client from filling the queue and blocking all other clients.
    */
   default boolean isFromBusyClient() {
     return false;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 public interface SnapshotSource extends AutoCloseable {
   /**
    * Returns the next snapshot part, or null after the last part. A part is at most about 1 MiB. The
-   * state machine continues to apply entries meanwhile; the snapshot's log position is therefore
-   * fixed only by the last parts.
+   * state machine keeps applying entries during the transfer, so the snapshot's log position is not
+   * known until the last parts are produced.
    */
   @Nullable Bytes next();
 

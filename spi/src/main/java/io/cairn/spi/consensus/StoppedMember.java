@@ -6,10 +6,10 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
 
 /**
- * Inspects the data directory of a member that is not running, on behalf of a consensus engine.
+ * Inspects a consensus engine's files in the data directory of a stopped member.
  *
- * <p>A server uses this interface before creating the engine. Without an implementation, the server
- * assumes that the member has had contact with other members.
+ * <p>A server uses this interface before creating the engine. If the engine's plugin provides no
+ * implementation, the server assumes that the member has had contact with other members.
  */
 @ThreadSafe
 @FunctionalInterface
@@ -21,18 +21,18 @@ public interface StoppedMember {
   boolean hasMetOthers(Disk disk) throws IOException;
 
   /**
-   * Whether the data directory {@code disk} has a log, even an empty one. The server asks this only
-   * about a member that has run before. Such a member must have a log to start. The default
-   * implementation leaves that check to the engine.
+   * Whether the data directory {@code disk} has a log, even an empty one. A member that has run
+   * before cannot start without its log, and the server calls this method only for such members.
+   * The default implementation returns true, which leaves it to the engine to detect a missing log.
    */
   default boolean hasLog(Disk disk) throws IOException {
     return true;
   }
 
   /**
-   * Whether a file in the log directory belongs to the engine. An operator may have chosen a
-   * directory that contains other files. A member that has acknowledged nothing to its peers may
-   * start again with an empty log, and the other files are then kept.
+   * Whether a file in the log directory belongs to the engine. If a member has acknowledged nothing
+   * to its peers, it may discard its log and start over. Only the engine's files are deleted in
+   * that case, because the operator may keep unrelated files in the same directory.
    *
    * @param name the file's name in that directory
    */

@@ -116,8 +116,9 @@ final class Contenders {
   }
 
   /**
-   * Completes when no older key is left and the contender's own key still exists. If {@code wait}
-   * ends first, or an error occurs, the contender's key is deleted.
+   * Waits until the keys of all earlier contenders are gone, and then checks that this contender's
+   * key still exists. If {@code wait} ends first, or an error occurs, the contender's key is
+   * deleted.
    *
    * @param expired the error message if the contender's lease has expired meanwhile
    */

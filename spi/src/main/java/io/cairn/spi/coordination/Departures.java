@@ -47,8 +47,8 @@ final class Departures {
   private final Map<Bytes, Departure> inFlight = new LinkedHashMap<>();
 
   /**
-   * The number of deletions in flight. One key can have several, if calls with the same lease stop
-   * waiting together. This count can therefore exceed the number of keys being deleted.
+   * The number of deletions in flight, which can exceed the number of keys being deleted. Calls
+   * with the same lease share a key, and each call can send its own deletion when it stops waiting.
    */
   private int inFlightCount;
 
@@ -57,12 +57,13 @@ final class Departures {
   }
 
   /**
-   * Deletes {@code contender} with the permissions of {@code caller}. The caller's call may already
-   * have ended.
+   * Deletes {@code contender} with the permissions of {@code caller}. The deletion is sent even if
+   * the original call has already ended.
    */
   void add(Caller caller, KeyValue contender) {
     String token = caller.token();
-    // Caller.LOCAL is not copied: its call never ends, and a copy would lose its permissions.
+    // Use Caller.LOCAL as it is. Its call never ends, and a copy would not have the same
+    // permissions.
     Caller detached =
         caller.call().equals(Caller.Call.ENDLESS)
             ? caller
@@ -87,11 +88,11 @@ final class Departures {
 
   /**
    * Sends the deletion of {@code key} at once if that deletion is queued. The stage completes when
-   * the deletion has finished. A returning contender waits for the stage, so that the deletion
-   * cannot remove the contender's new key.
+   * the deletion has finished. A contender that enters again with the same key waits for this stage
+   * first. Otherwise the pending deletion could remove the key afterwards.
    *
-   * <p>The deletion is sent rather than cancelled, because the returning contender is not yet
-   * authenticated.
+   * <p>The contender is not yet authenticated at this point, so it must not be able to cancel the
+   * deletion.
    */
   CompletionStage<?> finishNow(Bytes key) {
     Departure queued;
@@ -110,8 +111,8 @@ final class Departures {
   private void sendQueued() {
     for (Departure next = take(); next != null; next = take()) {
       CompletableFuture<?> finished = send(next);
-      // If the deletion has already finished, continue in this loop. A callback would recurse once
-      // for each deletion that is refused immediately.
+      // Register a callback only if the deletion is still in flight. On a completed future the
+      // callback would run at once, so each immediate refusal would add a level of recursion.
       if (!finished.isDone()) {
         var _ = finished.thenRun(this::sendQueued);
       }

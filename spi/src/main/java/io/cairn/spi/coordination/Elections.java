@@ -50,7 +50,8 @@ public final class Elections {
   /**
    * Waits until the client is the leader.
    *
-   * @param lease the lease whose expiry ends the term or the wait; 0 for a new lease of one minute
+   * @param lease the candidate's lease, or 0 for a new one-minute lease. If the lease expires, the
+   *     client loses its candidacy or its leadership
    * @param value the first value that the leader proclaims
    */
   public CompletionStage<Won> campaign(Caller caller, Bytes name, long lease, Bytes value) {
@@ -59,7 +60,8 @@ public final class Elections {
 
   /**
    * Campaigns until {@code wait} ends. This overload is for {@link Caller#LOCAL}, whose own call
-   * never ends. A vacant election is won even if {@code wait} has already ended.
+   * never ends. If the election has no leader, the caller wins even if {@code wait} has already
+   * ended.
    */
   public CompletionStage<Won> campaign(
       Caller caller, Caller.Call wait, Bytes name, long lease, Bytes value) {

@@ -44,7 +44,7 @@ final class KeyChanges implements AutoCloseable {
   /**
    * A put or deletion of one key.
    *
-   * @param header the header of the message that contained it
+   * @param header the header of the message that reported the change
    * @param kv the key-value; for a deletion, only the key and the revision
    */
   record Change(ResponseHeader header, KeyValue kv, boolean deletion) {}
@@ -129,8 +129,8 @@ final class KeyChanges implements AutoCloseable {
   }
 
   /**
-   * Copies the change, because its slice would keep one of the store's large backing arrays in
-   * memory.
+   * Buffers a copy of a change. {@code kv} is a slice of a large array in the store, so retaining
+   * the slice would keep the whole array in memory.
    */
   private void keep(ResponseHeader header, Bytes kv, boolean deletion) {
     if (!charge.tryAdd(CHANGE_BYTES + kv.length())) {

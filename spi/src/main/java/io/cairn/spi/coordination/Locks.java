@@ -47,8 +47,9 @@ public final class Locks {
   }
 
   /**
-   * Waits for a lock until {@code wait} ends. This overload is for {@link Caller#LOCAL}, whose own
-   * call never ends. A free lock is acquired even if {@code wait} has already ended.
+   * Acquires a lock, but stops waiting when the call {@code wait} ends. {@link Caller#LOCAL} needs
+   * this overload, because its own call never ends. A free lock is acquired even if {@code wait}
+   * has already ended.
    */
   public CompletionStage<Held> lock(Caller caller, Caller.Call wait, Bytes name, long lease) {
     return contenders
@@ -62,7 +63,7 @@ public final class Locks {
   }
 
   /**
-   * Releases a lock. If the contender is still waiting for the lock, it is removed from the queue.
+   * Releases a lock, or removes the contender from the queue if it has not acquired the lock yet.
    */
   public CompletionStage<DeleteResult> unlock(Caller caller, Bytes key) {
     return store.kv().delete(caller, new DeleteRequest(KeyRange.single(key), false));

@@ -238,8 +238,8 @@ public final class ClientMemory implements MetricSource {
    * Enforces the memory limit after reservations have changed, evicting connections if necessary.
    */
   void settle() {
-    // Loop, because other threads keep charging memory during an eviction and leave the next
-    // eviction to this thread.
+    // While this thread evicts, other threads keep charging memory but cannot evict. So check the
+    // limit again after each eviction.
     boolean hasEvicted = true;
     while (hasEvicted && staying.get() > capacity && isEvicting.compareAndSet(false, true)) {
       try {

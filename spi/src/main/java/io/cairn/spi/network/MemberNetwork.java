@@ -17,9 +17,9 @@ public interface MemberNetwork extends PeerNetwork {
   /**
    * Binds the peer addresses. {@link #ask} works from now on.
    *
-   * @return the addresses bound, with the actual port where 0 was requested
-   * @throws IOException if an address or a file cannot be used. The message names it, and no
-   *     address stays bound
+   * @return the addresses bound, with port 0 replaced by the assigned port
+   * @throws IOException if an address or a file cannot be used. The message names the address or
+   *     file, and no address stays bound
    */
   List<InetSocketAddress> bindSecured(List<ListenAddress> addresses) throws IOException;
 
@@ -30,8 +30,9 @@ public interface MemberNetwork extends PeerNetwork {
   void expectCertificatesFor(String name);
 
   /**
-   * Sets the response to {@link #ask} requests that arrive before {@link #start} is called. Without
-   * this call, or if the network ignores this call, such requests fail.
+   * Sets the response to {@link #ask} requests that arrive before {@link #start} is called. These
+   * early requests fail if no response has been set, or if the network does not implement this
+   * method.
    */
   default void describeUntilStart(Bytes description) {}
 

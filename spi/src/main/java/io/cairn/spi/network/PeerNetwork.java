@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * Messages between the members of a cluster (N1).
  *
  * <p><b>Threads.</b> Any thread may send; receivers are called on a lane of the network and must
- * return quickly. <b>Blocking.</b> Never. <b>Failure.</b> Lost messages are not reported; a full
- * queue drops messages.
+ * return quickly. <b>Blocking.</b> Never. <b>Failure.</b> A full queue drops messages. Lost
+ * messages are not reported individually; see {@link Watcher#lost}.
  */
 @ThreadSafe
 public interface PeerNetwork {

@@ -8,8 +8,9 @@ import io.cairn.spi.tls.TlsProvider;
 @ThreadSafe
 public interface TlsPlugin extends Plugin {
   /**
-   * Creates the provider without reading any file. {@code cairnutl} also creates one to reach a
-   * remote archive; its context offers only default settings, log, clock and scheduler.
+   * Creates the provider without reading any file. {@code cairnutl} also calls this method, to
+   * reach a remote archive. In that case {@code context} offers only default settings, a log, a
+   * clock and a scheduler.
    */
   TlsProvider create(PluginContext context);
 }

@@ -12,7 +12,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * caller violates S11 by closing the engine before its views.
  *
  * <p>The owner holds the first reference, called a pin, and releases that pin on close. An engine's
- * database is usually pinned by its views, and a view's snapshot by the view's reads and cursors.
+ * database is usually pinned by its views, and a view's snapshot is pinned by the view's reads and
+ * cursors.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never, except in the release action.
  */

@@ -72,9 +72,9 @@ public interface AnswerRoom {
   /**
    * Releases the whole reservation, and waits until at least {@code bytesMin} bytes are available
    * for {@link #takeInLine}. The stage completes on any thread. It fails with {@link
-   * Reason.ResponsesExhausted} if that size is never allowed, too many calls are waiting, or the
-   * calls that hold memory make no progress. It fails with {@link Reason.CallCanceled} if the call
-   * ends first.
+   * Reason.ResponsesExhausted} if {@code bytesMin} could never be granted, if too many calls are
+   * waiting, or if the calls that hold memory make no progress. It fails with {@link
+   * Reason.CallCanceled} if the call ends first.
    */
   CompletionStage<Void> await(long bytesMin);
 

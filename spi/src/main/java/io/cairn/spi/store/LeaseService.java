@@ -54,8 +54,9 @@ public interface LeaseService {
   CompletionStage<KeptAlive> keepAlive(Caller caller, long id);
 
   /**
-   * Opens a stream of renewals. A caller that requires a leader is refused if there is no leader.
-   * Later renewals wait for a leader. The stream is closed only after a long time without a leader.
+   * Opens a stream of renewals. If the caller requires a leader and there is none, opening fails.
+   * Once the stream is open, renewals wait for a leader instead of failing. The stream is closed
+   * only after a long time without a leader.
    *
    * @param end a callback that receives the reason when the stream must close. It is called at
    *     least once, on any thread

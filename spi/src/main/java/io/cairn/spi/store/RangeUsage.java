@@ -43,7 +43,7 @@ public record RangeUsage(long keys, List<SizedKey> sample, List<Bytes> recentWri
     return extrapolate(sample.stream().mapToLong(SizedKey::bytes).sum());
   }
 
-  /** Estimates the bytes in the whole range from {@code sampledBytes}, a total over the sample. */
+  /** Scales {@code sampledBytes}, a sum over the sample, to an estimate for the whole range. */
   public long extrapolate(long sampledBytes) {
     return sample.isEmpty() ? 0 : Math.round((double) sampledBytes * keys / sample.size());
   }

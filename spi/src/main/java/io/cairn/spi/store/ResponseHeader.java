@@ -6,7 +6,8 @@ package io.cairn.spi.store;
  *
  * @param clusterId the cluster
  * @param memberId the responding member
- * @param revision the store's revision, as etcd defines it per request; 0 where there is none
+ * @param revision the store's revision, as etcd defines it for this type of request; 0 if the
+ *     response has no revision
  * @param term the responding member's term
  */
 public record ResponseHeader(long clusterId, long memberId, long revision, long term) {

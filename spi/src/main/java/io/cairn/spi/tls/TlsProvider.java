@@ -71,16 +71,16 @@ public interface TlsProvider {
   /**
    * Creates a TLS context from PEM files, for connections to a service outside the cluster.
    *
-   * @throws IOException naming the file that cannot be used. A provider that does not read files
-   *     always throws, as the default implementation does
+   * @throws IOException naming the file that cannot be used. The default implementation, for
+   *     providers that do not read files, always throws
    */
   default SSLContext clientContext(ClientFiles files) throws IOException {
     throw new IOException("this server has no TLS plugin that reads PEM files");
   }
 
   /**
-   * Creates the verifier of {@link #clientContext(List)}, for libraries that build their own TLS
-   * context.
+   * Creates the trust manager that {@link #clientContext(List)} uses. It can also be passed to
+   * libraries that build their own TLS context.
    *
    * @param trustedCas the CAs to trust; if there are none, the provider's default CAs
    */

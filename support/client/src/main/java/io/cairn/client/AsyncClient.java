@@ -68,8 +68,9 @@ public final class AsyncClient {
   }
 
   /**
-   * Runs an arbitrary blocking operation. If the future is cancelled or times out before the
-   * operation returns, an {@link AutoCloseable} result, such as a lock, is closed.
+   * Runs an arbitrary blocking operation. The operation may still return a result after the future
+   * has been cancelled or has timed out. Such a result is closed if it is {@link AutoCloseable}, as
+   * a lock is.
    */
   public <T> CompletableFuture<T> call(Function<CairnClient, T> operation) {
     CompletableFuture<T> future = new CompletableFuture<>();

@@ -50,9 +50,9 @@ public final class Election {
   }
 
   /**
-   * Calls {@code listener} with the leader's value before this method returns, and again when the
-   * leader or its value changes. The value is empty while there is no leader. Changes in quick
-   * succession may be reported as one.
+   * Reports the leader's value to {@code listener}. The first call happens before this method
+   * returns, and further calls follow when the leader or its value changes. The value is empty
+   * while there is no leader. Changes in quick succession may be reported as one.
    */
   public Watch observe(Consumer<Optional<String>> listener) {
     // Holds the revision of the value that was reported last, or 0 if there was no leader.

@@ -185,8 +185,8 @@ public final class Lease implements AutoCloseable {
   }
 
   /**
-   * Revokes the lease. Interrupts are ignored, because the interrupt from {@link #end} may arrive
-   * late.
+   * Revokes the lease. Interrupts are ignored: {@link #end} interrupts this thread to stop the
+   * renewals, and that interrupt may arrive after revocation has begun.
    */
   private void revoke() {
     for (int attempt = 0; !tryRevoke() && remainingNanos() > 0 && !session.isClosed(); attempt++) {

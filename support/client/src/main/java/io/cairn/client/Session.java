@@ -28,8 +28,8 @@ final class Session {
   static final Executor THREADS = task -> Thread.ofVirtual().name("cairn-client").start(task);
 
   /**
-   * The maximum number of attempts per read. Reads are retried, because those in flight fail when
-   * the leader changes. The next attempt waits for the new leader.
+   * The maximum number of attempts per read. A read fails if the leader changes while the read is
+   * in flight. The retry then waits for the new leader.
    */
   private static final int READ_ATTEMPTS = 3;
 

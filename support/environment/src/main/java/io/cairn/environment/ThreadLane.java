@@ -9,8 +9,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A lane on a dedicated thread. The thread parks when the queue is empty, and is unparked only if
- * it has parked. On a busy lane, a task costs one queue node and no system call.
+ * A lane on a dedicated thread. The thread parks when the queue is empty. Submitters skip the
+ * unpark call while the thread is running. On a busy lane, a task costs one queue node and no
+ * system call.
  */
 @ThreadSafe
 final class ThreadLane implements Lane {

@@ -102,8 +102,8 @@ public final class TimedStore implements ObjectStore {
   }
 
   /**
-   * Runs {@code work} with a timeout. The timeout restarts as long as {@code advances} reports
-   * progress.
+   * Runs {@code work} with a timeout. When the timeout expires, it is restarted if {@code advances}
+   * reports progress.
    */
   private <T> T call(Callable<T> work, BooleanSupplier advances) throws IOException {
     if (!calls.tryAcquire()) {

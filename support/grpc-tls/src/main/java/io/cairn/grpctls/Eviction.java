@@ -11,9 +11,9 @@ import java.util.SequencedCollection;
 /**
  * Chooses a connection to close when too many connections have not identified themselves.
  *
- * <p>Refusing the newest connection would let any client lock other clients out by holding idle
- * connections. So the oldest connection of the host with the most connections is closed. A host
- * that floods the port displaces only its own connections.
+ * <p>If new connections were refused, a client could lock out all others by holding idle
+ * connections. Instead, this class finds the host with the most connections and chooses that host's
+ * oldest connection. A host that floods the port displaces only its own connections.
  */
 public final class Eviction {
   private Eviction() {}

@@ -37,13 +37,14 @@ public final class ServerSockets {
   /** Creates an empty set of sockets, which will run on {@code acceptor}. */
   public ServerSockets(EventExecutor acceptor) {
     this.sockets = new DefaultChannelGroup(acceptor);
-    // Once closed, this group also closes connections that are accepted during the shutdown.
+    // A connection may still be accepted during shutdown. If this group is already closed, it
+    // closes the new connection too.
     this.connections = new DefaultChannelGroup(acceptor, true);
   }
 
   /**
-   * Makes {@code listener} listen on {@code address}, a port or a Unix socket, and waits until it
-   * is bound.
+   * Binds {@code listener} to {@code address}, and waits for the bind to finish. The address is
+   * either a port or a Unix socket.
    *
    * @param handler creates the first handler of each connection
    * @return the bound address, including the assigned port

@@ -78,7 +78,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   }
 
   private void finish(ChannelHandlerContext context) {
-    // Identify the remote side first, because this step fails if the certificate cannot be read.
+    // Identify the remote side before reporting success, because identification fails if the
+    // certificate cannot be read.
     engines
         .identify(tls.engine().getSession())
         .ifPresent(context.channel().attr(TlsGate.IDENTITY)::set);

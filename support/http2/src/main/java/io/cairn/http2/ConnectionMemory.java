@@ -26,7 +26,7 @@ public final class ConnectionMemory {
 
   /**
    * Prepares {@code channel} for a memory account that may be opened later. This must be called
-   * before the first read. After that read, Netty ignores changes to how the channel is read.
+   * before the first read, because Netty ignores later changes to the receive buffer allocator.
    */
   public static void prepare(Channel channel) {
     if (!(channel.config().getRecvByteBufAllocator() instanceof PacedReads)) {
@@ -67,8 +67,8 @@ public final class ConnectionMemory {
     onLoop(
         channel,
         () -> {
-          // Closing from the first handler skips the handlers that would wait for responses in
-          // flight.
+          // Close the channel from its first handler, to bypass the handlers that would wait for
+          // in-flight responses.
           ChannelHandlerContext first = channel.pipeline().firstContext();
           var _ = first == null ? channel.close() : first.close();
         });
@@ -83,19 +83,18 @@ public final class ConnectionMemory {
   }
 
   /**
-   * Reads one byte at a time while memory is being reclaimed. An event loop serves all readable
-   * sockets before it runs the tasks that close evicted connections. With full reads, thousands of
-   * connections could allocate many times the limit in that one loop iteration.
+   * Reads one byte at a time while memory is being reclaimed. An event loop reads from all readable
+   * sockets before it closes evicted connections. With full-size reads, thousands of connections
+   * could far exceed the memory limit within one loop iteration.
    *
    * <p>Once a client has closed its side, the epoll transport reads to the end of the input without
-   * asking whether to continue. At one byte per read, that would block the loop for minutes. Such a
-   * client gets one more read, which is enough for a small request, and then its input counts as
-   * ended.
+   * asking whether to continue. At one byte per read, that would block the loop for minutes. A
+   * half-closed connection is therefore read only once more, which is enough for a small request.
+   * Any further input is ignored.
    */
   private static final class PacedReads extends AdaptiveRecvByteBufAllocator {
     /**
-     * The client memory from which the channel's account is drawn. It is null until the account is
-     * opened.
+     * The memory pool that the channel's account belongs to, or null until the account is opened.
      */
     private @Nullable ClientMemory memory;
 

@@ -62,7 +62,7 @@ final class FrameReader {
       new FastThreadLocal<>() {
         @Override
         protected byte[] initialValue() {
-          // The buffer holds a partial frame plus the largest read.
+          // The buffer must fit a partial frame plus the data of the largest possible read.
           return new byte[6 * Frames.PAYLOAD_BYTES_MAX];
         }
       };
@@ -232,8 +232,8 @@ final class FrameReader {
         requireSize(length == PRIORITY_BYTES);
       }
       case Frames.GOAWAY -> {
-        // GOAWAY needs no action. It only forbids new streams, and neither this client nor this
-        // server would open another.
+        // GOAWAY only forbids new streams. It needs no action, because this module's client and
+        // server would not open another stream anyway.
         require(stream == 0, "GOAWAY on a stream");
         requireSize(length >= 2 * Integer.BYTES);
       }

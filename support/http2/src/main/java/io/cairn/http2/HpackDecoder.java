@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decodes the header blocks of one connection, in order (RFC 7541).
  *
- * <p>Clients send nearly all fields of a call as indexes. Decoding an index takes one array access,
- * and returns the same strings each time, so their hash codes stay cached.
+ * <p>Clients send nearly all header fields as indexes into a table. Decoding an index takes one
+ * array access, and returns the same strings each time, so their hash codes stay cached.
  */
 @OnLane("event loop of the connection")
 final class HpackDecoder {

@@ -187,8 +187,8 @@ final class Http2Connection {
   }
 
   /**
-   * Schedules a flush, even during a read: TLS may deliver bytes without a {@code
-   * channelReadComplete} after them.
+   * Schedules a flush. This is needed even during a read, because TLS may deliver bytes without
+   * calling {@code channelReadComplete} afterwards.
    */
   private void flushSoon() {
     if (!isFlushDue && state != State.CLOSED) {

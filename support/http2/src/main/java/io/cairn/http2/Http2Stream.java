@@ -156,10 +156,10 @@ public final class Http2Stream {
 
   /**
    * Starts a DATA frame in the connection's buffer, if the data fits into one frame that can be
-   * sent at once.
+   * sent without waiting.
    *
-   * @return the buffer, to which the caller appends exactly {@code length} bytes at once; null if
-   *     the data has to go through {@link #write}
+   * @return the buffer, to which the caller must immediately append exactly {@code length} bytes;
+   *     null if the data has to go through {@link #write}
    */
   public @Nullable ByteBuf tryWrite(int length) {
     boolean fits = length <= Frames.PAYLOAD_BYTES_MAX && length <= ownWindow();
@@ -173,8 +173,8 @@ public final class Http2Stream {
   }
 
   /**
-   * Reports the outcome of the latest successful {@link #tryWrite}. Both calls must be made in the
-   * same task of the event loop, with no flush of the connection between them.
+   * Reports the outcome of the latest successful {@link #tryWrite}. Call this method in the same
+   * event loop task as {@code tryWrite}, before the connection is flushed.
    */
   public void whenWritten(WriteListener outcome) {
     if (isClosed) {

@@ -8,8 +8,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
  *
  * <p>The code is canonical: codes are assigned in ascending order, first by length and then by
  * symbol. So the code lengths define the whole code. To decode a symbol, the decoder finds the
- * shortest length whose limit is greater than the next 32 bits of input. Letters and digits have at
- * most eight bits, so a table gives their length without a search.
+ * shortest length whose entry in {@link #LIMITS} is greater than the next 32 bits of input. The
+ * codes of letters and digits have at most eight bits, so a table gives their length without a
+ * search.
  */
 final class Huffman {
   private static final int BITS_MIN = 5;
@@ -33,7 +34,7 @@ final class Huffman {
   /** The symbols, in the order of their codes. */
   private static final int[] SYMBOLS = new int[BITS.length];
 
-  /** For each code length, the value after the last code, padded to 32 bits. */
+  /** For each code length, the exclusive upper bound of the codes, left-aligned in 32 bits. */
   private static final long[] LIMITS = new long[BITS_MAX + 1];
 
   /**
@@ -42,7 +43,7 @@ final class Huffman {
    */
   private static final int[] OFFSETS = new int[BITS_MAX + 1];
 
-  /** For each first byte, the length of the shortest code that can begin with it. */
+  /** Maps a byte to the length of the shortest code that can begin with that byte's bits. */
   private static final byte[] SHORTEST = new byte[256];
 
   static {

@@ -13,8 +13,8 @@ import java.util.List;
 @OnLane("peer-network")
 final class BatchStream implements Http2Stream.Listener {
   /**
-   * The maximum number of bytes in flight or unprocessed, not counting a batch that is being
-   * received.
+   * The flow-control window. It limits the bytes that are in flight or not yet processed. A partly
+   * received batch does not count toward the limit.
    */
   static final int WINDOW_BYTES = 4 << 20;
 

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt by a {@link Link} to open its gRPC call. The attempt passes its events to the link,
- * which ignores events from earlier attempts. An attempt that is not yet {@link #established} fails
- * if the deadline passes or the host's address changes.
+ * One attempt by a {@link Link} to open its gRPC call. Every attempt passes its events to the link,
+ * but the link handles only the events of its current attempt. An attempt that is not yet {@link
+ * #established} fails if the deadline passes or the host's address changes.
  */
 @OnLane("peer-network")
 final class ConnectionAttempt implements OutgoingCall.Listener {
@@ -93,9 +93,9 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
   }
 
   /**
-   * The timeout of this attempt. It is longer with TLS, because the duration of a TLS handshake
-   * depends on CPU speed and DNS, not on the election timeout. Also, the whole handshake has to be
-   * repeated after a timeout.
+   * Returns the timeout of this attempt. The base timeout derives from the election timeout. A TLS
+   * handshake gets extra time, because its duration depends on CPU speed and DNS, and because it
+   * must start over after a timeout.
    */
   private long timeoutMillis() {
     return environment.options().silenceMillis()
@@ -107,8 +107,9 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
   }
 
   /**
-   * Resolves the host again later. After a pod has moved, its old address drops packets, and DNS is
-   * updated only after a delay.
+   * Schedules another DNS look-up of the host. DNS may return a moved pod's old address for a
+   * while. Packets to that address are dropped, so the attempt would otherwise wait until its
+   * timeout.
    */
   private void lookUpLater() {
     var _ = after(LOOK_UP_NANOS, () -> environment.names().find(url, LOOK_UP_NANOS, this::compare));

@@ -36,7 +36,10 @@ final class DialSchedule {
   /** The member's URLs in the member list. */
   private List<PeerUrl> listed = List.of();
 
-  /** The URLs in the member's own handshake; they are tried after the URLs in the member list. */
+  /**
+   * The URLs that the peer advertised in its handshake. They are tried after the URLs from the
+   * member list.
+   */
   private List<PeerUrl> advertised = List.of();
 
   private int next;
@@ -83,8 +86,9 @@ final class DialSchedule {
   }
 
   /**
-   * Records a failure and returns the pause in nanoseconds. The pause doubles with each failure.
-   * Half of the pause is random, so that members do not reconnect at the same time.
+   * Records a failed attempt, and returns the delay before the next attempt in nanoseconds. The
+   * delay doubles with each failure. Random jitter shortens it by up to half, so that members do
+   * not reconnect at the same time.
    */
   long failed() {
     long millis = Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(failures, DOUBLINGS_MAX));

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * starting. {@link #ask} works from the beginning, because a joining member calls that method to
  * learn its own id. Call {@link #start} once the id is known, the state is recovered, and the
  * receivers, responder, watcher, gate and description are registered. The network then accepts
- * members and connects to those named by {@link #reach}, which may be called before or after the
- * start. {@link #stop} sends what can be sent at once and closes everything; the network cannot be
- * started again.
+ * connections from members, and connects to the members passed to {@link #reach}, which may be
+ * called before or after the start. {@link #stop} sends any data that can be sent without waiting,
+ * and closes everything; the network cannot be started again.
  *
  * <p><b>Threads.</b> All methods may be called by any thread; callbacks and the completions of
  * returned stages run on the network's own lane and must return quickly. Only {@code bind} and
@@ -356,7 +356,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
     NameLookup lookup;
     synchronized (this) {
       if (isStopped) {
-        // Lanes stop after the network, so their tasks may still call this method.
+        // The network is stopped before the lanes are, so a lane's task may still call this method.
         return CompletableFuture.failedStage(new IOException("the peer network has been stopped"));
       }
       running = requireLoop();

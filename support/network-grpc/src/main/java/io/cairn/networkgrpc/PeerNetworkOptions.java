@@ -79,7 +79,7 @@ public record PeerNetworkOptions(
 
   /**
    * Returns a copy with the message limit raised to at least {@code bytes}. The queue limits stay
-   * unchanged, because an empty queue accepts one larger message.
+   * unchanged, because an empty queue accepts a message even if it exceeds those limits.
    */
   public PeerNetworkOptions withMessagesUpTo(int bytes) {
     return new PeerNetworkOptions(

@@ -29,13 +29,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of connections to the peer port, and passes those that speak HTTP/2 to gRPC.
+ * Limits the number of connections to the peer port, and passes HTTP/2 connections to gRPC.
  * HTTP/1.1 clients get {@link PeerHttpEndpoints}; other connections are closed and logged.
  *
- * <p><b>Bound.</b> The port does not require authentication. A connection counts as a stranger
- * unless it carries the stream of a member in the member list. Every connection is a stranger
- * during its TLS handshake. When there are too many connections, a stranger is {@link Eviction
- * evicted}. So strangers can neither keep a member out nor disconnect a member.
+ * <p><b>Bound.</b> The port does not require authentication. A <em>stranger</em> is a connection
+ * that carries no stream from a current member. Every connection is a stranger during its TLS
+ * handshake. When there are too many connections, a stranger is {@link Eviction evicted}. So
+ * strangers can neither keep a member out nor disconnect a member.
  */
 @OnLane("peer-network")
 final class PeerPort {
@@ -59,8 +59,8 @@ final class PeerPort {
   private final RejectionLog log;
 
   /**
-   * Maps each open connection, oldest first, to a check of whether it carries a stream from a
-   * member.
+   * The open connections, oldest first. Each value tells whether the connection carries a stream
+   * from a member.
    */
   private final Map<Channel, BooleanSupplier> connections = new LinkedHashMap<>();
 
@@ -101,8 +101,8 @@ final class PeerPort {
   }
 
   /**
-   * Returns a handler for one connection. If the client speaks HTTP/2, that handler is replaced by
-   * the one from {@code grpc}.
+   * Returns a handler that detects the protocol of one connection. If the client speaks HTTP/2, the
+   * handler supplied by {@code grpc} takes over.
    */
   ChannelHandler before(Supplier<ChannelHandler> grpc) {
     return new Guard(grpc);

@@ -43,8 +43,8 @@ final class PeerProbe implements OutgoingCall.Listener {
       List<HeaderField> headers) {}
 
   /**
-   * Tries the addresses of {@code url} in turn until one responds. Each gets an equal share of the
-   * timeout. Completes {@code response} on the loop.
+   * Tries the addresses of {@code url} in turn until one responds. The timeout is divided equally
+   * among the addresses. {@code response} is completed on the network loop.
    */
   static void begin(
       Request request,

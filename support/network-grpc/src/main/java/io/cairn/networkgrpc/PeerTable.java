@@ -11,8 +11,8 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the other members. These include listed members, removed members, and accepted callers
- * that are not yet in the member list.
+ * Tracks the other members: members in the member list, removed members, and members that have
+ * connected but are not yet in the list.
  */
 @ThreadSafe
 final class PeerTable {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class PeerTls {
   private final TlsProvider provider;
 
-  // Written once, or twice with equivalent values if two threads race. The loop reads it.
+  // The event loop reads this field. It is normally written once; if two threads race, both write
+  // equivalent values.
   private volatile @Nullable TlsEngines outgoing;
 
   // The name that peer certificates must match, or null to use the host in each URL. It is written

@@ -38,8 +38,8 @@ final class PendingRequests {
       return;
     }
     long id = ++lastId;
-    // Register the request before sending it, because sending may find that the link has just
-    // broken.
+    // Register the request before sending it, so that the request can be failed if the send
+    // discovers a broken link.
     waiting.put(
         id,
         new Waiting(

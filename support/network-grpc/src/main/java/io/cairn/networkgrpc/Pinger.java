@@ -15,9 +15,10 @@ final class Pinger {
   private static final int TICKS_OF_SILENCE = 4;
 
   /**
-   * The timeout in ticks while data from the member is arriving on other streams. It is longer than
-   * the normal timeout, because a ping may have to wait for a large message. That message can take
-   * seconds on a slow network, and closing the connection would abort it on every attempt.
+   * The ping timeout, in ticks, that applies while the member's other streams are delivering data.
+   * This timeout is longer than usual, because a ping may have to wait for a large message. On a
+   * slow network such a message takes seconds, and a shorter timeout would abort every attempt to
+   * send it.
    */
   private static final int TICKS_WHILE_HEARD = 5 * TICKS_OF_SILENCE;
 

@@ -41,8 +41,8 @@ record Rejection(Refusal refusal, String text) {
         return new Rejection(refusal, text);
       }
     }
-    // An unknown reason may come from a later version, and is only reported. It must not count as
-    // UNWELCOME, because that makes a member abandon its data directory permanently.
+    // A later version may send a reason that this version does not know. Only report such a reason.
+    // Treating it as UNWELCOME would make this member abandon its data directory permanently.
     return new Rejection(Refusal.UNINTELLIGIBLE, kind + ": " + text);
   }
 }

@@ -56,7 +56,7 @@ public final class PackageMojo extends AbstractMojo {
   /** The JDK modules that plugins need in addition to those of the server. */
   @Parameter private List<String> modules = List.of();
 
-  /** Extra server options that members need in order to start during the training run. */
+  /** Extra server options that are required to start the members for the training run. */
   @Parameter private List<String> trainingArguments = List.of();
 
   @Parameter(defaultValue = "${project}", readonly = true)

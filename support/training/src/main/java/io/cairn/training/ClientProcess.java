@@ -12,10 +12,10 @@ import java.util.List;
 /**
  * A {@link TrainingClient} in a separate JVM.
  *
- * <p>Every server start loads all classes of the ahead-of-time cache, and keeps them in memory. A
- * client within the recorded JVM would add the classes of its gRPC library. The client would also
- * run the same Netty methods as the server, and the client's types would distort the JIT profiles
- * of those methods.
+ * <p>Every server start loads all classes of the ahead-of-time cache, and keeps them in memory. If
+ * the client ran in the JVM that records the cache, the client's gRPC classes would be cached too.
+ * The client would also run the same Netty methods as the server, and the client's types would
+ * distort the JIT profiles of those methods.
  */
 final class ClientProcess implements AutoCloseable {
   private final Process process;

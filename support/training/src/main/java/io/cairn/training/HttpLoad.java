@@ -9,8 +9,9 @@ import java.net.Socket;
 import java.util.List;
 
 /**
- * Imitates the HTTP requests of health probes, dashboards and curl. A member receives traffic only
- * after its first probe has succeeded. Probes speak HTTP/1.1, unlike all other clients.
+ * Imitates the HTTP requests of health probes, dashboards and curl. Probes matter because a member
+ * receives traffic only after its first probe has succeeded. They need a separate load because they
+ * use HTTP/1.1, unlike gRPC clients.
  */
 final class HttpLoad {
   private static final int ROUNDS = 50;

@@ -130,7 +130,7 @@ public final class Training {
       client.run(Step.CERTIFICATES, List.of());
     }
     List<String> peers = peerUrls(tls ? "https" : "http");
-    // Start the members concurrently, because a member becomes ready only when a second one runs.
+    // Start the members concurrently, because no member becomes ready until a quorum is running.
     // The process exits at the first failure.
     CompletionService<EmbeddedServer> starts =
         new ExecutorCompletionService<>(task -> Thread.ofPlatform().start(task));
@@ -159,8 +159,8 @@ public final class Training {
   }
 
   /**
-   * Picks ports that are free now, because the members must know all ports before any port is
-   * bound.
+   * Returns peer URLs with ports that are currently free. The ports are chosen in advance, because
+   * each member needs the URLs of all members in order to start.
    */
   private static List<String> peerUrls(String scheme) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();

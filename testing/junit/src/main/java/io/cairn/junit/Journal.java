@@ -25,7 +25,7 @@ final class Journal {
 
   private final long beganNanos = System.nanoTime();
 
-  // The queue and the fields of each line are guarded by this.
+  // This object's monitor guards the queue and the fields of each line.
   private final ArrayDeque<Line> lines = new ArrayDeque<>();
   private long omitted;
 
@@ -73,7 +73,7 @@ final class Journal {
     fold(line);
   }
 
-  /** Merges {@code line} into the previous line if they are equal and {@code line} is the last. */
+  /** If {@code line} is the newest line and repeats the previous line, merges the two. */
   private void fold(Line line) {
     if (lines.size() < 2 || lines.peekLast() != line) {
       return;

@@ -40,8 +40,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store wrapper that records requests and responses, and whose watches can be interrupted. The
- * underlying store may change between requests.
+ * A store wrapper that records requests and responses, and can interrupt watches. The underlying
+ * store may be replaced between requests.
  */
 @ThreadSafe
 final class RecordingStore implements StoreService {

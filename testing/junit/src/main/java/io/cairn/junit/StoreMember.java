@@ -48,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  * One member of a test's store. It runs the real server's kernel, consensus and transport. The
  * member keeps its files and its port while it is stopped.
  *
- * <p><b>Threads.</b> Starting and stopping hold the member's lock. All other methods may be called
- * by any thread.
+ * <p><b>Threads.</b> The methods that start and stop the member take its lock. All other methods
+ * may be called by any thread.
  */
 final class StoreMember {
   /**

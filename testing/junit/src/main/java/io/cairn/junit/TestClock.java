@@ -40,8 +40,8 @@ final class TestClock implements TimeSource, AutoCloseable {
   private long numbers;
 
   /**
-   * The real time of the next alarm, relative to the origin; {@link Long#MAX_VALUE} if there is no
-   * alarm.
+   * When the next alarm fires, in real time since {@link #originNanos}; {@link Long#MAX_VALUE} if
+   * no alarm is set.
    */
   private long alarmIn = Long.MAX_VALUE;
 
@@ -151,8 +151,8 @@ final class TestClock implements TimeSource, AutoCloseable {
     private final long number;
     private final Lane lane;
     private final Runnable task;
-    // Written by the cancelling thread and read by the lane. Rule X4 allows a task to run if it is
-    // cancelled too late.
+    // Written by the cancelling thread and read by the lane. A task that has already begun still
+    // runs after it is cancelled, as rule X4 allows.
     private volatile boolean cancelled;
 
     private Timer(long dueNanos, long number, Lane lane, Runnable task) {

@@ -35,8 +35,9 @@ public final class DirectoryLock implements AutoCloseable {
   private static final String NAME = "LOCK";
 
   /**
-   * The directories that are locked in this process. The set is checked before the file is locked,
-   * because closing a file releases all locks that the process has on that file.
+   * The directories that are locked in this process. This set stops a second owner before it tries
+   * to lock the file. Otherwise, the second owner would fail and close the file, and closing a file
+   * releases all of the process's locks on it.
    */
   private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
 

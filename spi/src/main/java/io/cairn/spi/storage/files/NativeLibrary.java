@@ -64,8 +64,9 @@ public final class NativeLibrary {
   }
 
   /**
-   * Syncs the file before it is renamed, so that it is complete even after a power cut. An
-   * incomplete library would fail to load at every later start, with a cause that is hard to find.
+   * Unpacks the library into a temporary file, syncs the file, and renames it. A power cut
+   * therefore cannot leave an incomplete library, which would cause an obscure load error at every
+   * later start.
    */
   private static void unpack(URLConnection connection, Path directory, Path library)
       throws IOException {

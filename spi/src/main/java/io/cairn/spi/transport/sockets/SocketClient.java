@@ -30,8 +30,7 @@ public final class SocketClient {
   static final int FIXED_BYTES = 16 << 10;
 
   /**
-   * The number of copies of a request or response that are in memory while it is assembled into one
-   * buffer.
+   * Assembling a request or response into one buffer temporarily keeps this many copies in memory.
    */
   private static final int COPIES = 2;
 
@@ -68,8 +67,8 @@ public final class SocketClient {
 
   /**
    * Returns the stream from which the request is read. A read fails if the request exceeds the size
-   * limit or the client's memory limit. If the client supplied the length, read with {@link
-   * InputStream#readNBytes(int)}. That method allocates memory only as bytes arrive.
+   * limit or the client's memory limit. To read data whose length the client has declared, use
+   * {@link InputStream#readNBytes(int)}, which allocates memory only as bytes arrive.
    */
   public InputStream input() {
     return input;

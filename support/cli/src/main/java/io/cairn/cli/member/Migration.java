@@ -109,7 +109,7 @@ final class Migration {
     }
   }
 
-  /** Removes the incomplete copy, since the disk may be full. */
+  /** Removes the incomplete copy to free its space, because the disk may be full. */
   private static void discard(EngineSwap exchange, RuntimeException failure) {
     try {
       exchange.discard();

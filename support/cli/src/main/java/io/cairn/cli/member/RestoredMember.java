@@ -37,9 +37,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * The data directory that a restore creates for a member of a new cluster. After a crash, the
- * server refuses the incomplete directory ({@link NewDirectory}). After any other failure, the
- * directory is removed.
+ * The data directory that a restore creates for a member of a new cluster. If the restore crashes,
+ * the server refuses the incomplete directory ({@link NewDirectory}). If the restore fails in any
+ * other way, it removes the directory.
  */
 public final class RestoredMember {
   public static final String BACKEND = "--backend";
@@ -169,9 +169,7 @@ public final class RestoredMember {
     }
   }
 
-  /**
-   * Requires an existing directory to be empty, because a failed restore would delete its contents.
-   */
+  /** Refuses a directory that is not empty, because a failed restore would delete its contents. */
   private static void refuseContent(String option, Path directory) throws ToolException {
     if (!Files.exists(directory)) {
       return;
@@ -187,8 +185,9 @@ public final class RestoredMember {
   }
 
   /**
-   * Locks the directory as a member does. Reading a large backup takes minutes, during which a
-   * server or another restore may have started in this directory.
+   * Takes the same directory lock as a running member. The lock is needed because reading a large
+   * backup takes minutes, and a server or another restore may have started in the directory
+   * meanwhile.
    */
   private DirectoryLock lock() throws IOException {
     disk.createDirectories(MemberDirectory.MEMBER);
@@ -244,8 +243,8 @@ public final class RestoredMember {
   }
 
   /**
-   * Creates the log. On failure, this adds the directory to the error message, because the log
-   * reports only the cause.
+   * Creates the log. The log's own errors report only the cause, so this method adds the directory
+   * to the message.
    */
   private void beginLog(MemberIdentity identity, AppliedPoint point) throws ToolException {
     try {

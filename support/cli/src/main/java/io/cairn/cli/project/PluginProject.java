@@ -57,8 +57,8 @@ final class PluginProject {
   }
 
   /**
-   * Replaces the example's name in the package, in class names, in strings that begin with the
-   * name, and in command-line options that comments mention.
+   * Replaces the example's name with {@code name}. The name occurs in the package name, in class
+   * names, at the start of strings, and in command-line options within comments.
    */
   private static String rename(String text, String kind, String name) {
     Example old = Objects.requireNonNull(EXAMPLES.get(kind));

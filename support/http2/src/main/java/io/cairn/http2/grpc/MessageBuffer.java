@@ -69,8 +69,8 @@ public final class MessageBuffer {
     if (!data.isEmpty()) {
       held = held == null ? allocator.directBuffer(data.length()) : held.discardSomeReadBytes();
       if (held.writableBytes() < data.length()) {
-        // Grow the buffer explicitly. Netty would double the capacity, and the client is charged
-        // for the capacity.
+        // Grow the buffer by hand, because Netty would double the capacity. The client is charged
+        // for the whole capacity, including the unused part.
         int needed = held.writerIndex() + data.length();
         held.capacity(needed + needed / 4);
       }
@@ -135,7 +135,7 @@ public final class MessageBuffer {
   /** Removes the first message, which must be complete. */
   public void remove() {
     ByteBuf rest = held().skipBytes(PREFIX_BYTES + (int) length());
-    // Copy the rest, so that a few bytes do not keep the buffer of a large message alive.
+    // If little data remains, copy it to a new buffer so that the large buffer can be released.
     if (rest.readableBytes() <= rest.capacity() / 8) {
       held = rest.isReadable() ? rest.copy() : null;
       rest.release();
