@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * Limits the number of client connections, for all listeners together.
  *
  * <p>Each connection takes a file descriptor and a fixed amount of memory. A process without free
- * descriptors cannot write its files, and idle connections must leave memory for requests. At
- * either limit the listeners stop accepting, and further clients wait in the operating system's
- * queue. Connections that have been idle for {@link #IDLE_MILLIS} are then closed to admit new
- * clients.
+ * descriptors cannot write its files, and idle connections must not use up the memory that requests
+ * need. When the descriptor limit or the memory limit is reached, the listeners stop accepting, and
+ * further clients wait in the operating system's queue. Connections that have been idle for {@link
+ * #IDLE_MILLIS} are then closed to admit new clients.
  */
 @OnLane("thread that accepts connections")
 final class ConnectionLimiter {

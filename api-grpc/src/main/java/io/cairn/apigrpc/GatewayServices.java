@@ -92,15 +92,16 @@ public final class GatewayServices {
 
   /**
    * Returns the method with this full name, such as {@code etcdserverpb.KV/Put}, or null if the
-   * method is not served. Calls of the method must implement {@code PartedResponseClient}.
+   * method is not served. The {@code ServerCall} used to invoke the method must implement {@code
+   * PartedResponseClient}.
    */
   public @Nullable ServerMethodDefinition<Bytes, Reply> method(String fullName) {
     return methods.find("/" + fullName);
   }
 
   /**
-   * Like {@link #method}, but responses are not sent in parts. A response that does not fit into
-   * memory waits or is refused.
+   * Like {@link #method}, but responses are not sent in parts. If there is not enough memory for
+   * the response, the call waits or is refused.
    */
   public @Nullable ServerMethodDefinition<Bytes, Reply> methodWithWholeResponse(String fullName) {
     return wholeMethods.find("/" + fullName);
@@ -182,8 +183,8 @@ public final class GatewayServices {
   /**
    * Reserves memory for a large request body.
    *
-   * @param whenTaken runs on any thread once there is memory, unless the reservation is granted at
-   *     once
+   * @param whenTaken runs on any thread when a queued reservation is granted. It does not run if
+   *     the reservation is granted immediately
    * @return the reservation, to be closed when the call has ended; null if too many requests are
    *     queued already
    */

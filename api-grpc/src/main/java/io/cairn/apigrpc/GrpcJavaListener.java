@@ -48,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  * Runs a grpc-java server on each client address.
  *
  * <p>The connection limit, TLS and the detection of HTTP/1.1 are shared with the built-in server.
- * They run before grpc-java as a protocol negotiator, which is an internal interface of grpc-java.
+ * They handle each connection before grpc-java does, and are attached through grpc-java's internal
+ * {@code ProtocolNegotiator} interface.
  */
 final class GrpcJavaListener {
   /**
@@ -150,8 +151,8 @@ final class GrpcJavaListener {
             .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
             .flowControlWindow(WINDOW_BYTES)
             .maxInboundMetadataSize(HEADER_BYTES_MAX)
-            // Double grpc-java's size limit, so that oversized messages up to that size get etcd's
-            // error instead of a stream reset.
+            // Set grpc-java's size limit to twice the server's limit. A message whose size lies
+            // between the two limits then gets etcd's error instead of a stream reset.
             .maxInboundMessageSize(
                 Math.clamp(2L * environment.messageBytesMax(), 1, Integer.MAX_VALUE))
             .maxConcurrentCallsPerConnection(

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Inspects the first bytes of a connection to tell HTTP/2 from HTTP/1.1.
  *
  * <p>An HTTP/2 client begins with a fixed preface, whose first word is not an HTTP/1.1 method. The
- * server must not send anything before the protocol is known. The HTTP/2 handler is therefore added
- * only then, because it sends its settings at once.
+ * server must not send anything before the protocol is known. The HTTP/2 handler sends its settings
+ * as soon as it is added, so it is added only after detection.
  *
  * <p>While the member is starting, the settings are also delayed until the first request. gRPC
  * clients wait for the settings before they send a request. They use other members meanwhile, as

@@ -43,8 +43,8 @@ final class LmdbFailures {
 
   /**
    * Corrects the result code if the real cause is a full disk. A full file system causes a short
-   * write, which LMDB reports as "input/output error". This case is recognized by almost no free
-   * space being left.
+   * write, which LMDB reports as "input/output error". This method treats that error as a full disk
+   * if almost no space is free.
    */
   static int meaning(int result, long usableBytes) {
     return result == IO_ERROR && usableBytes < NEARLY_FULL_BYTES ? NO_SPACE : result;

@@ -15,7 +15,7 @@ import org.lmdbjava.BufferProxy;
  * Passes keys and values between lmdbjava and the backend as memory segments.
  *
  * <p>lmdbjava's built-in proxies either require JDK packages to be opened to them, or allocate
- * native memory for every key and copy every value that a cursor passes. A segment that this proxy
+ * native memory for every key and copy every value that a cursor visits. A segment that this proxy
  * returns points into LMDB's map, and is valid only while its transaction is open.
  */
 final class SegmentProxy extends BufferProxy<MemorySegment> {
@@ -26,7 +26,10 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
   @SuppressWarnings("restricted") // LMDB returns plain addresses.
   private static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
 
-  /** LMDB reads a key only during the call, so one native copy per thread is enough. */
+  /**
+   * The native buffer for passing a key to LMDB. One buffer per thread is enough, because LMDB does
+   * not read the key after the call returns.
+   */
   private static final ThreadLocal<MemorySegment> KEY =
       ThreadLocal.withInitial(() -> Arena.ofAuto().allocate(KEY_BYTES_MAX));
 

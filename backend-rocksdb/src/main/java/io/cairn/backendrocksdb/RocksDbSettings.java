@@ -47,14 +47,14 @@ final class RocksDbSettings implements AutoCloseable {
   private static final int BLOCK_BYTES = 8 << 10;
 
   /**
-   * RocksDB syncs a file each time it has written this many bytes. Small increments ensure that a
-   * sync of the consensus log never waits long.
+   * RocksDB syncs a file each time it has written this many bytes. Each sync is then short, and
+   * never delays a sync of the consensus log for long.
    */
   private static final long BYTES_PER_SYNC = 1 << 20;
 
   /**
-   * The rate limit for background writes. It leaves the disk free for the consensus log during most
-   * of every 100 ms.
+   * The rate limit for background writes. At this rate, the disk is free for the consensus log for
+   * most of each 100 ms period.
    */
   private static final long BACKGROUND_BYTES_PER_SECOND = 128 << 20;
 
@@ -68,14 +68,14 @@ final class RocksDbSettings implements AutoCloseable {
   private static final int FAIRNESS = 10;
 
   /**
-   * The target size of level 1, into which flushed files are merged. RocksDB weighs a file of
-   * deletions as twice the space that the deletions free. Deletions that free half of this size
-   * therefore trigger a merge as soon as they are flushed. With the default of 256 MiB, 128 MiB of
-   * deleted records could stay for ever, which matters in small stores. Ascending records move
-   * between levels without being rewritten, so their cost does not change. With this size, a
-   * workload that keeps a million records and deletes two million wrote 4048 MB instead of 3793 MB.
-   * A workload that keeps 50 000 of four million records wrote 2108 MB instead of 2003 MB. CPU time
-   * differed by at most 6 %.
+   * The target size of level 1, into which flushed files are merged. When RocksDB decides whether
+   * to merge, it counts deletions at twice the size of the data that they delete. A flush therefore
+   * triggers a merge once the deleted data reaches half of this size. With the default of 256 MiB,
+   * 128 MiB of deleted records could stay for ever, which matters in small stores. Ascending
+   * records move between levels without being rewritten, so their cost does not change. With this
+   * size, a workload that keeps a million records and deletes two million wrote 4048 MB instead of
+   * 3793 MB. A workload that keeps 50 000 of four million records wrote 2108 MB instead of 2003 MB.
+   * CPU time differed by at most 6 %.
    */
   private static final long FIRST_LEVEL_BYTES_MAX = 64 << 20;
 
@@ -93,8 +93,8 @@ final class RocksDbSettings implements AutoCloseable {
   /**
    * Options that RocksDB's Java interface supports only by name. They set a practically infinite
    * delay for compactions of the last level. Otherwise RocksDB would rewrite a file of that level
-   * whenever a newer view is closed, only to remove a few sequence numbers and deletions. Later
-   * compactions or {@link RocksDbEngine#reclaim} remove those.
+   * whenever a newer view is closed, only to remove a few sequence numbers and deletions. That
+   * cleanup is left to later compactions and to {@link RocksDbEngine#reclaim}.
    */
   private static final Map<String, String> BY_NAME =
       Map.of("bottommost_file_compaction_delay", Long.toString(0xFFFF_FFFFL));

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Turns mutations into multi-row statements. Each statement has an overhead, so one statement with
  * 32 rows takes a third of the CPU time of 32 single-row statements.
  *
- * <p>Consecutive puts to one table are batched, and so are consecutive deletions. A batch is
- * executed in order before any other mutation, or at the end.
+ * <p>Consecutive puts to one table are grouped, and so are consecutive deletions. Each group is
+ * executed before the mutations that follow it, so the order is preserved.
  */
 final class SqliteWriter {
   /** The allowed row counts for a statement, largest first. */
@@ -148,8 +148,8 @@ final class SqliteWriter {
   }
 
   /**
-   * Returns an array with exactly these bytes. The backing array is reused if it holds nothing
-   * else.
+   * Returns an array with exactly these bytes. No copy is made if the bytes fill their whole
+   * backing array.
    */
   static byte[] array(Bytes bytes) {
     return bytes.compact().array();

@@ -4,8 +4,8 @@ package io.cairn.benchmarks;
 import io.cairn.benchmarks.load.LoadResult;
 
 /**
- * The result of measuring one report row once on one server. Values that do not apply to the row
- * are NaN.
+ * A single measurement of one server, for one row of the report. Values that do not apply to the
+ * row are NaN.
  *
  * @param value the measured value, in the unit of the row
  * @param p99Micros the latency that 99 % of the requests do not exceed

@@ -49,8 +49,8 @@ final class UsersTrial implements Trial {
   }
 
   /**
-   * Measures the load with authentication enabled. This load runs between two loads without
-   * authentication, because a server gets faster over time.
+   * Measures the load with authentication enabled. A server gets faster over time, so the baseline
+   * is the mean of two runs without authentication, one before and one after.
    */
   private static Sample withUsers(
       Contender contender, ServerProcess server, Row row, Workload load, Settings settings)

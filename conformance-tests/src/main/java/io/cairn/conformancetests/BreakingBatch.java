@@ -6,8 +6,8 @@ import java.util.AbstractList;
 import java.util.List;
 
 /**
- * A batch that throws or blocks while the engine reads it. No other way to fail or interrupt a
- * commit works on every engine.
+ * A batch that throws or blocks while the engine reads it. This is the only engine-independent way
+ * to interrupt a commit or make it fail.
  */
 final class BreakingBatch extends AbstractList<Mutation> {
   /** The exception that a {@link BreakingBatch} throws to make a commit fail. */

@@ -69,8 +69,8 @@ final class RandomHistory {
       engine.barrier();
       forgetBefore(states.size() - 1);
     } else if (die < 94) {
-      // Reclaim rarely, because an engine may wait briefly for the views that this test
-      // keeps open.
+      // Reclaim space only rarely. This test keeps views open, and an engine may wait briefly for
+      // them to close each time.
       engine.reclaim();
     } else if (die < 96) {
       reopen();

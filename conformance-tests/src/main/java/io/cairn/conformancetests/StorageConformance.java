@@ -330,8 +330,8 @@ public abstract class StorageConformance extends StorageContentRules {
       for (int i = 0; i < 2000; i++) {
         commit(engine, new Mutation.Put(ASCENDING, numbered(i), text("v" + i)));
       }
-      // The end of the range is not an existing key, because another rule tests whether the end key
-      // is deleted.
+      // End the range between two keys. Another rule covers whether the end key is deleted, so this
+      // test must not depend on that.
       commit(engine, new Mutation.DeleteRange(ASCENDING, Bytes.EMPTY, text("00000999x")));
       engine.barrier();
 
@@ -428,8 +428,8 @@ public abstract class StorageConformance extends StorageContentRules {
     }
 
     /**
-     * Closes the engine during a reclaim. This can happen when a server is stopped, because a
-     * reclaim takes a long time.
+     * Closes the engine while it is reclaiming space. Reclaiming takes a long time, so it may still
+     * be in progress when a server is stopped.
      */
     @Test
     void reclaimingIsRefusedOnceTheEngineCloses() throws Exception {
@@ -583,8 +583,9 @@ public abstract class StorageConformance extends StorageContentRules {
   }
 
   /**
-   * Whether a thread terminates by itself. A thread that is waiting at 100 consecutive checks is
-   * assumed to be blocked by the test. Shorter waits, such as for class loading, are ignored.
+   * Polls a thread and returns whether it terminates by itself. If 100 consecutive polls find the
+   * thread waiting, the test is assumed to be blocking it. Shorter waits, such as for class
+   * loading, are ignored.
    */
   private static boolean ends(Thread thread) {
     try {

@@ -42,8 +42,9 @@ final class Archiving {
   }
 
   /**
-   * Reads the encryption keys and creates the object store, if an archive is configured. The store
-   * is closed before the lanes stop, so that no lane keeps waiting for a call to the store.
+   * Reads the encryption keys and creates the object store, if an archive is configured. At
+   * shutdown, the object store is closed before the lanes stop, so that no lane stays blocked in a
+   * call to it.
    */
   static Optional<Archiving> prepare(ServerConfig config, MemberParts parts, StartedParts started)
       throws IOException {

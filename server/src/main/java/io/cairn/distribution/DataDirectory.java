@@ -226,9 +226,9 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Records the first start of a new member, once it has a log. If a start fails before that, the
-   * directory holds no state that matters, and the next start may use other options. Call this
-   * before other members or clients can reach this member.
+   * Records the first start of a new member. The member's log must already exist. If the start
+   * fails before it is recorded, the directory holds no state that matters, and the next start may
+   * use other options. Call this before other members or clients can reach this member.
    *
    * @throws StartException if the directory cannot be written
    */
@@ -273,9 +273,10 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Whether a member with a non-durable backend may delete its remaining files. Replaying the log
-   * would restore only a part of the state, or nothing after log compaction. A member with peers
-   * must still keep its log, because the log holds votes and acknowledged entries.
+   * Whether a member with a non-durable backend may delete its remaining files. The log cannot
+   * replace the lost state: a replay would restore only part of it, or nothing after log
+   * compaction. Even so, a member with peers must keep its log, because the log holds votes and
+   * acknowledged entries.
    */
   private boolean isForgotten(MemberIdentity found, String backend, StoppedMember stoppedMember)
       throws IOException {
@@ -285,8 +286,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * The members that this member learned of when it joined. They are available only at its first
-   * start.
+   * The cluster's members, as reported to this member when it joined. The list is available only at
+   * this member's first start.
    */
   List<Member> joinedMembers() {
     return joinedMembers;

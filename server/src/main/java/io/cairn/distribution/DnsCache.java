@@ -5,10 +5,10 @@ import java.security.Security;
 
 /**
  * Controls the JVM's DNS cache. By default the cache keeps an address for 30 seconds and a failed
- * lookup for ten. A member whose name resolves to a new address, as a pod's name does, would still
- * be dialed at the old address. System resolvers respect the TTL of the record.
+ * lookup for ten. If a member's address changes, as happens with pods, the cache keeps returning
+ * the old address. System resolvers, in contrast, respect the TTL of the DNS record.
  *
- * <p>The settings are read at the first look-up of the process.
+ * <p>The JVM reads the cache settings when it performs its first lookup.
  */
 final class DnsCache {
   private static final String FOUND = "networkaddress.cache.ttl";

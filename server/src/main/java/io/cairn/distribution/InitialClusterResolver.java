@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param name the member's name
  * @param origin the configured origin
- * @param network asks other members
+ * @param network sends requests to other members
  * @param tls secures the connections to a discovery registry
  * @param stopRequested cancels the wait for other members
  */

@@ -250,8 +250,8 @@ final class MemberParts implements PluginContext {
       created.put(kind, null);
       created.put(kind, creation.get());
     }
-    // If a plugin asks for components of its own kind, they are still being created, so it gets an
-    // empty list.
+    // A plugin may ask for the components of its own kind while they are still being created. The
+    // plugin then gets an empty list.
     return (List<T>) Objects.requireNonNullElse(created.get(kind), List.of());
   }
 

@@ -6,9 +6,9 @@ import java.util.Collection;
 import java.util.TreeSet;
 
 /**
- * Checks the Netty version in an embedding program. Older jetcd clients and the BOMs of frameworks
- * select 4.1, which lacks classes that the server uses. The server would then fail with a {@link
- * LinkageError} inside Netty.
+ * Checks the Netty version of a program that embeds the server. Older jetcd clients and framework
+ * BOMs select Netty 4.1, which lacks classes that the server uses. Without this check, the server
+ * would fail with a {@link LinkageError} inside Netty.
  */
 final class NettyVersion {
   private NettyVersion() {}

@@ -376,9 +376,9 @@ public final class Server {
   }
 
   /**
-   * Handles the discovery that this member has lost its log. During startup, the startup fails;
-   * later, the process restarts. The data directory records that the peers have refused this
-   * member.
+   * Handles the discovery that this member has lost its log. If the server is still starting, the
+   * start fails. Otherwise the process restarts, if that is allowed. The data directory records
+   * that the peers have refused this member.
    */
   private boolean takeOverLoss(ConsensusException found) {
     if (loss.complete(found)) {

@@ -41,8 +41,8 @@ final class StartedParts {
 
   /**
    * Stops all parts in reverse order, and returns how long each took. An interrupt is deferred
-   * until the end. Otherwise a part could stop waiting for its threads, and free resources that the
-   * threads still use.
+   * until the end. Otherwise the interrupt could cut short a part's wait for its threads, and the
+   * part would free resources that the threads still use.
    */
   List<String> stop() {
     boolean interrupted = Thread.interrupted();

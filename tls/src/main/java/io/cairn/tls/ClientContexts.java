@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientContexts {
   /**
-   * The shortest possible session timeout. These connections are rare, and each should verify the
-   * server.
+   * The TLS session timeout. It is as short as possible, so that each connection verifies the
+   * server instead of resuming a session. Connections to outside services are rare.
    */
   private static final int SESSION_SECONDS = 1;
 

@@ -26,13 +26,13 @@ import org.bouncycastle.asn1.x509.KeyUsage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate with the fields that verification reads. Parsing fails where Go's parser fails. The
- * JDK alone would reject a malformed extension only if it is critical. Immutable.
+ * A certificate, parsed into the fields that verification needs. This class rejects the same
+ * certificates as Go's parser. The JDK is more lenient: it accepts a malformed extension that is
+ * not marked critical. Immutable.
  */
 final class ParsedCertificate {
   /**
-   * The extensions that may be marked critical without failing verification, regardless of their
-   * content.
+   * The extensions that verification always allows to be marked critical, whatever they contain.
    */
   private static final List<ASN1ObjectIdentifier> UNDERSTOOD =
       List.of(

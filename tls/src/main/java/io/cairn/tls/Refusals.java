@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Builds the messages for refused certificates. Each begins with etcd's wording, which operators
- * search for, and ends with the remedy. Names come from the remote side, so they are truncated.
+ * Builds the messages for refused certificates. Each message begins with etcd's wording, because
+ * operators search for that text, and ends with the remedy. Long names are truncated, because the
+ * remote side chooses them.
  */
 final class Refusals {
   private static final int NAME_CHARS_MAX = 256;

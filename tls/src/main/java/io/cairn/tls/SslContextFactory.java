@@ -102,8 +102,8 @@ record SslContextFactory(
 
   /** Creates a TLS engine that is ready for its handshake. */
   SSLEngine engine(SessionScope scope, String remoteHost, int remotePort) {
-    // Sessions must not be resumed if addresses are checked. A resumed session would skip the
-    // check, and may come from another address.
+    // Disable session resumption if the client's address is checked. Otherwise a client could
+    // resume its session from another address and skip the check.
     boolean checksAddress =
         role != Role.PEER_CONNECTION && port.demandsCertificates() && port.checks().address();
     SSLContext context = checksAddress ? scope.isolated() : scope.shared();

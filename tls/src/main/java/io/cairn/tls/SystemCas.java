@@ -126,8 +126,8 @@ final class SystemCas implements TrustedCas {
 
   /**
    * Loads the CAs from the Java runtime's trust store. The method is synchronized across all
-   * members in this JVM, because the JDK caches its trust store. While one thread loads a changed
-   * store, other threads would get the certificates of the previous store.
+   * members in this JVM, because the JDK caches its trust store. Without the lock, a thread could
+   * get stale certificates while another thread reloads a changed store.
    */
   private static synchronized List<X509Certificate> ofJavaRuntime(List<String> failures) {
     List<X509Certificate> trusted = new ArrayList<>();

@@ -17,8 +17,8 @@ final class TlsResolver {
   private static final int DAYS_PER_YEAR = 365;
 
   /**
-   * The longest validity in years. It is limited because certificates cannot name a time after the
-   * year 9999.
+   * The longest certificate validity, in years. A limit is needed because a certificate cannot hold
+   * a date after the year 9999.
    */
   private static final int YEARS_MAX = 1000;
 

@@ -92,8 +92,8 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
 
   /** Called before each request is passed to the service. */
   public void onRequest(Bytes message) {
-    // There is nothing to release here. Only a subclass that sees the frames of the call tracks
-    // buffered requests.
+    // There is nothing to release here. Buffered requests are tracked only by a subclass that has
+    // access to the call's frames.
   }
 
   /** Called when grpc-java holds no more memory for the call. */

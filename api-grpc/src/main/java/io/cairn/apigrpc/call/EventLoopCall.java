@@ -40,8 +40,9 @@ import org.jspecify.annotations.Nullable;
 public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Caller.Call {
 
   /**
-   * A call that is cancelled within this time of its deadline counts as timed out, because a
-   * client's cancellation may arrive before the deadline passes on the server.
+   * If a call is cancelled this close to its deadline, it counts as timed out. A client cancels a
+   * call that times out, and the cancellation may arrive just before the deadline passes on the
+   * server.
    */
   private static final long DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -116,7 +117,7 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    * Takes ownership of the request's memory reservation, which may still be queued. The reservation
    * is released when the call has ended and no component needs the request any more.
    *
-   * @return false if the call does not need the reservation once the request has arrived
+   * @return false if the call needs the reservation only until the request has arrived
    */
   public boolean hold(RequestMemoryLimiter.Place place) {
     return false;
@@ -126,9 +127,9 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   public abstract void halfClosed();
 
   /**
-   * Picks up the results that another thread stored in the call's fields before queuing the call.
-   * Until then those fields belong to that thread. This is called even if the call has ended
-   * meanwhile, so that the results can be released.
+   * Picks up results from another thread. That thread stores the results in the call's fields,
+   * which it owns until it queues the call. This method runs even if the call has already ended, so
+   * that the results can be released.
    */
   public abstract void takeDelivery();
 
@@ -252,8 +253,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    */
   public final void cutOff(ResponseClient client) {
     run(() -> close(StatusMapping.of(new Reason.ResponsesExhausted())));
-    // Reset the stream to free the response. A status alone would be queued after the unread
-    // response, which would stay in memory.
+    // Reset the stream to free the response's memory. Sending a status is not enough: the status
+    // would be queued after the unread response, and the response would stay in memory.
     loop.execute(client::cutOff);
     account().end();
   }

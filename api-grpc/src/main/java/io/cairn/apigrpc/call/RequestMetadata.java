@@ -52,8 +52,8 @@ public final class RequestMetadata {
   }
 
   /**
-   * Returns the headers of {@code call}. For a {@link GrpcStream} they come from the stream itself,
-   * which leaves {@code metadata} empty.
+   * Returns the headers of {@code call}. A {@link GrpcStream} does not fill {@code metadata}, so
+   * its headers are read directly from the stream.
    */
   public static Headers of(ServerCall<?, ?> call, Metadata metadata) {
     return call instanceof GrpcStream stream ? stream.headers() : of(metadata);

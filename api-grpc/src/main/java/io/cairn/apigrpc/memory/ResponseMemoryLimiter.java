@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * an {@link Account}. The store reserves memory while it collects a result. Memory for any other
  * large response is reserved before the response is encoded. Everything is released when the stream
  * has ended. Bytes are counted once, although for a moment they are both on the heap and in
- * buffers. Small responses are not counted, because they would be queued after the large ones for
- * no benefit.
+ * buffers. Small responses are not counted, because counting would only make them wait for large
+ * ones.
  *
  * <p>If there is not enough memory, there are three cases:
  *
@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  *       decides when sending starts.
  *   <li>Any other read is aborted, releases its memory, and waits in the queue. The read then
  *       restarts with twice as much memory as it last needed. A read may use twice the budget if no
- *       other read is in flight; a larger read is always refused. A queued read waits as long as
- *       its client waits and earlier calls make progress.
+ *       other read is in flight; a larger read is always refused. A read stays queued until its
+ *       client gives up or earlier calls stop making progress.
  *   <li>A response that is already complete waits in the same queue. The wait has a timeout,
  *       because the response occupies memory meanwhile. After the timeout, the response is refused.
  * </ul>
@@ -59,7 +59,7 @@ public final class ResponseMemoryLimiter {
 
   private static final long WAIT_SECONDS = 10;
 
-  /** The maximum number of responses that are sent in parts at once, however large the budget. */
+  /** The maximum number of concurrent multi-part responses, however large the budget is. */
   private static final int SLOTS_MAX = 16;
 
   private final long capacity;
@@ -131,8 +131,8 @@ public final class ResponseMemoryLimiter {
     public boolean take(long bytes) {
       synchronized (ResponseMemoryLimiter.this) {
         boolean alone = used == taken;
-        // Refuse a call that has ended. Otherwise a write that is still running for that call could
-        // read without a memory limit.
+        // Grant no memory after the call has ended. The call's write request may still be running,
+        // and could otherwise read data without any memory limit.
         if (ended) {
           return false;
         }
@@ -173,8 +173,8 @@ public final class ResponseMemoryLimiter {
     @Override
     public CompletionStage<Void> await(long bytesMin) {
       giveBackAll();
-      // Ask for twice the minimum, because after a small increase the read would usually run out of
-      // memory again.
+      // Ask for twice the minimum. With only slightly more memory than before, the read would
+      // usually run out again.
       long wanted = Math.min(2 * bytesMin, SOLE_RESPONSE_FACTOR * capacity);
       Waiting line = new Waiting(this, wanted, true);
       synchronized (ResponseMemoryLimiter.this) {
@@ -212,8 +212,8 @@ public final class ResponseMemoryLimiter {
 
     /**
      * Reserves {@code bytes} in total. The result completes when the memory is granted, or fails as
-     * described for {@link #await}. An account that holds memory never waits, because other calls
-     * may wait for that memory.
+     * described for {@link #await}. An account that already holds memory gets the rest at once.
+     * Making it wait could deadlock with calls that need its memory.
      */
     public CompletableFuture<Void> claim(long bytes) {
       Waiting claim;

@@ -131,8 +131,8 @@ public final class WatchMemoryLimiter {
     }
 
     /**
-     * Waits until memory is available, and then starts rereading the events from the store on the
-     * event loop.
+     * Queues a request for memory, without blocking. Once the memory is granted, the event loop
+     * starts rereading the events from the store.
      */
     public void await() {
       List<Events> granted;
@@ -209,8 +209,8 @@ public final class WatchMemoryLimiter {
   }
 
   /**
-   * Keeps a message's events in memory if the budget allows. The message's stream runs on {@code
-   * loop}.
+   * Keeps a message's events in memory if the budget allows. {@code loop} is the event loop of the
+   * stream that sends the message.
    *
    * @param readAgain rereads dropped events; runs on the loop when memory is available
    */

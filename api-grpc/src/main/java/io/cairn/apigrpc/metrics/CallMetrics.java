@@ -19,7 +19,10 @@ public final class CallMetrics implements MetricSource {
     0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10
   };
 
-  /** Maps each streaming method whose failures etcd counts to its metric label value. */
+  /**
+   * etcd counts the failures of these streaming methods. The map gives each method's label value in
+   * that metric.
+   */
   private static final Map<String, String> STREAMS =
       Map.of(
           "etcdserverpb.Watch/Watch", "watch",

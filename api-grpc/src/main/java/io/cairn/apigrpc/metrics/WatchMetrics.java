@@ -21,9 +21,8 @@ public final class WatchMetrics {
   private final Histogram progress = Histogram.ofSeconds(0.001, 14);
 
   /**
-   * Measures one stream. A turn is one pass in which the stream sends its pending messages. The
-   * clock is read once per turn, not per message, so each message is recorded with the mean
-   * duration of its turn.
+   * Measures the send times of one stream. The stream sends its pending messages in passes. Only
+   * whole passes are timed, so each message is recorded with the mean time per message of its pass.
    */
   @OnLane("event loop of the connection")
   public final class StreamTimes {

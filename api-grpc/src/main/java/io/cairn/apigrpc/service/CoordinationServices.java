@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * The methods of etcd's Lock and Election services.
  *
- * <p>etcd uses the code {@code UNKNOWN} for all failures of these services, and clients inspect the
- * text. Errors that occur before the service is called keep their codes.
+ * <p>etcd uses the code {@code UNKNOWN} for all failures of these services, so clients distinguish
+ * the failures by their messages. Errors that occur before the service is called keep their codes.
  */
 final class CoordinationServices {
   private CoordinationServices() {}

@@ -72,7 +72,10 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   private @Nullable Q request;
 
-  /** The reservation of a large request. The loop sets this field before calling the store. */
+  /**
+   * The memory reservation of a large request. The event loop sets this field before calling the
+   * store.
+   */
   private RequestMemoryLimiter.@Nullable Place place;
 
   /**
@@ -220,7 +223,7 @@ final class UnaryCall<Q, R> extends EventLoopCall
       parts.send();
       return;
     }
-    // A void result is null; the encoder of such a method ignores it.
+    // The result is null for a void method, whose encoder ignores its argument.
     @SuppressWarnings({"NullAway", "NullableWarning"})
     Reply reply = method.encoder().encode(response);
     if (reply.size() <= ResponseMemoryLimiter.SMALL_BYTES) {

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Sends the messages of one watch stream. The output is written in size-limited portions, called
  * pieces, one at a time.
  *
- * <p>For a client that does not read, only one small piece is buffered, together with its position
- * in the message. {@link WatchMemoryLimiter} decides how long the events of that message stay in
- * memory.
+ * <p>If the client stops reading, this class keeps only one small piece and the position reached in
+ * the current message. {@link WatchMemoryLimiter} decides how long the events of that message stay
+ * in memory.
  */
 @OnLane("event loop of the connection")
 final class WatchOutput {
@@ -189,7 +189,8 @@ final class WatchOutput {
       kept.restore(runs);
       reading = false;
     } else {
-      // Compaction has removed the events, or the previous values that the events include.
+      // The message cannot be completed, because compaction has removed its events or their
+      // previous values.
       broken = true;
     }
     source.resume();

@@ -64,8 +64,8 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
   abstract void requestTaken();
 
   /**
-   * Whether a message has been only partly written to the client. Draining does not end the call in
-   * that state.
+   * Whether a message has been only partly written to the client. If so, a draining server keeps
+   * the call open until the message is complete.
    */
   boolean isWithinMessage() {
     return false;
@@ -121,8 +121,8 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
       return;
     }
     if (draining && !isWithinMessage()) {
-      // Report a stopped server, because clients reconnect only after that status. After any other
-      // status they give up the watch.
+      // Fail the call with the status for a stopped server. Clients reconnect after this status,
+      // but abandon the watch after any other.
       fail(new StoreException(new Reason.Stopped()));
       return;
     }

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Closes a connection without losing its last response (RFC 9112, 9.6).
  *
- * <p>Input that reaches a closed socket resets the connection, and the client then loses what it
- * has not read yet. Many clients read only after they have sent their whole request. So this
+ * <p>If data arrives at a closed socket, the connection is reset, and the client loses the unread
+ * part of the response. Many clients read only after they have sent their whole request. So this
  * handler shuts the output down, and discards input until the client closes, stops sending or times
  * out.
  */

@@ -46,8 +46,8 @@ final class RequestDecoder extends HttpRequestDecoder {
   private final MemoryCharge charge;
 
   /**
-   * The number of bytes received so far for an incomplete request head or trailer section. The next
-   * field counts the headers received so far.
+   * The number of bytes received so far for an incomplete request head or trailer section. {@link
+   * #fields} counts the headers received so far.
    */
   private int headBytes;
 

@@ -28,7 +28,7 @@ final class SocketOutput implements ResponseClient {
 
   /**
    * Pauses or resumes reading. Does nothing once the input has been shut down, because Netty's
-   * epoll transport would then fail.
+   * epoll transport fails on such a change after the shutdown.
    */
   static void read(Channel channel, boolean on) {
     if (!(channel instanceof DuplexChannel socket && socket.isInputShutdown())) {
@@ -64,7 +64,8 @@ final class SocketOutput implements ResponseClient {
 
   @Override
   public void cutOff() {
-    // Closing from the first handler skips the handlers that would wait for the response to end.
+    // Close the channel at the pipeline's first handler. This bypasses the later handlers, which
+    // would wait for the response to finish.
     ChannelHandlerContext first = channel.pipeline().firstContext();
     if (first != null) {
       var _ = first.close();

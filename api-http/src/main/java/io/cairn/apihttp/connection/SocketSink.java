@@ -4,7 +4,7 @@ package io.cairn.apihttp.connection;
 import io.cairn.apihttp.exchange.ResponseSink;
 import io.cairn.spi.environment.OnLane;
 
-/** A response sink with exclusive use of its socket, unlike an HTTP/2 stream. */
+/** A response sink that has a socket to itself. In contrast, HTTP/2 streams share a socket. */
 @OnLane("event loop of the connection")
 interface SocketSink extends ResponseSink {
   SocketOutput output();

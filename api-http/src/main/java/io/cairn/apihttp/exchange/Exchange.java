@@ -13,8 +13,8 @@ public interface Exchange {
 
   /**
    * Whether the request may wait indefinitely for other clients to act, as a lock request does.
-   * Such a request is cancelled when the client half-closes the connection, because that is the
-   * only sign of a disconnect.
+   * Such a request is cancelled when the client half-closes the connection, because the server has
+   * no other way to detect that the client has gone.
    */
   default boolean awaitsOthers() {
     return false;

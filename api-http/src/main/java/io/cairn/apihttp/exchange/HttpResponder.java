@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * Writes the response to one request, whole or as a stream, in any version of HTTP.
  *
  * <p>Endpoints run all their code through {@link #guard}, {@link #execute}, {@link #schedule} or
- * {@link #when}. An exception therefore always reaches the client. An exception that indicates a
- * bug is also logged.
+ * {@link #when}. These methods catch exceptions, so the client is always told of a failure. An
+ * exception that indicates a bug is also logged.
  */
 @OnLane("event loop of the connection")
 public final class HttpResponder implements ResponseClient {
@@ -149,7 +149,10 @@ public final class HttpResponder implements ResponseClient {
     }
   }
 
-  /** Runs {@code action} on the event loop after a delay, unless it is cancelled first. */
+  /**
+   * Runs {@code action} on the event loop after a delay, unless the returned future is cancelled
+   * first.
+   */
   public Future<?> schedule(Runnable action, long delayNanos) {
     return channel.eventLoop().schedule(() -> guard(action), delayNanos, TimeUnit.NANOSECONDS);
   }

@@ -113,8 +113,8 @@ public final class HttpRouter {
   }
 
   /**
-   * Redirects a path with double slashes. Scripts produce such paths by joining a trailing slash in
-   * the address with a leading slash in the path.
+   * Redirects a path with double slashes. Scripts produce such paths when the address ends with a
+   * slash and the appended path begins with one.
    */
   private static void redirect(QueryStringDecoder uri, HttpResponder response) {
     String path = SLASHES.matcher(uri.rawPath()).replaceFirst("/");

@@ -180,8 +180,8 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     }
     try {
       enqueue(RequestJson.encode(json, route.request().getDescriptorForType()));
-      // The call does not wait for the end of the body, because a WebSocket does not signal that
-      // end.
+      // If the method takes a single request, the input is complete at this point. Do not wait for
+      // the end of the body, because a WebSocket never signals it.
       input = method.getType().clientSendsOneMessage() ? Input.ENDED : Input.OPEN;
     } catch (IOException e) {
       refuse(ApiError.malformed(String.valueOf(e.getMessage())));

@@ -37,10 +37,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Translates a JSON object into an encoded request message, token by token.
  *
- * <p>Protobuf's JSON library is not used for two reasons. The library builds a tree that takes a
- * hundred times the memory of the JSON, before any limit can be checked. In contrast, the encoded
- * message is never much longer than its JSON. The library also accepts JSON that etcd's Go library
- * refuses: a number in place of bytes, names without quotation marks, a duplicate field.
+ * <p>Protobuf's JSON library is not used for two reasons. Before any limit can be checked, the
+ * library builds a tree a hundred times the size of the JSON. In contrast, the encoded message is
+ * never much longer than its JSON. The library also accepts JSON that etcd's Go library refuses: a
+ * number in place of bytes, names without quotation marks, a duplicate field.
  */
 public final class RequestJson {
   /** For each message type, maps every accepted JSON field name to its protobuf field. */
@@ -58,7 +58,10 @@ public final class RequestJson {
    */
   private static final int NUMBER_CHARS_MAX = 64;
 
-  /** The nesting limit. Each of up to 128 nested transactions takes two objects and an array. */
+  /**
+   * The limit on JSON nesting depth. Transactions can be nested 128 deep, and each transaction adds
+   * three levels: two objects and an array.
+   */
   private static final int DEPTH_MAX = 3 * (128 + 2);
 
   private final JsonReader json;

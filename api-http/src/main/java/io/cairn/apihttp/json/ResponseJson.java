@@ -160,7 +160,10 @@ public final class ResponseJson {
     }
   }
 
-  /** Appends what precedes a value: its name, or the comma after the previous element. */
+  /**
+   * Appends the text before a value: either the field name, or the comma that separates array
+   * elements.
+   */
   private void appendName(FieldDescriptor field, ByteBuf out) {
     OpenObject object = open.element();
     FieldDescriptor last = object.lastField;

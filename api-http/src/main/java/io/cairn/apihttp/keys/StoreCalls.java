@@ -27,8 +27,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API calls that one HTTP request makes on behalf of its client. Each has one request and one
- * response.
+ * Makes the API calls that are needed to serve one HTTP request. All calls are unary, and are made
+ * on behalf of the HTTP client.
  */
 @OnLane("event loop of the connection")
 final class StoreCalls {
@@ -78,8 +78,8 @@ final class StoreCalls {
     if (definition == null) {
       throw new IllegalArgumentException("no method '" + method + "'");
     }
-    // Do not charge memory after the HTTP request has ended, because the charge would never be
-    // released. A call can start that late in order to revoke a lease.
+    // A call that revokes a lease can start after the HTTP request has completed. Do not charge
+    // memory for such a call, because the charge would never be released.
     if (!completed && !requestCharge.tryAdd(2L * request.getSerializedSize())) {
       return CompletableFuture.failedFuture(new ApiError.Failure(ApiError.NO_MEMORY));
     }

@@ -107,8 +107,8 @@ public final class MetricsEndpoint implements MetricSource {
                 "cannot collect the metrics of a server component",
                 field("part", source.getClass().getName()),
                 field("error", failure.toString())));
-    // The kernel publishes this metric only after recovery, but the alert for a missing leader
-    // needs it earlier.
+    // The kernel publishes this metric only after recovery, so report 0 until then. The "no leader"
+    // alert needs the metric during startup too.
     if (isStarting && !text.has(HAS_LEADER)) {
       text.gauge(HAS_LEADER, "1 if this member knows a leader, otherwise 0.").add(0);
     }

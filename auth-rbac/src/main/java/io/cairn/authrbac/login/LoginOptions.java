@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param idleNanos how long a simple token is valid without being used
  * @param bcryptCost the cost of hashing a new password: the logarithm of the number of rounds
  * @param issuer an issuer whose tokens are accepted in addition to those of this cluster
- * @param heapBytes the size of the member's heap, of which logins, tokens, users and roles get
- *     fixed shares
+ * @param heapBytes the size of the member's heap. Logins, tokens, users and roles get fixed shares
+ *     of the heap
  */
 public record LoginOptions(
     TokenKind tokens,

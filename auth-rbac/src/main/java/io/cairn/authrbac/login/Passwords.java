@@ -51,8 +51,8 @@ final class Passwords {
 
   private final TokenVerifier<String> verifier;
 
-  // A counter that gives each new hash its own job, and therefore its own salt. Any thread may
-  // increment the counter.
+  // The counter that generates IDs for hashing jobs. Unique IDs keep two requests from sharing a
+  // job, and therefore a salt. Any thread may increment the counter.
   private final AtomicLong hashes = new AtomicLong();
 
   // The HMAC that derives cache keys from login credentials, so that the cache holds no passwords.
@@ -75,8 +75,8 @@ final class Passwords {
   }
 
   /**
-   * Computes a cheap hash to warm up the JIT compiler before the first client logs in. Otherwise
-   * the first password takes ten times as long.
+   * Computes a cheap hash to warm up the JIT compiler before the first client logs in. Without the
+   * warm-up, hashing the first password takes ten times as long.
    */
   void prepare() {
     var _ =

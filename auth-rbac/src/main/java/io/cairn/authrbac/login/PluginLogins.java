@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs the password checks of login plugins, on a lane that is created for the first login. */
+/**
+ * Runs the password checks of login plugins on a dedicated lane. The lane is created on first use.
+ */
 @ThreadSafe
 public final class PluginLogins {
   private final List<PasswordCheck> checks;

@@ -221,8 +221,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     }
     UserRecord user = users.findUser(token.user);
     if (token.roles != null && user == null) {
-      // Do not extend the lifetime of a token that belongs to a plugin account. This ensures that
-      // the token expires even if a client keeps using it after the plugin has deleted the account.
+      // The token belongs to a plugin account, so do not extend its lifetime. Otherwise a client
+      // could keep the token alive indefinitely after the plugin has deleted the account.
       return CompletableFuture.completedFuture(
           new Identity(token.user, users.revision(), token.roles));
     }

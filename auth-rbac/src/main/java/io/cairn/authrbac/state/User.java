@@ -7,8 +7,8 @@ import io.cairn.spi.store.Bytes;
 /**
  * A user in memory.
  *
- * @param passwordSince the revision that added the user or last changed its password; 0 if that
- *     happened before the state was loaded, because the revision is not stored
+ * @param passwordSince the revision that added the user or last changed its password. This revision
+ *     is not persisted, so it is 0 after the state has been loaded
  */
 record User(UserRecord stored, long passwordSince) {
   /** The name of the administrator, and of the role that permits everything. */

@@ -98,8 +98,8 @@ final class HttpConnection implements Connection {
     this.key = channel.register(selector, SelectionKey.OP_READ, this);
     out.put("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     frame(12, SETTINGS, 0, 0);
-    // Disable the dynamic table, so that equal header blocks mean equal headers. ResponseHeaders
-    // relies on that.
+    // Disable HPACK's dynamic table. ResponseHeaders assumes that identical header blocks always
+    // decode to the same headers.
     out.putShort((short) SETTING_HEADER_TABLE_SIZE).putInt(0);
     out.putShort((short) SETTING_INITIAL_WINDOW).putInt(WINDOW);
     frame(4, WINDOW_UPDATE, 0, 0);

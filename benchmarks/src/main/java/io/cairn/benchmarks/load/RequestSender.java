@@ -27,8 +27,9 @@ final class RequestSender implements HttpConnection.Receiver, AutoCloseable {
   private final RequestWriter requests;
   private final Listener listener;
   private final byte[] headers;
-  // A ring buffer that holds each call's start time, or OVER once the call has completed. The slots
-  // from 'oldest' to 'next' are in use. Calls complete roughly in the order in which they began.
+  // A ring buffer with one slot per call. A slot holds the call's start time, and is set to OVER
+  // when the call completes. The slots from 'oldest' to 'next' are in use. Calls complete roughly
+  // in the order in which they began.
   private long[] begun = new long[1 << 10];
   private int oldest;
   private int next;

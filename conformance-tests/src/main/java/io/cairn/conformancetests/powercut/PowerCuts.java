@@ -147,7 +147,8 @@ public final class PowerCuts {
   }
 
   /**
-   * Records the engine once, and then builds and checks the given number of crash images.
+   * Records the engine's system calls once, and then builds and checks the given number of crash
+   * images.
    *
    * @throws UnsupportedAccess if no images can be made for this backend
    */

@@ -59,8 +59,8 @@ final class Workload {
               : new Mutation.Put(SCATTERED, key, value(random)));
     }
     if (number % BATCHES_BETWEEN_REMOVALS == 0) {
-      // Delete old batches, so that engines reuse space. Reused space is where a lost write causes
-      // damage.
+      // Delete old batches, so that the engine reuses space. A lost write causes damage when it
+      // goes to reused space.
       Bytes to = ascending(Math.max(0, number - BATCHES_KEPT) * ASCENDING_PER_BATCH);
       batch.add(new Mutation.DeleteRange(ASCENDING, Bytes.EMPTY, to));
     }

@@ -91,8 +91,8 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Prepends this test's prefix to {@code name}, which gives a key that no other test or client
-   * uses.
+   * Returns {@code name} with this test's prefix prepended. No other test or client uses the
+   * resulting key.
    */
   public ByteString key(String name) {
     return prefix.concat(Requests.bytes(name));

@@ -60,7 +60,7 @@ final class NaiveStore {
     return List.copyOf(events);
   }
 
-  /** Executes a put, a deletion, a transaction or a range as a separate request. */
+  /** Executes one top-level request: a put, a deletion, a transaction or a range read. */
   List<Result> apply(RequestOp request) {
     NavigableMap<ByteString, KeyValue> before = present;
     present = new TreeMap<>(before);

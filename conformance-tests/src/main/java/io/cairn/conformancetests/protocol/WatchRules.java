@@ -230,7 +230,7 @@ final class WatchRules {
    * progress notification.
    *
    * @param promised the highest revision of the notifications so far
-   * @return that revision, updated with the notifications read
+   * @return the highest revision among {@code promised} and the notifications that this call read
    */
   private static long eventsAfterNotices(Watchers watchers, int count, long promised) {
     long highest = promised;

@@ -36,17 +36,17 @@ final class Election {
   private final long timeoutNanos;
 
   /**
-   * This process may lead only in terms above this one. In this term and earlier terms, this member
-   * may already have expired leases, either before a restart or before it lost contact with the
-   * journal.
+   * This process may lead only in terms after {@code spentTerm}. The member may already have
+   * expired some leases in the terms up to and including {@code spentTerm}, and then restarted or
+   * lost contact with the journal.
    */
   private long spentTerm = -1;
 
   private @Nullable Transfer transfer;
 
   /**
-   * The journal's last index at the time when the journal first showed the transfer target as
-   * leader. The value is 0 before that happens.
+   * The journal's last index when the target of the transfer was first seen as leader; 0 until
+   * then.
    */
   private long transferIndex;
 

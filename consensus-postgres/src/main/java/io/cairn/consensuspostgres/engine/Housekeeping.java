@@ -82,8 +82,8 @@ final class Housekeeping {
     if (busy || environment.time().nanos() - nextStepNanos < 0) {
       return;
     }
-    // This threshold keeps the old snapshot, the segment and the new snapshot together below three
-    // times the size of the state.
+    // With this threshold, the total size of the old snapshot, the segment and the new snapshot
+    // stays below three times the size of the state.
     boolean full = head.segmentBytes() > Math.max(segmentBytesMin, head.snapshot().bytes() / 4 * 3);
     if (delivery.held() < head.start()) {
       if (head.isComplete()) {

@@ -52,8 +52,8 @@ final class Outage {
   }
 
   /**
-   * Records the end of an outage. A database with a full disk still confirms reads, so the log
-   * message says whether a write or only a read has succeeded.
+   * Records the end of an outage. The log message distinguishes a successful write from a
+   * successful read, because reads succeed even if the database's disk is full.
    */
   void ended(boolean wrote) {
     if (failures > 0) {

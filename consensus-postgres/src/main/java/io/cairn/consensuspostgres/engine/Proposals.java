@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  *   <caption>The states of a proposal</caption>
  *   <tr><th>from</th><th>to</th><th>because</th></tr>
  *   <tr><td>waiting</td><td>in doubt</td><td>an exchange carries the proposal</td></tr>
- *   <tr><td>in doubt</td><td>appended</td><td>a response has the receipt of that exchange</td></tr>
- *   <tr><td>in doubt</td><td>waiting</td><td>a later exchange has fenced that exchange
+ *   <tr><td>in doubt</td><td>appended</td><td>a response has the receipt for the proposal's
+ * exchange</td></tr>
+ *   <tr><td>in doubt</td><td>waiting</td><td>a later exchange has fenced the proposal's exchange
  * (J4)</td></tr>
  *   <tr><td>appended</td><td>resolved</td><td>its entry is passed to the apply lane</td></tr>
  *   <tr><td>any</td><td>resolved</td><td>it has timed out, or the engine stops</td></tr>
@@ -81,8 +82,8 @@ final class Proposals {
   }
 
   /**
-   * Determines whether the last batch sent was appended, using the receipt from an accepted
-   * response.
+   * Uses the receipt in an accepted response to determine whether the most recently sent batch was
+   * appended.
    */
   void settle(Response.Receipt receipt) {
     if (isInDoubt() && receipt.sequence() == doubtfulSequence) {
@@ -126,8 +127,8 @@ final class Proposals {
   }
 
   /**
-   * Drops the batches that an installed snapshot covers, because a snapshot does not contain their
-   * results.
+   * Drops the batches that are included in an installed snapshot. Their proposals are reported as
+   * timed out, because the snapshot does not contain the results.
    */
   void skipThrough(long index) {
     while (!appended.isEmpty() && appended.getFirst().first() <= index) {

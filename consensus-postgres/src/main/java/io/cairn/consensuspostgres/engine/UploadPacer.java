@@ -9,27 +9,35 @@ import java.util.concurrent.TimeUnit;
  * Spreads the upload of a snapshot over time. The chunks share the database's WAL with the writes
  * of clients, so an upload at full speed delays every commit.
  *
- * <p>An upload pauses only while it is on schedule. The log cannot be trimmed until the upload has
- * finished, so the growth of the log sets the schedule.
+ * <p>The log cannot be trimmed until the upload has finished. The upload therefore follows a
+ * schedule: the more the log has grown, the more bytes are due. An upload that is behind schedule
+ * does not pause.
  */
 @ThreadSafe
 final class UploadPacer {
   /**
-   * The upload must have this many times the size of the log's current segment. The other three
-   * quarters of the log's space belong to the closed segment; see {@link Housekeeping}.
+   * An upload is on schedule if it has sent this many bytes for each byte in the log's current
+   * segment. That segment then grows to about a quarter of the snapshot's size. {@link
+   * Housekeeping} allots the other three quarters to the closed segment.
    */
   private static final int LEAD = 4;
 
   /** A pause lasts this many times as long as the preceding chunk took. */
   private static final int PAUSE_FACTOR = 4;
 
-  /** This limit keeps a stall of the database from causing a much longer pause. */
+  /**
+   * The longest pause. Without this limit, a database stall would be followed by a pause several
+   * times as long.
+   */
   private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
   // The journal lane writes this field, and the snapshot lane reads it.
   private volatile long dueBytes;
 
-  /** Updates the schedule. Other members wait for an incomplete journal, so all bytes are due. */
+  /**
+   * Updates the schedule. If the journal is incomplete, other members are waiting for this
+   * snapshot, so the upload never pauses.
+   */
   void observe(Head head) {
     dueBytes = head.isComplete() ? LEAD * head.segmentBytes() : Long.MAX_VALUE;
   }

@@ -6,9 +6,9 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 
 /**
- * A scheduler that reports when a task throws. The task's lane runs nothing afterwards (X3), so
- * shutdown must not wait for that lane. This matters in an embedded server, whose process keeps
- * running.
+ * A scheduler that calls {@code failed} when a task throws. The task's lane runs nothing afterwards
+ * (X3), so shutdown must not wait for that lane. This matters in an embedded server, where the
+ * failure does not terminate the process.
  */
 @ThreadSafe
 record WatchedScheduler(Scheduler scheduler, Runnable failed) implements Scheduler {

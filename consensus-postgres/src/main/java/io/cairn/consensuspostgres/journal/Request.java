@@ -26,7 +26,8 @@ public record Request(
    * Identifies the member process that sends a request.
    *
    * @param boot how many times the member has been started
-   * @param run a random number that distinguishes processes on copies of one data directory
+   * @param run a random number that distinguishes this process from any process that runs on a copy
+   *     of its data directory
    */
   public record Sender(long cluster, long member, long boot, long run) {}
 
@@ -34,9 +35,9 @@ public record Request(
    * A batch of {@code count} entries to append.
    *
    * @param ifEmpty whether the batch is appended only to an empty log
-   * @param ifTerm if this is not 0, the batch is appended only in this term, and begins the next
-   *     term
-   * @param leader the leader of the term that the batch begins
+   * @param ifTerm the term that must be current for the append to succeed, or 0 for any term. If a
+   *     term is given, the batch begins the next term
+   * @param leader the leader of the new term
    */
   public record Append(int count, Bytes data, boolean ifEmpty, long ifTerm, long leader) {}
 }

@@ -66,7 +66,8 @@ final class Elections {
       state.enterTerm(state.term, header.from());
       state.electionElapsed = 0;
     }
-    // A granted pre-vote carries the term of the election that may follow.
+    // A response that grants a pre-vote carries the term in which the candidate would campaign, not
+    // this member's current term.
     long term = granted ? header.term() : state.term;
     state.out.sendDurably(
         new Message.VoteResponse(state.header(header.from(), term), request.pre(), granted));
@@ -83,7 +84,7 @@ final class Elections {
     poll(candidate);
   }
 
-  /** Counts a candidate's vote for itself once that vote is durable, as for any other vote. */
+  /** Counts the candidate's own vote. Like any other vote, it counts only once it is durable. */
   void onPersisted() {
     if (state.role instanceof Candidate candidate
         && !candidate.pre

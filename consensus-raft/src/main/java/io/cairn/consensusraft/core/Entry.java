@@ -71,7 +71,7 @@ public record Entry(
   }
 
   /**
-   * Returns this entry without its reference to the local proposal, as other members see it. A
+   * Returns this entry as other members see it, without the reference to the local proposal. A
    * {@link Forwarded} origin is kept.
    */
   public Entry withoutOrigin() {

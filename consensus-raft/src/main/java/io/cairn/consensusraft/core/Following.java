@@ -19,8 +19,8 @@ final class Following {
     follow(leader);
     long prev = request.prevIndex();
     if (prev < state.commit) {
-      // This append starts before the commit index, so it was delayed. Acknowledge the committed
-      // entries without comparing them, because they are the same on every leader.
+      // This append is outdated, because it starts before the commit index. Acknowledge the
+      // committed entries without comparing them: every leader has the same committed entries.
       accept(leader, state.commit);
       return;
     }
@@ -104,9 +104,10 @@ final class Following {
    * The last index up to {@code verified} that this member can acknowledge.
    *
    * <p>A member may apply entries more slowly than it receives them, and fall ever further behind.
-   * A leader limits its unacknowledged entries, so this member slows the leader down by delaying
-   * acknowledgements. There is no delay at the start of a term: a new leader can neither commit nor
-   * serve reads until a quorum has its first entry, however large the backlog is.
+   * This member therefore delays its acknowledgements. The delay slows the leader down, because a
+   * leader allows only a limited amount of unacknowledged data. At the start of a term there is no
+   * delay, however large the backlog is: a new leader can neither commit nor serve reads until a
+   * quorum has the term's first entry.
    */
   private long lastAcknowledgeable(long verified) {
     boolean delays = state.applied < state.commit && state.termStarted();
@@ -128,8 +129,9 @@ final class Following {
   }
 
   /**
-   * Appends the entries that are missing. The log is truncated only at a conflicting entry, because
-   * a delayed append may end before the log does, and later entries may still be valid.
+   * Appends the entries that are missing. The log is truncated only at a conflicting entry. A
+   * delayed append may cover only an earlier part of the log, and the entries after that part may
+   * still be valid.
    */
   private void appendMissing(List<Entry> entries) {
     for (Entry entry : entries) {

@@ -32,9 +32,9 @@ public sealed interface Input {
       implements Input {}
 
   /**
-   * Binds a member to an incarnation of its data directory, if this member leads. A binding does
-   * not affect the quorum, so it does not wait for a pending membership change. If the entry is
-   * lost, the code that drives the core proposes it again.
+   * Asks the leader's core to append an entry that binds a member to an incarnation of that
+   * member's data directory. Bindings do not affect the quorum, so they need not wait for a pending
+   * membership change. If the entry is lost, the core's caller proposes the binding again.
    */
   record Bind(Bytes payload) implements Input {}
 

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Older entries, back to {@code cut}, are only in stable storage; a follower that needs even
  * older ones gets a snapshot. Entries that are not applied yet are always part of this tail: {@code
- * base <= applied}. If there are many such entries, some are {@linkplain #store stored}: only their
- * term and kind are in memory, until their content is read back.
+ * base <= applied}. If there are many such entries, some of their payloads are {@linkplain #store
+ * evicted}. Such an entry is called <em>stored</em>: only its term and kind are in memory until the
+ * payload is read back.
  */
 final class Log {
   // A ring buffer with entry i at index i & (ring.length - 1). Its length is a power of two.
@@ -37,8 +38,8 @@ final class Log {
   private long acknowledged;
 
   /**
-   * The size in bytes of the entries after {@code base} up to {@code acknowledged}, whether or not
-   * their payload is in memory.
+   * The total size in bytes of the entries from {@code base + 1} through {@code acknowledged},
+   * including entries whose payload is only on disk.
    */
   private long acknowledgedBytes;
 
@@ -46,8 +47,8 @@ final class Log {
   private long considered;
 
   /**
-   * The latest placeholder created for a non-forwarded entry whose payload was evicted. To save
-   * memory, evicted entries with the same term and origin share this object.
+   * The latest placeholder for a non-forwarded entry. A placeholder replaces an entry whose payload
+   * is evicted. To save memory, entries with the same term and origin share this placeholder.
    */
   private @Nullable Entry shared;
 
@@ -157,9 +158,9 @@ final class Log {
   }
 
   /**
-   * Evicts payloads until the entries in memory total at most {@code bytesMax}. The candidates are
-   * the entries after {@code handedOut} that have become durable since the last call, because they
-   * will be needed last.
+   * Evicts payloads until the entries in memory total at most {@code bytesMax}. Only entries after
+   * {@code handedOut} that have become durable since the previous call are considered. They are the
+   * newest durable entries, so they will be needed last.
    */
   void store(long handedOut, long durable, long bytesMax) {
     if (bytes > bytesMax) {

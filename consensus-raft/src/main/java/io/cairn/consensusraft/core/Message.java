@@ -39,9 +39,9 @@ public sealed interface Message {
       implements Message {}
 
   /**
-   * Sends the commit index to a follower whose log is expected to have an entry of {@code term} at
-   * {@code index}. The follower does not respond. If the notice is lost, or the logs differ, the
-   * next append or heartbeat detects that.
+   * Tells a follower the commit index. The leader expects the follower's entry at {@code index} to
+   * have the given term. The follower does not respond. The next append or heartbeat detects a lost
+   * notice or a log mismatch.
    *
    * @param term the term of the entry at {@code index}
    */

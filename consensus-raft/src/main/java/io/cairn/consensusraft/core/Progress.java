@@ -50,10 +50,10 @@ final class Progress {
   boolean due;
 
   /**
-   * Whether the follower's next heartbeat response lets the leader resend entries that may be lost.
-   * The flag is set only once per heartbeat interval, because each read-index round also produces a
-   * response. Otherwise a follower that accepts no entries would be sent the same entries thousands
-   * of times a second.
+   * Whether the leader may resend possibly lost entries when the next heartbeat response arrives.
+   * The flag is set only once per heartbeat interval. Every read-index round also produces a
+   * heartbeat response, so without this limit a stalled follower would be sent the same entries
+   * thousands of times a second.
    */
   boolean mayRepeat = true;
 
@@ -152,8 +152,8 @@ final class Progress {
   }
 
   /**
-   * Called when the follower's log does not match at {@code rejected}. The logs may match at {@code
-   * guess}.
+   * Called when the follower's log differs from the leader's log at index {@code rejected}. {@code
+   * guess} is an index at which the logs may match.
    */
   void rejected(long rejected, long guess) {
     switch (state) {

@@ -38,7 +38,8 @@ public final class RaftCore {
   }
 
   /**
-   * Starts a member. The member sends nothing until its first step. That step needs no inputs.
+   * Starts a member. The member sends nothing until the first call of {@link #step}, which may have
+   * an empty list of inputs.
    *
    * @param rng the source of election timeouts
    */
@@ -169,16 +170,16 @@ public final class RaftCore {
   }
 
   /**
-   * Handles a message with a newer term. If the message is one that only leaders send, the sender
-   * leads that term.
+   * Handles a message with a newer term. If the message is an append, commit notice, heartbeat or
+   * snapshot, its sender is accepted as the leader.
    */
   private void enterNewerTerm(Message message) {
     Message.Header header = message.header();
     switch (message) {
       case Message.VoteRequest _ -> {} // The voting rules decide whether to enter the new term.
       case Message.VoteResponse response -> {
-        // A granted pre-vote carries the term of a possible campaign, which no member has entered
-        // yet.
+        // A granted pre-vote carries the term in which this member would campaign. No member has
+        // entered that term yet.
         if (!(response.pre() && response.granted())) {
           state.becomeFollower(header.term(), 0);
         }
@@ -204,7 +205,8 @@ public final class RaftCore {
    * member whose term grew during a partition could never rejoin: the member ignores that leader,
    * and with pre-vote it does not campaign. A stale candidate must be told too. The candidate may
    * be the only member with the newest log, and each campaign raises its term by only one. If the
-   * terms of the other members grew equally fast, the cluster would never elect a leader.
+   * other members raised their terms equally fast, the candidate would never catch up, and no
+   * leader would be elected.
    */
   private void rejectOldTerm(Message message) {
     long from = message.header().from();
@@ -314,19 +316,19 @@ public final class RaftCore {
       }
       state.out.apply(entry);
       if (keepsWindow && entry.origin() != null) {
-        // Drop the log's reference to the local proposal, which now belongs to the state machine,
-        // so that the proposal can be garbage collected. A Forwarded origin is kept, because
-        // followers need it.
+        // The state machine has taken over the local proposal. Drop the log's reference, so that
+        // the proposal can be garbage collected. A Forwarded origin is kept, because followers need
+        // it.
         state.log.replace(entry.withoutOrigin());
       }
     }
   }
 
   /**
-   * Whether the next entry is committed and need not wait for this member's disk. A command that is
-   * not durable here is durable on a quorum, so this member can recover it from the others after a
-   * crash. Membership changes always wait for the disk. Entries that follow a snapshot wait until
-   * the log has recorded that snapshot.
+   * Whether the next entry is committed and ready to be applied. A committed command need not be
+   * durable on this member: a quorum has stored the command, so this member can fetch it again
+   * after a crash. A membership change must be durable locally first. Entries that follow a
+   * snapshot wait until the log has recorded that snapshot.
    */
   private boolean isNextReady() {
     long next = state.handedOut + 1;
@@ -355,8 +357,8 @@ public final class RaftCore {
 
   /**
    * A membership change takes effect only once the log durably records that the change is
-   * committed. Otherwise the last member of a cluster of two could be started again with the old
-   * configuration, and would need the vote of the member that has left.
+   * committed. Otherwise, after a cluster shrinks from two members to one, the remaining member
+   * could restart with the old configuration. It would then need the removed member's vote.
    */
   private boolean mayHandOut(Entry entry) {
     if (entry.kind() != EntryKind.CONFIGURATION
@@ -383,9 +385,9 @@ public final class RaftCore {
       return;
     }
     leader.awaitedBy(from, state.commit);
-    // The follower was in this term after its reads began, and the leader is still in this term. If
-    // these two members form a quorum, no later term had a leader when the reads began. A round of
-    // heartbeats is then unnecessary.
+    // The follower sent this request in the current term, after its reads began. If the follower
+    // and this leader form a quorum, no leader of a later term can have existed when the reads
+    // began. A round of heartbeats is then unnecessary.
     if (state.configuration.isQuorum(state.self, from) && state.termStarted()) {
       state.out.send(
           new Message.ReadIndexResponse(state.header(from), request.request(), state.commit));
@@ -449,7 +451,10 @@ public final class RaftCore {
     return state.vote;
   }
 
-  /** The ticks since this member last heard from a leader, if it is not the leader itself. */
+  /**
+   * The number of ticks since this member last heard from a leader. The value does not apply while
+   * this member is the leader.
+   */
   public int ticksOfSilence() {
     return state.electionElapsed;
   }
@@ -465,7 +470,7 @@ public final class RaftCore {
   }
 
   /**
-   * Returns the origin of the entry at {@code index}, which is a local proposal or a {@link
+   * Returns the origin of the entry at {@code index}. An origin is a local proposal or a {@link
    * Forwarded}. The result is null if the origin is unknown, if there is no such entry, or if the
    * entry has been passed to the state machine.
    */
@@ -486,8 +491,8 @@ public final class RaftCore {
   }
 
   /**
-   * The index of the last entry that has been passed to the state machine and is durable here. The
-   * state machine must not store a later state (O3).
+   * The index of the last entry that is both durable on this member and passed to the state
+   * machine. The state machine must not persist the effects of later entries (O3).
    */
   public long loggedIndex() {
     return Math.min(state.handedOut, state.durability.durable());

@@ -54,9 +54,9 @@ final class ReadIndexQueue {
   }
 
   /**
-   * Removes the oldest reads, which have timed out, except for those in the current round.
-   * Otherwise expired reads would fill the queue of a member that stays without a leader for a long
-   * time.
+   * Removes the timed-out reads in {@code oldest} from the queue. Reads in the current round are
+   * kept. Without this cleanup, expired reads would fill the queue during a long period without a
+   * leader.
    */
   void expired(List<?> oldest) {
     int first = waiting.isEmpty() ? -1 : oldest.indexOf(waiting.getFirst());

@@ -18,10 +18,10 @@ import java.util.zip.CRC32C;
  * The file {@code PEERS} in the log's directory. It begins with a version and the number of
  * members. Each member then has a record: ID, incarnation, boot, acknowledged index and the boot of
  * that acknowledgement (8 bytes each, big endian). The members' run numbers follow, in the same
- * order. Next come this member's commit index at its last start, the count of its own runs, and the
- * boot and number of each run. The file ends with a CRC-32C. Earlier versions write and read only
- * the part up to the member records. The file is replaced atomically, so a crash leaves either the
- * old or the new content.
+ * order. The next part describes this member: its commit index at its last start, a count of its
+ * runs, and the boot and run number of each run. The file ends with a CRC-32C. Earlier releases
+ * neither write nor read the fields between the member records and the checksum. The file is
+ * replaced atomically, so a crash leaves either the old or the new content.
  */
 public final class PeerIncarnationsFile {
   private static final String NAME = "PEERS";
@@ -54,9 +54,9 @@ public final class PeerIncarnationsFile {
   }
 
   /**
-   * Whether this member may ever have been connected to another member. Every start writes the
-   * file, so a missing file must have been lost. The result is then true, because the lost file may
-   * have listed peers.
+   * Whether this member may ever have been connected to another member. Returns true if the file
+   * lists a peer or is missing. The file is written at every startup, so a missing file has been
+   * lost and may have listed peers.
    */
   public boolean mayKnowOthers() throws IOException {
     return !disk.exists(path()) || !read().seen().isEmpty();

@@ -28,9 +28,9 @@ public final class CommittedRun {
   /** Holds the cluster configuration as of the last applied entry. */
   @OnLane("apply")
   public static final class Membership {
-    // The apply lane writes this field, and any thread may read it. Its member-to-directory
-    // bindings are never older than the state machine's state. They may be newer, which is
-    // harmless.
+    // The apply lane writes this field, and any thread may read it. The configuration includes
+    // every data directory binding that has been applied. It may also include a binding that is
+    // about to be applied, which is harmless.
     private volatile Configuration inForce;
 
     public Membership(Configuration inForce) {
@@ -170,8 +170,8 @@ public final class CommittedRun {
   public Input apply(Membership membership) {
     Input outcome;
     if (binding != null) {
-      // Update the membership first, so that any reader that sees this entry's state also sees the
-      // binding.
+      // Update the membership before applying the entry. A reader that sees the entry as applied
+      // must also see the binding.
       membership.inForce = binding.apply(membership.inForce);
       machine.apply(entries);
       outcome = new Input.ConfigurationApplied(lastIndex(), membership.inForce);

@@ -21,8 +21,8 @@ public final class LogCompactor {
    *
    * @param entries the number of applied entries to keep, as long as they fit into {@code bytes}
    * @param bytes the normal size limit of the retained entries
-   * @param bytesWhileSending the size limit from the start of a snapshot transfer until the
-   *     receiver has the entries that follow the snapshot
+   * @param bytesWhileSending the size limit during a snapshot transfer. It applies until the
+   *     receiver also has the entries that follow the snapshot
    * @param memoryBytes how many bytes of applied entries stay in memory for followers
    */
   public record Kept(long entries, long bytes, long bytesWhileSending, int memoryBytes) {
@@ -43,7 +43,7 @@ public final class LogCompactor {
 
   /** Prevents the compaction of entries that the receiver of a snapshot still needs. */
   private static final class Pin {
-    /** The member will need no entries up to this index once it has installed the snapshot. */
+    /** Once the member has installed the snapshot, it needs only the entries after this index. */
     long index;
 
     boolean sending = true;
@@ -107,8 +107,8 @@ public final class LogCompactor {
   }
 
   /**
-   * Whether the log can stop retaining entries for a member. This is the case if the member lags by
-   * at most one tick, or has stopped making progress.
+   * Whether the log can stop retaining entries for a member. This is the case if the member has
+   * every entry that existed at the previous tick, or has stopped making progress.
    */
   private boolean needsNoMore(long member, Pin pin) {
     if (pin.sending) {

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Runs the tasks of the log and the state machine. In a single-member cluster, the tasks run on the
  * calling thread. Otherwise they run on separate lanes.
  *
- * <p>The owning thread of the log and the state machine changes only while no work is pending, so
- * two threads never use them at once. Handing work to a lane, and its result to the inbox, makes
- * earlier writes visible to the other thread.
+ * <p>The pipeline switches between these modes only while no work is pending, so neither the log
+ * nor the state machine is ever used by two threads at once. Submitting a task to a lane
+ * establishes a happens-before relationship, and so does passing a result to the inbox.
  */
 @OnLane("raft")
 public final class LogPipeline {
@@ -34,8 +34,8 @@ public final class LogPipeline {
   private int inFlight;
 
   /**
-   * Creates the pipeline. Its lanes are created on first use, because a single member never needs
-   * them.
+   * Creates the pipeline. Its lanes are created on first use, because a single-member cluster needs
+   * them only if its syncs overlap.
    */
   public LogPipeline(
       Supplier<Lane> logLane, Supplier<Lane> applyLane, Scheduler scheduler, Inbox inbox) {
@@ -52,8 +52,8 @@ public final class LogPipeline {
   }
 
   /**
-   * Sets whether work runs on the calling thread. That suits a single-member cluster whose syncs do
-   * not overlap. The call has no effect while work is in flight.
+   * Sets whether work runs on the calling thread. This mode is for a single-member cluster whose
+   * syncs do not overlap. This method has no effect while work is in flight.
    */
   public void soleMember(boolean sole) {
     if (sole != inline && inFlight == 0) {

@@ -22,14 +22,14 @@ final class SyncPolicy {
   private static final long SLOW_NANOS = 1_000_000;
 
   /**
-   * The minimum time between the starts of two syncs. It allows two I/O operations per sync on a
-   * volume limited to 3000 IOPS.
+   * The minimum time between the starts of two syncs. At two I/O operations per sync, this interval
+   * keeps the log within a volume's limit of 3000 IOPS.
    */
   private static final long GAP_NANOS_MIN = 700_000;
 
   /**
-   * The gap between the starts of two syncs is the duration of a sync divided by this number. A
-   * write waits for at most one gap before its own sync begins.
+   * The duration of a sync is divided by this number to get the interval at which syncs start. A
+   * write waits at most one interval for its own sync to start.
    */
   private static final int GAPS_PER_SYNC = Wal.SYNCS_MAX - 1;
 
@@ -74,8 +74,8 @@ final class SyncPolicy {
     long median = window[window.length / 2];
     if (!overlaps) {
       serialNanos = median;
-      // Overlap syncs only if even the fastest recent sync was slow. A fast disk on a busy machine
-      // also has many slow syncs.
+      // Judge the disk by the fastest recent sync. On a busy machine, many syncs are slow even if
+      // the disk is fast.
       overlaps = window[0] >= SLOW_NANOS && now - retryAt >= 0;
     } else if (median > serialNanos + serialNanos / 2) {
       // Overlapping does not help here: serial syncs have the same latency with fewer I/O

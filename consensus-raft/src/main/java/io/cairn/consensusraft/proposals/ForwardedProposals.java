@@ -19,10 +19,10 @@ import java.util.TreeMap;
 /**
  * Proposals that other members forward to this member while it is the leader.
  *
- * <p>Each member numbers its proposals and sends each number once. The leader accepts only
- * increasing numbers. It ignores any other proposal without responding, because the outcome of that
- * proposal is uncertain. So a proposal enters this log at most once, and only the highest number of
- * each running member has to be remembered.
+ * <p>Each member numbers its proposals and sends each number once. The leader ignores a proposal
+ * unless its number exceeds all earlier numbers from that member. The leader sends no refusal,
+ * because the outcome of such a proposal is uncertain. So a proposal enters this log at most once,
+ * and only the highest number of each running member has to be remembered.
  */
 @OnLane("raft")
 public final class ForwardedProposals {
@@ -102,8 +102,8 @@ public final class ForwardedProposals {
     try {
       change = ChangeFormat.decode(payload);
     } catch (IllegalArgumentException e) {
-      // This kind of change comes from a newer release. Refuse it, because every member must be
-      // able to apply it.
+      // A newer release has proposed a kind of membership change that this member cannot decode.
+      // Refuse the change, because every member must be able to apply it.
       refuse(origin, Refusal.CHANGE_REFUSED);
       return;
     }

@@ -20,8 +20,8 @@ import java.util.List;
  * <p>Even a small batch causes messages, wake-ups and a sync on every member. This overhead is most
  * of the cost of a proposal under load. So while {@link #BATCHES_MAX} batches are uncommitted, the
  * next batch waits. It waits until an earlier batch is committed, until it holds {@link
- * Inbox#BATCH_BYTES_ENOUGH} bytes, or until a tick has passed. A single caller never waits, and
- * under load a batch collects the proposals that arrive during a fraction of a round trip.
+ * Inbox#BATCH_BYTES_ENOUGH} bytes, or until a tick has passed. With only one caller, no batch has
+ * to wait. Under load, a batch waits for a fraction of a round trip.
  */
 @OnLane("raft")
 public final class ProposalBatcher {

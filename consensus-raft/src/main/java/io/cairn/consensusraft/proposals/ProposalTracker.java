@@ -62,8 +62,8 @@ public final class ProposalTracker {
   private final Deque<PendingProposal> held = new ArrayDeque<>();
 
   /**
-   * The deadlines of the proposals that were passed to the current step of the core. The deadlines
-   * are kept because the core may refuse the proposals.
+   * The deadlines of the proposals that were passed to the current step of the core. A proposal
+   * keeps its original deadline if the core refuses it and it is queued again.
    */
   private final IdentityHashMap<Object, Long> unparked = new IdentityHashMap<>();
 
@@ -130,7 +130,8 @@ public final class ProposalTracker {
         end(drop.origin(), DropReason.TIMED_OUT);
       }
     }
-    // The replacement entries will belong to other proposals, which have their own deadlines.
+    // Forget the timeouts of the removed entries. Their indexes will be reused by other proposals,
+    // which have their own deadlines.
     abandonedThrough = Math.min(abandonedThrough, from - 1);
     long clamped = 0;
     while (!deadlines.isEmpty() && deadlines.getLast().lastIndex >= from) {

@@ -19,23 +19,21 @@ import java.util.List;
  *
  * <p>A newly started member waits one to two election timeouts for a leader. Once it is connected
  * to a majority, most of that wait is useless, because a leader in that majority would send a
- * heartbeat soon. The rest of the shortest timeout is then skipped except for two ticks, as in
- * etcd. This happens only once after each start, because in later elections, the previous leader
+ * heartbeat soon. As in etcd, the timer is then fast-forwarded to two ticks before the shortest
+ * timeout. This happens only once after each start, because in later elections, the previous leader
  * may still be alive. The random part of the timeout stays, so that members that start together do
  * not campaign together.
  */
 @OnLane("raft")
 final class ElectionTickAdvance {
-  /**
-   * The number of ticks that remain of the minimum election timeout after it has been shortened.
-   */
+  /** Fast-forwarding stops this many ticks before the shortest election timeout expires. */
   private static final int TICKS_LEFT = 2;
 
   private final RaftCore core;
 
   /**
-   * After this many ticks without a leader, only {@link #TICKS_LEFT} ticks of the shortest election
-   * timeout are left.
+   * The tick count to which the election timer is fast-forwarded: the shortest election timeout
+   * minus {@link #TICKS_LEFT}. It is 0 if the option is disabled.
    */
   private final int silentTicks;
 

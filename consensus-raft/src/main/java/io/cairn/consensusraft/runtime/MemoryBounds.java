@@ -5,7 +5,7 @@ package io.cairn.consensusraft.runtime;
  * The memory limits for the entries that the Raft core holds. They are derived from the heap size.
  *
  * <p>A leader holds all pending proposals, plus a copy of the entries in flight to each follower.
- * With a small heap, slow connections to two followers could fill the heap.
+ * Without these limits, the copies for two slow followers could fill a small heap.
  *
  * @param inflightBytes the limit on unacknowledged entries per follower
  * @param pendingBytes the limit on proposals that a leader has not passed to the state machine

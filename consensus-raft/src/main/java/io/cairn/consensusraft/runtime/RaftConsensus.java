@@ -171,8 +171,9 @@ public final class RaftConsensus implements Consensus, MetricSource {
 
   /**
    * Creates the log of a member whose state was restored from a backup. The member's state machine
-   * is at {@code point} without having applied an entry. The log begins after that point, so
-   * members that join later receive a snapshot. The log is durable when this method returns.
+   * starts at {@code point}, although it has not applied any entries. The log begins after that
+   * point, so members that join later receive a snapshot. The log is durable when this method
+   * returns.
    *
    * @param options the member's options, of which only the IDs are used
    * @throws ConsensusException if a log exists already, or the new log cannot be written
@@ -303,8 +304,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
             records.committed());
     recordRun(
         records, opened.found().lastIndex(), opened.found().hardState().commit(), opened::close);
-    // Take the member-to-directory bindings from the log. No other copy exists if the state machine
-    // has lost its state.
+    // Read from the log which data directory belongs to each member. If the state machine has lost
+    // its state, the log holds the only copy of this information.
     records.know(Objects.requireNonNullElse(opened.found().configuration(), Configuration.EMPTY));
     SnapshotFetch fetch =
         new SnapshotFetch(
@@ -504,8 +505,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
         defaults.readsMax(),
         sizes.kept().memoryBytes(),
         backlogBytes,
-        // This limit covers a member that catches up after being offline. Such a member receives at
-        // most the entries that the leader has retained.
+        // The limit on unapplied entries must let a member catch up after being offline. Such a
+        // member receives at most the entries that the leader has retained.
         Math.max(backlogBytes, sizes.kept().bytes()));
   }
 

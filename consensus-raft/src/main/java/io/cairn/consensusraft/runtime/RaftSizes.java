@@ -5,8 +5,8 @@ import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.wal.WalOptions;
 
 /**
- * Sizes that operators do not configure. They determine which code paths are common, so simulations
- * make them small.
+ * Sizes that operators do not configure. Simulations use small values to exercise code paths that
+ * are otherwise rare.
  *
  * @param wal the options for the log's files
  * @param kept the limits on the applied entries that stay in the log for followers

@@ -7,7 +7,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.TimeSource;
 
 /**
- * Detects a leader whose own log is persistently synced much later than the logs of a majority.
+ * Detects that the leader consistently syncs its log much later than a majority of the members.
  *
  * <p>While the leader's log lags, every commit needs a full quorum of other members, and membership
  * changes wait for the leader's disk. A disk that is becoming slow may also stop altogether.

@@ -28,9 +28,9 @@ import java.util.function.Supplier;
  * <p>{@link SnapshotSender} sends and {@link SnapshotReceiver} receives. This class passes messages
  * to them on their lane, and checks for timeouts while any transfer is in progress.
  *
- * <p><b>Bounds.</b> One snapshot comes in at a time and {@link SnapshotSender#SENDING_MAX} go out,
- * each with at most {@link SnapshotSender#UNACKNOWLEDGED_MAX} parts in flight. The network's queues
- * hold more than that.
+ * <p><b>Bounds.</b> At any time, a member receives at most one snapshot and sends at most {@link
+ * SnapshotSender#SENDING_MAX}. Each transfer has at most {@link SnapshotSender#UNACKNOWLEDGED_MAX}
+ * parts in flight. The network's queues are large enough for all these parts.
  */
 @ThreadSafe
 public final class SnapshotTransfers {

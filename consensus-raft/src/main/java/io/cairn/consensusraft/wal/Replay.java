@@ -32,8 +32,9 @@ final class Replay {
   /**
    * Creates a replay that collects the entries with an index greater than {@code after}.
    *
-   * @param contentBytesMax commands beyond this many bytes are collected without their content, so
-   *     that they do not fill a small heap
+   * @param contentBytesMax the limit on the total size of the collected content. Once it is
+   *     exceeded, further commands are collected without their content, so that they do not fill a
+   *     small heap
    */
   Replay(long after, long contentBytesMax) {
     this.after = after;

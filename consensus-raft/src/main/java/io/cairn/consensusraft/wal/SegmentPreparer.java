@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps prepared segments, so that the log does not wait for a file to be created. A sync takes a
- * third less time after overwriting allocated blocks than after extending a file, and creating a
- * file costs as much as a hundred syncs.
+ * Keeps prepared segments, so that the log does not wait for a file to be created. Creating a file
+ * costs as much as a hundred syncs. Also, a sync takes a third less time if the data overwrites
+ * allocated blocks instead of extending the file.
  *
  * <p>Segments are created on the background lane, from recycled files or from scratch. If none is
  * ready, the caller's lane creates one; such stalls are counted.
@@ -34,14 +34,14 @@ final class SegmentPreparer {
   private static final String SPARE_PREFIX = "spare-";
 
   /**
-   * The number of bytes written to a new file between two syncs. The amount is limited because the
-   * file system makes a log sync wait for the dirty data of other files too.
+   * The number of bytes written to a new file between two syncs. When the log is synced, the file
+   * system also waits for the dirty data of other files. This limit keeps that wait short.
    */
   private static final int CHUNK_BYTES = 1 << 20;
 
   /**
-   * The buffer is shared, because a direct buffer keeps its memory until the next garbage
-   * collection.
+   * All instances share this buffer, because the memory of a discarded direct buffer is not freed
+   * until the next garbage collection.
    */
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(CHUNK_BYTES).asReadOnlyBuffer();
 
@@ -147,8 +147,8 @@ final class SegmentPreparer {
   }
 
   /**
-   * Closes the prepared segments. Tasks that are still queued on the background lane no longer
-   * rename files.
+   * Closes the prepared segments. After this call, tasks that are still queued on the background
+   * lane do not rename any files.
    */
   void close() throws IOException {
     synchronized (making) {
@@ -177,8 +177,8 @@ final class SegmentPreparer {
         }
       }
     } catch (IOException e) {
-      // A warning is enough, because the log creates the segment on demand. If that fails too, the
-      // log terminates the process.
+      // A warning is enough, because the WAL creates the segment itself when it needs one. If that
+      // attempt also fails, the WAL terminates the process.
       log.warn("cannot prepare a log segment", field("error", String.valueOf(e)));
     }
   }
@@ -199,8 +199,8 @@ final class SegmentPreparer {
         disk.rename(segment.path(), spare);
         renamed.add(spare);
       }
-      // Segments are recycled one at a time, so that a crash leaves no gap between the recycled
-      // segments and those in use.
+      // Sync the directory after each segment. Otherwise a crash could restore an older segment but
+      // not its successor, and leave a gap in the log.
       disk.syncDirectory(options.directory());
     }
     // Make the files available for reuse only after the sync. Until the new names are durable, a
@@ -223,8 +223,9 @@ final class SegmentPreparer {
     disk.rename(source, path);
     disk.syncDirectory(options.directory());
     DiskFile file = disk.open(path);
-    // Advance the sequence last, so that a retry after a failure replaces this file. An unused file
-    // between segments in use would be mistaken for a damaged segment at the next start.
+    // Advance the sequence number last. If an earlier step fails, the retry then uses the same
+    // number and replaces this file. Otherwise the file would remain between two used segments, and
+    // the next start would mistake it for a damaged segment.
     nextSequence = sequence + 1;
     return new Segment(sequence, path, file, WalFormat.salt(identity, sequence));
   }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * reported success for the lost data. All handles of a segment are therefore opened before any of
  * them is used.
  *
- * <p>An idle slot keeps its handle. The space of at most one deleted segment per slot therefore
- * stays allocated until that slot is used again.
+ * <p>An idle slot keeps its handle. Each slot can therefore hold one deleted segment open. The
+ * segment's disk space stays allocated until the slot is used again.
  */
 @OnLane("log")
 final class SyncHandles implements AutoCloseable {

@@ -215,9 +215,9 @@ public final class Wal implements AutoCloseable {
       addState();
     }
     if (snapshot != null || replaces(persist.entries())) {
-      // Write the buffered batch with the old commit index, because the new index may cover entries
-      // that are not written yet. Otherwise, after a crash right after this batch, recovery would
-      // apply uncommitted entries that were about to be replaced.
+      // Write the buffered batch before updating the commit index. The new index may refer to
+      // replacement entries that are not written yet. If this batch carried the new index and a
+      // crash followed, recovery would treat the old entries as committed and apply them.
       write();
     }
     commit = state.commit();
@@ -282,8 +282,9 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Pads the open batch to the end of a page. The system writes a page only after the previous
-   * write of that page has completed, so syncs of batches that share a page would not overlap.
+   * Pads the open batch to a page boundary, so that its sync can overlap with the next batch's
+   * sync. The operating system serializes writes to the same page, so two batches that shared a
+   * page would be synced one after the other.
    */
   private void fillPage() {
     long end = offset + writer.size();
@@ -320,8 +321,8 @@ public final class Wal implements AutoCloseable {
    * @return the last index that is no longer in the log
    */
   public long cut(long index, Configuration membership) throws IOException {
-    // If a snapshot has replaced the log since the caller decided to compact, the snapshot's
-    // membership is newer and must be kept.
+    // A snapshot may have replaced the log after the caller decided to compact. Do nothing in that
+    // case, so that the caller's older membership does not overwrite the snapshot's.
     if (segments.isEmpty() || index < cutIndex) {
       return cutIndex;
     }

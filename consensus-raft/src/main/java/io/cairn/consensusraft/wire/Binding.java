@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
  * ID and the incarnation (8 bytes each, big endian).
  *
  * @param member the member that is bound
- * @param incarnation the ID of the member's valid data directory from this entry on
+ * @param incarnation the ID of the data directory that the member must use from this entry on
  */
 public record Binding(long member, long incarnation) {
   public Bytes encode() {

@@ -16,7 +16,8 @@ public sealed interface SnapshotMessage {
   record Wanted(long transfer) implements SnapshotMessage {}
 
   /**
-   * The response to {@link Wanted}. It only shows that the leader's release supports the request.
+   * Acknowledges {@link Wanted}. The acknowledgement means only that the leader runs a version that
+   * supports the request.
    */
   record Noted(long transfer) implements SnapshotMessage {}
 

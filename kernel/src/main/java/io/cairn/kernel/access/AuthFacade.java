@@ -268,9 +268,9 @@ public final class AuthFacade implements AuthService {
   }
 
   /**
-   * Proposes a change after a read barrier. Applying an entry does not check whether the
-   * administrator's token has been revoked. Without the barrier, this member might not yet have
-   * applied the password change that revoked the token.
+   * Proposes a change after a read barrier. A password change may have revoked the administrator's
+   * token, and the barrier ensures that this member has applied any such change. The token must be
+   * checked here, because revocation is not checked when the entry is applied.
    */
   private CompletableFuture<AuthResult> change(Caller caller, AuthRequest request) {
     return caller.token() == null || !users().enabled()

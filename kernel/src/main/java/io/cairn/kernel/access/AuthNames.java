@@ -11,7 +11,7 @@ final class AuthNames {
 
   /**
    * Whether all strings of the request can be encoded as UTF-8. An unpaired surrogate would be
-   * encoded as a question mark, and the command would concern another user or role.
+   * encoded as a question mark, so the command would name a different user or role.
    */
   static boolean areUnicode(AuthRequest request) {
     return strings(request).allMatch(StandardCharsets.UTF_8.newEncoder()::canEncode);

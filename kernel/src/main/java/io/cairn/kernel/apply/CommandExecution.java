@@ -95,8 +95,8 @@ final class CommandExecution {
       }
       case Compaction(var compaction) -> {
         refuseWhileCorrupt();
-        // Skip the permission check for an anonymous compaction. Either a member started it
-        // automatically, or the client was checked before the proposal.
+        // Skip the permission check for an anonymous compaction. Either the compaction is
+        // automatic, or the client's permission was checked before the compaction was proposed.
         if (!identity.equals(Identity.ANONYMOUS)) {
           refuse(Permissions.rejectionToAdminister(registries.access().view(), identity));
         }

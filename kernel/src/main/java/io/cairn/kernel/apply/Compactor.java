@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * of entries.
  *
  * <p>A piece delays applying for a fraction of a millisecond. On an idle member there is no pause
- * between pieces. While writes arrive, compaction is throttled to 125% of the write rate. Freeing a
- * record costs the engine about a tenth of what a put costs the whole member, so a higher rate
- * would slow writes. The throttled rate suffices even if every write is followed by a compaction.
- * While a client waits for a physical compaction, records are freed at least as fast as in etcd,
- * and records that stay are skipped quickly. When the engine falls behind, compaction waits for it.
+ * between pieces. While writes arrive, compaction is throttled to 125% of the write rate. A higher
+ * rate would slow writes, because the engine's work to free a record is about a tenth of the total
+ * cost of a put. The throttled rate suffices even if every write is followed by a compaction. While
+ * a client waits for a physical compaction, records are freed at least as fast as in etcd, and
+ * retained records are skipped quickly. When the engine falls behind, compaction waits for it.
  *
  * <p>If the compact revision is raised during a pass over the index, the new value is used only by
  * the next pass; otherwise frequent compactions would keep any pass from reaching the end. Records
@@ -44,14 +44,14 @@ public final class Compactor {
   private static final long PAUSE_NANOS = 2_000_000;
 
   /**
-   * The minimum number of records that each throttling pause adds to the allowance, even without
-   * writes. This equals 25 000 records per second.
+   * Each throttling pause lets compaction free at least this many more records, even if there are
+   * no writes. This equals 25 000 records per second.
    */
   private static final long FREED_PER_PAUSE_MIN = 50;
 
   /**
-   * The minimum number of records that each throttling pause adds to the allowance while a client
-   * waits for the compaction. This equals 100 000 records per second, etcd's default rate.
+   * Replaces {@link #FREED_PER_PAUSE_MIN} while a client waits for the compaction. The value equals
+   * 100 000 records per second, etcd's default rate.
    */
   private static final long FREED_PER_PAUSE_MIN_AWAITED = 200;
 
@@ -62,8 +62,8 @@ public final class Compactor {
   private static final int PIECES_PER_TURN_AWAITED = 8;
 
   /**
-   * A member counts as idle after this many consecutive compaction pauses without a write, or 100
-   * ms in total.
+   * A member counts as idle after this many consecutive compaction pauses without a write. These
+   * pauses add up to 100 ms.
    */
   private static final int QUIET_PAUSES = 50;
 
@@ -102,8 +102,8 @@ public final class Compactor {
   private AppliedCompaction.Witness witness = applied -> CompletableFuture.completedFuture(null);
 
   /**
-   * Records may be freed only up to this compact revision. If this process applied that compaction,
-   * the witness has been notified.
+   * The highest compact revision up to which records may be freed. The witness is notified when
+   * this value rises, provided that this process applied the compaction.
    */
   private long witnessed = -1;
 

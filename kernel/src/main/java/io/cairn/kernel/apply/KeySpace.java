@@ -41,10 +41,10 @@ import org.jspecify.annotations.Nullable;
  * The writable key space. Entries are applied one at a time, each between {@link #begin} and {@link
  * #end}. All changes of an entry share one revision.
  *
- * <p>The changes of an entry are the same on every member. The reads for its response (ranges, and
- * the previous values of deleted keys) are made only on the member whose client waits for the
- * response, and only within the memory limit. Otherwise a single transaction with large reads could
- * crash all members, and again at each restart.
+ * <p>Every member applies an entry's changes identically. Some data is read only to build the
+ * response: ranges, and the previous values of deleted keys. Only the member with the waiting
+ * client reads this data, subject to the memory limit. Otherwise a single transaction with large
+ * reads could crash all members, and crash them again at each restart.
  */
 @OnLane("apply")
 public final class KeySpace {
@@ -180,7 +180,7 @@ public final class KeySpace {
    * Finishes applying the current entry. The revision advances only if the entry has changed
    * something.
    *
-   * @return whether there was memory for all reads that the response needs
+   * @return false if the response is incomplete because there was not enough memory for its reads
    */
   boolean end() {
     if (flushedAhead) {
@@ -237,9 +237,9 @@ public final class KeySpace {
     @Nullable Bytes previous = null;
     if ((put.prevKv() && room != null) || put.ignoreValue() || put.ignoreLease()) {
       previous = current(key);
-      // The transaction has already deleted the key, so there is no value or lease to keep. etcd
-      // refuses most such transactions, and crashes on the others; here the value is empty and
-      // there is no lease.
+      // If the same transaction has already deleted the key, ignoreValue and ignoreLease have
+      // nothing to keep. They then yield an empty value and no lease. etcd refuses most such
+      // transactions, and crashes on the others.
       if (previous != null) {
         KeyValue kv = KeyValueFormat.decode(previous);
         value = put.ignoreValue() ? kv.value() : value;
@@ -274,9 +274,10 @@ public final class KeySpace {
   }
 
   /**
-   * Flushes the current entry's records to the engine early if too many have accumulated. Otherwise
-   * a huge deletion, or puts that retain a key's existing large value, could exhaust the heap on
-   * every member and at every replay.
+   * Flushes the current entry's records to the engine early if too many have accumulated. A small
+   * entry can produce a lot of data, by deleting a huge range or by rewriting large values with
+   * {@code ignoreValue}. Without this flush, such an entry could exhaust the heap on every member
+   * and at every replay.
    */
   private void makeRoom() {
     if (flush.isBehind(recent.end())) {
@@ -313,8 +314,8 @@ public final class KeySpace {
 
   /**
    * Returns the next batch of keys to delete from a range. A change invalidates the cursor, so the
-   * keys are collected before they are deleted. They are collected in batches, because every member
-   * executes the deletion, and a range may have more keys than fit into the heap.
+   * keys are collected before they are deleted. Collecting a large range all at once could exhaust
+   * the heap on every member.
    */
   private List<Bytes> firstKeys(KeyRange range) {
     List<Bytes> keys = new ArrayList<>();
@@ -440,8 +441,8 @@ public final class KeySpace {
   }
 
   /**
-   * Fetches records, and blocks on the engine if necessary, because all later entries may depend on
-   * the result.
+   * Fetches records, and blocks if they must be read from the engine. The apply lane cannot
+   * continue meanwhile, because any later entry may depend on the result.
    */
   private void fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
     long published = recent.published().lastRevision();

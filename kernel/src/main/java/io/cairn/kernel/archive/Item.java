@@ -28,8 +28,8 @@ public sealed interface Item {
   record SnapshotPart(Bytes part) implements Item {}
 
   /**
-   * Gives the number of objects in a base that contain key records. This is the only item in the
-   * base's final object.
+   * The only item in the final object of a base. {@code count} says how many of the base's objects
+   * contain key records.
    */
   record RecordParts(int count) implements Item {}
 }

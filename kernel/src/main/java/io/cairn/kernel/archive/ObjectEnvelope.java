@@ -36,8 +36,8 @@ final class ObjectEnvelope {
 
   /**
    * The number of bytes encrypted per call to the cipher. Java uses the processor's AES-GCM
-   * instructions only in methods that are called often, so one call for a whole object is twenty
-   * times slower.
+   * instructions only in methods that are called often, so encrypting a whole object in one call
+   * would be twenty times slower.
    */
   private static final int SLICE_BYTES = 4 << 10;
 

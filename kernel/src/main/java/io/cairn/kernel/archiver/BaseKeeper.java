@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
  * restore, and bounded in size.
  *
  * <p>Decisions are based only on a listing of the archive, so this class also notices objects that
- * have disappeared. The archive needs a complete base that uses the current encryption key and has
- * an unbroken chain of deltas up to the newest delta. A base is uploaded if there is no such base.
- * A base is also uploaded if the deltas take much longer to restore than a new base would, or if
- * the existing base is old and the store has changed.
+ * have disappeared. The archive needs a complete base that uses the current encryption key. An
+ * unbroken chain of deltas must lead from that base to the newest delta. A base is uploaded if
+ * there is no such base. A base is also uploaded if the deltas take much longer to restore than a
+ * new base would, or if the existing base is old and the store has changed.
  */
 @OnLane("archive-base")
 final class BaseKeeper {
@@ -38,12 +38,14 @@ final class BaseKeeper {
   private static final long BASE_AGE_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
 
   /**
-   * The cost of one request in bytes: a restore could download this much in the time that one
-   * request takes.
+   * The overhead of one request, expressed as the number of bytes that a restore could download in
+   * the same time.
    */
   private static final long REQUEST_BYTES = 128 << 10;
 
-  /** The restore cost of the deltas must reach this value before it can trigger a new base. */
+  /**
+   * The cost of restoring the deltas triggers a new base only if the cost is at least this high.
+   */
   private static final long COST_MIN = 1L << 30;
 
   private final ArchiveSources sources;
@@ -80,17 +82,16 @@ final class BaseKeeper {
   }
 
   /**
-   * Returns the interval between calls to {@link #wake}, measured in bytes of restore cost that new
-   * deltas add.
+   * Returns how much restore cost, in bytes, new deltas may add before {@link #wake} is due again.
    */
   static long costBetweenSurveys() {
     return Scale.bytes(COST_MIN) / 4;
   }
 
   /**
-   * Starts deleting expired objects without waiting for the first {@link #wake}. That method is
-   * called only after a delta has been uploaded, which is impossible while the object store is
-   * full. Any thread may call this method.
+   * Starts deleting expired objects without waiting for the first {@link #wake}. If the object
+   * store is full, that call never comes, because it follows only a successful upload of a delta.
+   * Any thread may call this method.
    */
   void start() {
     lane.execute(() -> worker.after(FIRST_EXPIRY_NANOS, this::expireOnly));
@@ -132,7 +133,8 @@ final class BaseKeeper {
     Point head = status.head();
     List<Segment> bases = listBases();
     status.verified(timeline.verifiedMillis());
-    // If two bases have the same index, the later base sorts last by name.
+    // The last base in the list is the newest, even if two bases have the same index, because the
+    // newer one's name sorts later.
     Optional<String> reason =
         bases.isEmpty()
             ? Optional.of("the timeline has no base")

@@ -50,8 +50,8 @@ final class DeltaShipper {
   private @Nullable Segment head;
 
   /**
-   * The restore cost, in bytes, of the deltas uploaded since the last check of whether a new base
-   * is needed.
+   * The restore cost, in bytes, of recently uploaded deltas. The count starts at the last check for
+   * whether a new base is needed.
    */
   private long cost = BaseKeeper.costBetweenSurveys();
 

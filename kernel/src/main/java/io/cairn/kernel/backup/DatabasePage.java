@@ -12,8 +12,9 @@ import java.nio.ByteOrder;
  * untrusted: every offset and length is checked against the page, and every page number against the
  * database.
  *
- * <p>The elements are held in memory, with as much of the page as fits into {@link #HELD_BYTES};
- * keys and values beyond that are read on demand. So a page that claims to be huge costs no memory.
+ * <p>The page's elements and its first {@link #HELD_BYTES} bytes are held in memory. The remaining
+ * keys and values are read on demand, so a huge declared page size does not cause a huge
+ * allocation.
  */
 @OnLane("caller")
 final class DatabasePage {

@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
 @OnLane("caller")
 public final class DatabaseReader {
   /**
-   * The size of the digest at the end of a saved snapshot. The digest is detected from the file
-   * size, because the size of a database is a multiple of 512 bytes.
+   * The size of the digest at the end of a saved snapshot. The database itself is a multiple of 512
+   * bytes long, so the file size shows whether a digest is present.
    */
   private static final int DIGEST_BYTES = 32;
 
@@ -121,7 +121,7 @@ public final class DatabaseReader {
         .collect(Collectors.joining(" ", "[", "]"));
   }
 
-  /** Creates the digest whose value ends a backup file. */
+  /** Creates a SHA-256 digest, for computing the checksum at the end of a backup file. */
   static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");

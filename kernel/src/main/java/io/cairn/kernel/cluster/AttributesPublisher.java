@@ -79,8 +79,9 @@ public final class AttributesPublisher {
   }
 
   /**
-   * Proposes the attributes again as soon as a snapshot has been installed. The snapshot may cover
-   * the pending proposal's entry, in which case that proposal would wait until it timed out.
+   * Proposes the attributes again as soon as a snapshot has been installed. If the snapshot covers
+   * the entry of the pending proposal, this member never applies that entry, and the proposal can
+   * only time out.
    */
   public void snapshotInstalled() {
     lane.execute(() -> {

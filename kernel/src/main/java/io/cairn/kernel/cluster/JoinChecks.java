@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param membership the members, as of a read index
  * @param self the leader
- * @param modes the join modes of the other members that have just responded
+ * @param modes the join modes that other members have just reported
  * @param damaged the voters that have found damage in their engines; may include the leader
  * @param stableNanos how long a member must have been connected to count as healthy
  * @param learnersMax the configured limit on learners
@@ -51,8 +51,9 @@ record JoinChecks(
         return manual(shown(other));
       }
     }
-    // A damaged voter counts as unhealthy only if the request removes a voter. Adding a member
-    // stays possible, because the new member may complete the majority that a rebuild needs.
+    // A damaged voter counts as unhealthy only if the request removes a voter. A request that only
+    // adds a member is not affected: rebuilding the damaged voter requires a majority, which may be
+    // reachable only with the new member.
     String unhealthy = refusalForHealth(others, old != null && !old.learner());
     if (unhealthy != null) {
       return unhealthy;

@@ -124,8 +124,8 @@ public final class MemberLifecycle {
     agreement.start();
     CompletableFuture<Void> published = attributesPublisher.start();
     SelfPromotion wanted = promotion;
-    // Wait for the promotion, because a learner refuses writes with an error that many clients do
-    // not retry on another member.
+    // Wait for the promotion. A learner refuses writes, and many clients do not try another member
+    // after that refusal.
     return wanted == null ? published : published.thenCompose(_ -> wanted.start());
   }
 

@@ -27,8 +27,8 @@ public final class NetworkHealth implements PeerHealth {
   }
 
   /**
-   * Compares the learner's progress with the commit index, which a learner can reach even while the
-   * leader is busy. etcd compares with the last index of the leader's log instead.
+   * Compares the learner's progress with the commit index, whereas etcd uses the last index of the
+   * leader's log. A learner can catch up with the commit index even while the leader is busy.
    */
   @Override
   public boolean isInSync(long learner) {

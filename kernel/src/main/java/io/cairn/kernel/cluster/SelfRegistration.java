@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
  * unresponsive member with the same peer URL. The leader removes voters that have been unresponsive
  * for a long time.
  *
- * <p>A member that replaces a learner becomes a learner itself. So the operator adds a learner in
- * the same way as with Raft, and that member is still a learner after it has lost its data. An
- * unresponsive learner is not removed, because it would return as a voter.
+ * <p>A member that replaces a learner becomes a learner itself. This rule lets the operator add a
+ * learner in the same way as with Raft. It also ensures that a learner remains a learner after
+ * losing its data. An unresponsive learner is not removed, because it would return as a voter.
  */
 @OnLane("background")
 final class SelfRegistration {
@@ -85,8 +85,8 @@ final class SelfRegistration {
     } else if (present == null && rival != null && rival.learner() && sharesUrl(rival)) {
       change(MemberChange.add(self, List.of(), true, now.learners().size() + 1));
     } else if (present == null) {
-      // The last voter cannot be removed, so this member first joins without peer URLs. This member
-      // takes over the URLs after their current owner is removed.
+      // A rival cannot be removed while it is the last voter. So if there is a rival, join without
+      // peer URLs first, and set the URLs after the rival has been removed.
       change(MemberChange.add(self, rival == null ? peerUrls : List.of(), false, 0));
     } else if (rival != null) {
       then(remove(rival), this::takeNextStep, this::register);
@@ -99,8 +99,9 @@ final class SelfRegistration {
   }
 
   /**
-   * Finds a member that must be removed before this member can register. Either that member has one
-   * of this member's peer URLs, or the cluster is full.
+   * Finds a rival: a member that must be removed before this member can register. The rival is a
+   * member that has one of this member's peer URLs or, failing that, the longest-silent member of a
+   * full cluster.
    */
   private Optional<Member> findRival(Membership now) {
     List<Member> others = now.members().stream().filter(member -> member.id() != self).toList();

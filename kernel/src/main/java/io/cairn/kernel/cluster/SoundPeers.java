@@ -12,9 +12,9 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The health of the other members. A member with a damaged engine counts as disconnected. Such a
- * member stays connected during its rebuild, but it does not vote. It can return to service only
- * with the help of a majority of the other members.
+ * A view of peer health that treats members with damaged engines as disconnected. Although such a
+ * member keeps its connections while it rebuilds its engine, it does not vote. It needs a majority
+ * of the other members to return to service.
  */
 record SoundPeers(PeerHealth health, Set<Long> damaged) implements PeerHealth {
   private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(1);

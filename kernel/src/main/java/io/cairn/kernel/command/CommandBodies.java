@@ -106,7 +106,10 @@ final class CommandBodies {
     return new LeaseCheckpoint(List.of(new LeaseCheckpoint.Remaining(0, timeline.id())));
   }
 
-  /** Encodes the conditions as two rows for lease 0, which older releases ignore (decision 027). */
+  /**
+   * Returns the checkpoint's rows. If the checkpoint is conditional, its term and newest grant come
+   * first, as two rows with lease ID 0. Older releases ignore those rows (decision 027).
+   */
   private static List<LeaseCheckpoint.Remaining> rowsOf(LeaseCheckpoint checkpoint) {
     List<LeaseCheckpoint.Remaining> rows = new ArrayList<>();
     if (checkpoint.decidedInTerm() != 0) {
@@ -313,7 +316,8 @@ final class CommandBodies {
   }
 
   // Enum constants are encoded with etcd's numbers. UNKNOWN gets a number that etcd is unlikely to
-  // use. Where etcd refuses an unknown value, the request is refused before it is encoded.
+  // use. If etcd would refuse a request for its unknown value, Cairn refuses the request before
+  // encoding it.
 
   static final int UNKNOWN = 127;
 

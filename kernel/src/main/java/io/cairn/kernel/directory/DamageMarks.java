@@ -46,8 +46,8 @@ public final class DamageMarks {
   }
 
   /**
-   * Moves damaged engines that have been replaced into the directory where {@code repairs} keeps
-   * files for diagnosis.
+   * Sets aside the damaged engines that have been replaced. {@code repairs} keeps their files for
+   * diagnosis.
    */
   public void keepReplaced(Repairs repairs) throws IOException {
     for (long number : listing.list(EngineListing.DAMAGED)) {

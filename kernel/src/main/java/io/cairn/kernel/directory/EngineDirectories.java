@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * directory in use.
  *
  * <p>A file {@code member/engine-<n>.complete} next to a directory means that the directory's
- * engine holds a complete snapshot. The file contains the index of that snapshot. The file is
- * written, synced and renamed after the engine's barrier and before the log records that the
- * snapshot is installed. So at a start:
+ * engine holds a complete snapshot. The file contains the index of that snapshot. After the
+ * engine's barrier, the file is written, synced and renamed. Only then does the log record that the
+ * snapshot is installed. Startup can therefore tell three cases apart:
  *
  * <table>
  *   <caption>An engine other than the one in use</caption>
@@ -57,8 +57,8 @@ public final class EngineDirectories implements EngineHome {
   private final Opener opener;
   private final LongSupplier recorded;
 
-  // The number of the current engine. Ownership of this field passes between the snapshot lane and
-  // the apply lane along with the snapshot that is being installed.
+  // The number of the current engine. This field is owned by the lane that is working on the
+  // incoming snapshot: either the snapshot lane or the apply lane.
   private volatile long current;
   private volatile long next;
 
@@ -99,9 +99,9 @@ public final class EngineDirectories implements EngineHome {
       putInUse(complete);
     }
     boolean isInDoubt = listing.isInDoubt(current);
-    // Skip the cleanup if CURRENT may name the wrong engine, unless that engine is marked as
-    // damaged. A rebuild needs the cleanup, because it receives a snapshot into the next engine's
-    // directory.
+    // Skip the cleanup if CURRENT may name the wrong engine. Clean up anyway if the named engine is
+    // marked as damaged, because its rebuild needs the next engine's directory to receive a
+    // snapshot.
     if (isInDoubt && !isMarkedDamaged(current)) {
       return;
     }
@@ -233,8 +233,8 @@ public final class EngineDirectories implements EngineHome {
 
   /**
    * Whether the log records the installation of the snapshot that engine {@code number} holds.
-   * Returns false if the engine's completion marker is damaged. If the log does record the snapshot
-   * in that case, the current engine is too old for the log and will be rebuilt.
+   * Returns false if the engine's completion marker is damaged. The snapshot may have been
+   * installed nevertheless. The current engine is then too old for the log, and will be rebuilt.
    */
   private boolean isRecorded(long number) throws IOException {
     try {

@@ -44,8 +44,8 @@ public interface EngineHome {
    * Switches to the next engine, which must be complete. The switch is durable when this method
    * returns.
    *
-   * @return an action that removes the former engine, to be run after that engine is closed, on any
-   *     lane that may block
+   * @return an action that removes the former engine. Close that engine first, and then run the
+   *     action on any lane that may block
    */
   @OnLane("apply")
   Runnable switchToNext();

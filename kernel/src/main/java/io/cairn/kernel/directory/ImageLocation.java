@@ -18,7 +18,8 @@ public record ImageLocation(Disk disk, Owner owner) {
   public static final String TEMPORARY = PATH + ".tmp";
 
   /**
-   * Identifies an engine. A snapshot or a migration gives a member an engine with a new number.
+   * Identifies an engine. When a snapshot or a migration replaces a member's engine, the new engine
+   * gets a new number.
    *
    * @param engine the number of the engine's directory
    */

@@ -45,8 +45,8 @@ final class KeptFiles {
     }
     move(path, directory(repair) + "/" + path);
     disk.syncDirectory(parent(path));
-    // Free disk space, because the member is about to receive a replacement for the data that it
-    // has just moved.
+    // Free disk space, because the member is about to receive a new copy of the data that was just
+    // set aside.
     prune(directory(repair));
   }
 

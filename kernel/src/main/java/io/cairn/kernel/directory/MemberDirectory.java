@@ -206,8 +206,8 @@ public final class MemberDirectory {
    * Moves the files of a removed member into the directory of the pending repair. The identity is
    * moved first, so that after a crash the remaining files are reported as {@link IdentityLost}.
    *
-   * @param linkedLog selects the log's files if {@link #WAL} is a link to an operator's directory.
-   *     The link and the other files stay
+   * @param linkedLog is present if {@link #WAL} is a link to an operator's directory, and selects
+   *     the log files there. The link and all other files in that directory are left in place
    */
   public void setAside(Repairs repairs, Optional<Predicate<String>> linkedLog) throws IOException {
     repairs.keepAside(FORMAT);
@@ -232,7 +232,7 @@ public final class MemberDirectory {
     settleCurrent();
   }
 
-  /** Removes the backend from CURRENT once FORMAT names the same backend. */
+  /** Removes the backend name from CURRENT once FORMAT names the same backend. */
   private void settleCurrent() throws IOException {
     if (listing.hasCurrent()) {
       EngineListing.Current current = listing.readCurrent();

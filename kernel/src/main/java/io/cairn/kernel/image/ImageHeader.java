@@ -16,9 +16,9 @@ import java.util.zip.CRC32C;
  * The header of an image file. The leaves of the index follow the header, in frames ({@link
  * ImageFrames}).
  *
- * <p>Each leaf is a copy as of some revision from {@code from} to {@code to}. So the image has
- * every record up to {@code from} that the compact revision leaves readable, and no record after
- * {@code to}.
+ * <p>Each leaf was copied at some revision between {@code from} and {@code to}, inclusive. The
+ * image therefore contains all records up to {@code from}, except compacted records. It contains no
+ * record after {@code to}.
  *
  * @param owner the engine that the image describes
  * @param from the store's revision when the first leaf was copied
@@ -83,9 +83,9 @@ record ImageHeader(
   }
 
   /**
-   * Whether a compaction may have removed records that are needed to bring the image up to date. In
-   * that case the tombstone of a deletion after {@code from} may be gone, and loading the image
-   * would restore the deleted key.
+   * Whether a compaction may have removed records that are needed to bring the image up to date. If
+   * a key was deleted after {@code from} and its tombstone has been compacted, loading the image
+   * would bring the key back.
    */
   boolean isOvertakenBy(long compactRevision) {
     return compactRevision > from;

@@ -69,8 +69,8 @@ public final class ImageKeeper {
   private static final long PAUSE_NANOS_MIN = 10_000_000_000L;
 
   /**
-   * The length of the pause after an image, per byte of the image. It limits the average write rate
-   * to 8 MB per second.
+   * The pause after an image has been written, in nanoseconds per byte of the image. The pause
+   * limits the average write rate to 8 MB per second.
    */
   private static final long PAUSE_NANOS_PER_BYTE = 125;
 
@@ -118,7 +118,7 @@ public final class ImageKeeper {
   /**
    * Creates a keeper that maintains the key index image for the published store.
    *
-   * @param home the member's engines; it must have a location for images
+   * @param home holds the member's engines, and must provide a location for images
    * @param loaded the image from which the index was loaded; null if there is none
    */
   public ImageKeeper(
@@ -153,8 +153,8 @@ public final class ImageKeeper {
 
   /**
    * Stops the periodic work, and writes an image if one is due. The engine must hold everything
-   * that was applied. This image is not synced, because its checksums reveal any data that a crash
-   * loses.
+   * that was applied. This last image is not synced: if a crash loses part of it, the checksums
+   * reveal the damage.
    */
   public synchronized void stop() {
     isStopped = true;
@@ -239,8 +239,8 @@ public final class ImageKeeper {
   }
 
   /**
-   * Writes and syncs some frames, and then pauses for as long as that took, so that other writers
-   * can use the disk.
+   * Writes and syncs some frames, and then pauses for an equal time, so that other writers can use
+   * the disk.
    */
   private void step(ImageWriter current) throws IOException {
     long begunNanos = time.nanos();

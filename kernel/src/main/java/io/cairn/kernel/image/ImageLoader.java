@@ -33,9 +33,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the key index from an image and the records of the engine that are newer than the image.
+ * Builds the key index by loading an image and then adding the engine's newer records.
  *
- * <p>The result has every record of the engine up to its revision. It may also have records that an
+ * <p>The index covers every record up to the engine's revision. It may also list records that an
  * unfinished compaction has deleted from the engine. No read can see those records, and the
  * compaction drops them when it resumes after startup.
  */
@@ -83,11 +83,11 @@ public final class ImageLoader {
 
   /**
    * Loads the index from the image if the image matches {@code engine}. An image that does not
-   * match is removed. Failures are only logged, because a scan of the engine follows and reports
-   * damage.
+   * match is removed. Failures are only logged, because the fallback, a scan of the engine, reports
+   * any damage.
    *
-   * @param limitBytes the memory limit of the index. A scan packs pages more tightly than writes
-   *     do, so a scan is preferred to an image that exceeds the limit
+   * @param limitBytes the memory limit of the index. An image that exceeds the limit is not used,
+   *     because a scan builds an index with more tightly packed pages
    */
   public static @Nullable Loaded load(
       ImageLocation location, StorageEngine engine, long limitBytes, EventLog log) {
@@ -164,8 +164,8 @@ public final class ImageLoader {
     if (stored.compacted() > header.compacted()) {
       IndexCompaction compaction = index.writer().compaction(stored.compacted());
       while (compaction.step(Integer.MAX_VALUE / 2, (_, _, _) -> {})) {
-        // Nothing more is needed, because the engine has already deleted the records that the index
-        // drops here.
+        // The loop body is empty. The dropped records need not be deleted, because the engine has
+        // already deleted them.
       }
     }
     addNewerRecords(header, stored.revision());

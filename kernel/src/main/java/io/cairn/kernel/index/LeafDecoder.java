@@ -33,7 +33,8 @@ public final class LeafDecoder {
   private final HistoryPages history;
 
   /**
-   * Holds one chain in reverse, because records arrive newest first and are pushed oldest first.
+   * Temporary storage for reversing one history chain. Records arrive newest first, but must be
+   * pushed oldest first.
    */
   private final HistoryPages reversed;
 

@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes the leaves of an index in key order, a piece at a time, for {@link LeafDecoder}.
  *
- * <p>Each piece is read from the state that is newest at that time, because a view that stays open
- * keeps every page that the writer replaces. So each leaf is encoded as of a different revision.
- * The index must not be compacted between the first piece and the last. Without compaction a leaf
- * may split, but it never merges with another, and history records and the tails of long keys stay
- * where they are. So the position of the encoder is valid in every later state.
+ * <p>A long-lived view would retain every page that the writer replaces. Each piece is therefore
+ * read from the latest state, and different leaves may reflect different revisions. The index must
+ * not be compacted between the first piece and the last. Without compaction a leaf may split, but
+ * it never merges with another, and history records and the tails of long keys stay where they are.
+ * So the position of the encoder is valid in every later state.
  *
  * <p>The encoding is a sequence of items, none of which spans two pieces. A leaf is followed by the
  * items of its rows, in the order of the rows: first the tail of a long key, then the history.

@@ -30,7 +30,7 @@ package io.cairn.kernel.index;
  * </table>
  *
  * <p>Columns are read as masked 64-bit words, which may reach up to 8 bytes past the row; the pad
- * at the end of the page keeps that within the page.
+ * at the end of the page keeps such reads in bounds.
  *
  * <p>Leaves are also stored on disk. A change of their layout must raise {@link
  * LeafEncoder#VERSION}.

@@ -8,9 +8,9 @@ import java.util.Arrays;
  * {@link Page}.
  *
  * <p>A restart packs and unpacks every page of the index before the JIT compiler has compiled this
- * code. Accesses to single bytes of an array are fast even in the interpreter, and they compile in
- * a tenth of the time that accesses to memory segments need. So this class reads and writes bytes,
- * not words.
+ * code. Code that accesses single bytes of an array is fast even in the interpreter. It also
+ * compiles ten times faster than code that accesses memory segments. So this class reads and writes
+ * bytes, not words.
  */
 final class PageImage {
   private final byte[] bytes = new byte[Page.SIZE];

@@ -268,10 +268,11 @@ final class PageRows {
   /**
    * Chooses where to split rows that do not fit into one page.
    *
-   * <p>Keys often arrive in ascending order, so a new last row moves to the right page alone and
-   * leaves the left page full. A new first row that lacks the common prefix moves to the left page
-   * alone, because it would shorten the prefix and so lengthen all other keys. Otherwise both pages
-   * get about the same number of bytes.
+   * <p>If the new row is the last, it gets the right page to itself. The left page stays full,
+   * which suits the common case of ascending inserts. If the new row is the first and lacks the
+   * common prefix, it gets the left page to itself. In a shared page, it would shorten the prefix
+   * and make all other keys take more space. Otherwise both pages get about the same number of
+   * bytes.
    */
   int cut(int from, int to, int inserted) {
     if (inserted == to - 1) {
@@ -308,8 +309,8 @@ final class PageRows {
    * greater than the first row's key, and less than or equal to the second row's key.
    *
    * <p>Between leaves, the separator is the shortest such key, which keeps inner pages small.
-   * Between inner pages, the key of row {@code i} and its tail move up, because the lower level no
-   * longer needs them.
+   * Between inner pages, the separator is the key of row {@code i}. That key moves up with its
+   * tail, because the lower level does not need it.
    */
   void addSeparator(PageSlab slab, PageRows below, int i) {
     if (below.inner) {

@@ -79,10 +79,7 @@ final class ReaderSlots {
     return first;
   }
 
-  /**
-   * Returns the oldest epoch of any open view, or the argument {@code none} if no view is older
-   * than that.
-   */
+  /** Returns the minimum of {@code none} and the epochs of all open views. */
   long oldest(long none) {
     long oldest = none;
     for (Block block = first; block != null; block = block.next) {

@@ -5,11 +5,11 @@ package io.cairn.kernel.index;
  * Changes the tree of the batch that is being written.
  *
  * <p>Published pages are never modified: the descent to a leaf copies each page that the batch does
- * not own yet, so a page is copied at most once per batch. A page belongs to the batch whose number
- * it carries.
+ * not own yet, so a page is copied at most once per batch. Each page stores the number of the batch
+ * that owns it.
  *
- * <p>The editor remembers the path to the current leaf, page by page and row by row, until the tree
- * changes its shape; methods that use the path say so.
+ * <p>The editor saves the path to the current leaf, as a page and a row for each level. The path is
+ * valid until the tree changes shape. Methods that use the path say so.
  */
 final class TreeEditor {
 
@@ -251,8 +251,8 @@ final class TreeEditor {
     PageRows rows = new PageRows(true);
     rows.load(memory(parent), base(parent));
     discard(path[level]);
-    // The first row of an inner page stores no key. So if row 0 is removed, the key tail to discard
-    // is that of row 1.
+    // The first row of an inner page stores no key. If row 0 is removed, row 1 becomes the first
+    // row, so its key tail is discarded.
     discardTail(rows.tailPage[i == 0 && rows.count > 1 ? 1 : i]);
     rows.remove(i);
     rows.write(0, rows.count, memory(parent), base(parent), reclamation.batch());

@@ -43,8 +43,8 @@ final class ReadExecutor {
   static final int RECORD_BYTES = 32;
 
   /**
-   * The bytes that a read may collect without reserving memory, so that small reads never wait for
-   * large ones.
+   * The number of bytes that a read may collect without reserving memory. This allowance ensures
+   * that small reads never wait for large ones.
    */
   static final long FREE_BYTES = 64 << 10;
 
@@ -60,8 +60,8 @@ final class ReadExecutor {
     /**
      * Executes the read. This method may run more than once, each time from the start.
      *
-     * @return null if {@code records} gave up, or if the read is too long for a thread that must
-     *     not block ({@link Records#isShort})
+     * @return null if {@code records} could not supply a record, or if the read is too long for a
+     *     thread that must not block ({@link Records#isShort})
      */
     @Nullable R run(StateView view, Records records);
   }
@@ -211,8 +211,8 @@ final class ReadExecutor {
         return Objects.requireNonNull(read.run(view, gathered));
       } catch (StoreException refusal) {
         gathered.giveBack();
-        // Retry only a read of the newest state, which can use a newer revision. A read at a fixed
-        // revision would be refused again.
+        // Retry only if the revision was compacted. A read of the newest state then uses a newer
+        // revision; a read at a fixed revision is refused again.
         if (!(refusal.reason() instanceof Reason.Compacted) || attempt == ATTEMPTS) {
           throw refusal;
         }

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A read-only transaction, which reads a single state. */
+/** A read-only transaction. All of its reads see the same state of the store. */
 @OnLane("owner")
 final class ReadOnlyTxn {
   private final TxnRequest txn;
@@ -37,8 +37,8 @@ final class ReadOnlyTxn {
   }
 
   /**
-   * Thrown when a comparison needs a record that is not in memory. The cost of an exception is
-   * acceptable, because the read then restarts on a lane, at most once.
+   * Thrown when a comparison needs a record that is not in memory. The read then restarts on a
+   * lane. This happens at most once per read, so the cost of the exception is acceptable.
    */
   private static final class GaveUp extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -48,7 +48,10 @@ final class ReadOnlyTxn {
     }
   }
 
-  /** Executes the transaction; returns null if the source of records gave up. */
+  /**
+   * Executes the transaction. Returns null if the current thread must not block, and the read is
+   * too large or needs a record that is not in memory.
+   */
   @Nullable TxnResult run(ResponseHeader header) {
     if (records.isShort() && comparedKeys() > Scale.count(ReadExecutor.SHORT_KEYS)) {
       return null;

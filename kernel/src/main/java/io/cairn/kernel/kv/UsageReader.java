@@ -21,8 +21,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the size of a range in a time that does not depend on the number of its keys. The index
- * counts keys but does not know the sizes of values, so the values of a sample of keys are read.
+ * Estimates the size of a range. The running time does not depend on the number of keys. The index
+ * provides the key count but not the value sizes, so this class reads the values of a sample of
+ * keys.
  */
 final class UsageReader {
   static final int SAMPLE_KEYS_MAX = 1024;
@@ -55,8 +56,8 @@ final class UsageReader {
   /**
    * Divides the keys into equal strata and reads one key of each. The position within a stratum is
    * pseudo-random, because a fixed stride could always hit the same kind of key in a regular
-   * layout. Strata are visited in bit-reversed order, so a sample that ends early is spread over
-   * the whole range too.
+   * layout. Strata are visited in bit-reversed order, so the sample spans the whole range even if
+   * sampling stops early.
    */
   private static List<SizedKey> sample(
       IndexView index, KeyRange range, long count, int strata, RecordSource records) {

@@ -43,8 +43,8 @@ import java.util.function.Function;
 /**
  * The lease service.
  *
- * <p>Grants and revokes are commands. Renewals and queries of the remaining time are served by the
- * leader from its clock, without a command; any other member forwards them to the leader.
+ * <p>Granting and revoking a lease go through the log. Keep-alive and time-to-live requests do not:
+ * the leader serves them using its own clock, and other members forward them to the leader.
  */
 @ThreadSafe
 public final class LeaseFacade implements LeaseService, AutoCloseable {
@@ -203,8 +203,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     if (caller.requireLeader()) {
       noLeaderNotifier.add(lost);
     }
-    // A leader is required only when the stream opens, because an election must not close the
-    // stream.
+    // Check for a leader when the stream opens, but not for each keep-alive. Otherwise a leader
+    // election would close the stream.
     Caller withoutLeaderRequirement =
         caller.requireLeader()
             ? new Caller(
@@ -230,8 +230,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
         identity ->
             StoreFutures.then(
                 leaderForwarder.run(caller, new TimeToLiveWork(caller, id, keys)),
-                // Check the permission for exactly the keys in the response, even if other keys
-                // were attached meanwhile.
+                // Keys may be attached to the lease while the request runs, so check the permission
+                // against the keys that the response actually contains.
                 found -> {
                   Reason denied =
                       LeasePermissions.rejectionToRead(callers.view(), identity, found.keys());
@@ -264,9 +264,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
             header(), byDeadline != null ? byDeadline : leases.stream().map(Lease::id).toList()));
   }
 
-  /**
-   * Handles a client's keep-alive that another member has forwarded to this member as the leader.
-   */
+  /** Handles a keep-alive that another member has forwarded to the leader. */
   public CompletionStage<PeerResponse> serve(PeerRequest.KeepAlive request) {
     return renewer.serve(request);
   }

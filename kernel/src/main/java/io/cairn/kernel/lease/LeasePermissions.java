@@ -78,9 +78,9 @@ public final class LeasePermissions {
   public @Nullable Reason rejectionToAttach(AccessView access, Identity identity, long lease) {
     Reason refusal = rejectionToWrite(access, identity, lease);
     if (refusal == null) {
-      // If the credential grants roles, the user name does not determine the permissions, so the
-      // user is not stored. The previously stored user is cleared, because it may lack the
-      // permission to write the new key.
+      // Cache the user as permitted to write all keys of the lease. If the credential carries its
+      // own roles, the user name does not determine the permissions, so clear the cache instead.
+      // The previously cached user may lack permission to write the new key.
       leases.noteWriter(
           lease,
           identity.roles().isEmpty()

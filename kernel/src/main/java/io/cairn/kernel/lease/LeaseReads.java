@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Runs long lease reads on the read lanes. These reads may visit all leases, or all keys of a
- * lease. On the calling thread they would delay other clients or members.
+ * Runs expensive lease queries on the read lanes. Such a query may visit all leases, or all keys of
+ * a lease. If it ran on the calling thread, it would delay other clients or members.
  */
 @ThreadSafe
 final class LeaseReads {

@@ -78,7 +78,8 @@ final class LeaseRenewer {
     this.statePublisher = context.statePublisher();
     this.memberStatus = context.memberStatus();
     this.consensus = context.consensus();
-    // The limit is an eighth of the memory budget, as for other responses that are not streamed.
+    // The limit equals the size of the value cache, an eighth of the memory budget. Other responses
+    // that are not streamed have the same limit.
     this.keysBytesMax = Math.max(KEYS_BYTES_MIN, context.options().memory().cacheBytes());
   }
 
@@ -227,7 +228,8 @@ final class LeaseRenewer {
           } else if (leadsIn(term)) {
             result.complete(kept);
           } else {
-            // The next leader may already have taken its deadline from the checkpoint.
+            // Leadership has changed, so repeat the renewal. The new leader may already have
+            // computed the lease's deadline from the old checkpoint.
             StoreFutures.run(result, again);
           }
         });

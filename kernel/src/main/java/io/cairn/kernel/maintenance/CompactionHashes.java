@@ -7,9 +7,9 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history hashes at the most recent compact revisions, computed before those compactions freed
- * anything. As in etcd, a request for such a revision gets the stored hash, so members can be
- * compared while they compact.
+ * Stores a history hash for each of the most recent compactions. Each hash is computed before its
+ * compaction frees any records. As in etcd, a hash request for one of these compact revisions
+ * returns the stored hash. Members can therefore be compared while they compact.
  */
 @ThreadSafe
 final class CompactionHashes {

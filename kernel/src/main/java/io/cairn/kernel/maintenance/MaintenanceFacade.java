@@ -174,8 +174,9 @@ public final class MaintenanceFacade implements MaintenanceService {
 
   @Override
   public CompletableFuture<Void> defragment(Caller caller) {
-    // Wait until compactions have freed their records. Operators compact and defragment a full
-    // store, then disarm its alarm. The space must be free by then, or the alarm is raised again.
+    // Wait until compactions have freed their records. When a store is full, the operator compacts
+    // it, defragments it and disarms the alarm. If defragmentation returned before the space was
+    // free, the alarm would be raised again.
     return administer(
         caller, () -> StoreFutures.then(parts.compacted().get(), done -> spaceReclaimer.reclaim()));
   }
@@ -199,8 +200,9 @@ public final class MaintenanceFacade implements MaintenanceService {
    * Reads and hashes the data, for a comparison between members. This method also works on a
    * learner.
    *
-   * <p>The stored hash of a compaction is never used. If the store is empty, it can differ from the
-   * hash of a member that has not applied that compaction yet ({@link RecordHasher}).
+   * <p>This method never uses a hash that was stored during a compaction. If the store is empty, a
+   * member that has not applied the compaction yet may compute a different hash ({@link
+   * RecordHasher}).
    */
   CompletableFuture<KvHash> hashForComparison(long revision) {
     return parts.metrics().revisionHash(() -> computeHash(Caller.LOCAL, revision));
@@ -223,7 +225,8 @@ public final class MaintenanceFacade implements MaintenanceService {
     EngineScan.Opener<HistoryHash.Outcome> opener =
         view -> {
           if (context.statePublisher().state().store() != compaction.store()) {
-            // A snapshot has replaced the engine, so the view may lack the records.
+            // A snapshot has replaced the engine since the compaction, so the records to be hashed
+            // may be missing.
             throw new StoreException(new Reason.Compacted(compaction.revision()));
           }
           return HistoryHash.beforeFreeing(

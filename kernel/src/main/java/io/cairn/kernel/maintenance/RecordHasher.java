@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * The hash over the history of keys up to a revision R, as etcd defines it. The caller adds the
  * records up to R in order.
  *
- * <p>It is the CRC-32C over the name of etcd's bucket and then the key and the bytes of each
- * record. At or below the compact revision C, a member may or may not have freed the unreadable
- * records yet. So at or below C the hash includes only records that every member still has: for
- * each key, the record that is current at R. If no key exists at R, etcd instead includes the
- * records that compaction left at C. That fallback does not apply if the hash is computed during a
- * compaction to R and a key was deleted at R itself.
+ * <p>The hash is a CRC-32C of etcd's bucket name, followed by each record's key and content.
+ * Members free compacted records at different times. A record at or below the compact revision C is
+ * therefore included only if it is its key's current record at R. Every member still has these
+ * records. If no key exists at R, etcd instead includes the records that compaction left at C. That
+ * fallback does not apply if the hash is computed during a compaction to R and a key was deleted at
+ * R itself.
  */
 @OnLane("caller")
 public final class RecordHasher {
@@ -39,8 +39,8 @@ public final class RecordHasher {
   private long bytes;
 
   /**
-   * A record at or below the compact revision is included only if it is current at this revision.
-   * The value is determined when the first such record is added.
+   * A record at or below the compact revision is hashed only if it is its key's current record at
+   * revision {@code currentAt}. This field is set when the first record in that range is added.
    */
   private long currentAt = -1;
 

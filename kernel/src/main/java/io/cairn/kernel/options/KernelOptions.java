@@ -16,8 +16,8 @@ import java.util.List;
  *     none
  * @param electionMillis the election timeout, from which other timeouts are derived, as in etcd
  * @param requestTimeoutMillis how long a proposal or read index may take
- * @param recoverOnLanes whether recovery may divide its work among other lanes while startup waits;
- *     false where all lanes share a thread
+ * @param recoverOnLanes whether startup may distribute recovery work to other lanes and wait for
+ *     them; false if all lanes share one thread
  * @param watch the parameters of watches
  * @param cluster the member's own attributes, and the checks of membership changes
  * @param retention the history that automatic compaction keeps
@@ -72,8 +72,8 @@ public record KernelOptions(
     }
 
     /**
-     * Creates options that compare data at etcd's default intervals and raise no alarms for members
-     * whose history differs.
+     * Creates options with etcd's default intervals for data comparisons, and with corruption
+     * alarms disabled.
      */
     public Cluster(
         String name,

@@ -13,9 +13,10 @@ import org.jspecify.annotations.Nullable;
  * should take no memory.
  *
  * <p>This class samples about one record per 256 KiB. The choice depends on the revision, so a
- * given record is either always or never sampled. Each sampled record that is read again earns
- * credit for sixteen times the bytes that it represents. Admitted records consume the credit. So
- * all records are admitted once a sixteenth of them are repeats.
+ * given record is either always or never sampled. When a sampled record is read again, sixteen
+ * times 256 KiB is added to a budget. Records are admitted while the budget lasts, and each
+ * admitted record's size is deducted. So if at least one read in sixteen is a repeat, all records
+ * are admitted.
  */
 @ThreadSafe
 final class CacheAdmission {
@@ -23,10 +24,7 @@ final class CacheAdmission {
   private static final long REPEAT_CREDIT_BYTES = 16L * SAMPLE_BYTES;
   private static final long CREDIT_BYTES_MAX = 8 * REPEAT_CREDIT_BYTES;
 
-  /**
-   * The base-2 logarithm of the number of samples. That many samples are enough for 8 GiB of
-   * records.
-   */
+  /** The sample table has 2^SAMPLES_BITS slots, which is enough to cover 8 GiB of records. */
   private static final int SAMPLES_BITS = 15;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000;

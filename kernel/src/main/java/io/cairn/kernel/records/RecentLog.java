@@ -43,8 +43,9 @@ public final class RecentLog {
   private int lastSub = Integer.MAX_VALUE - 1;
 
   /**
-   * The end of the records that the engine has stored. The apply lane may drop those records. The
-   * lane that commits to the engine writes this field; commits are serialized.
+   * The position up to which the engine has stored the records. The apply lane may drop records
+   * before this position. This field is written by the lane that commits to the engine; commits are
+   * serialized.
    */
   private volatile long flushedPosition;
 
@@ -175,8 +176,9 @@ public final class RecentLog {
   }
 
   /**
-   * Drops the oldest flushed chunks if the log exceeds its memory budget in the middle of applying
-   * an entry. All records of that entry's revision must be flushed before they are published.
+   * Drops the oldest flushed chunks if the log exceeds its memory budget. Called while an entry is
+   * being applied. The caller must then flush all records of the entry's revision before publishing
+   * them.
    */
   public void dropUnpublished() {
     drop(false);
@@ -202,10 +204,10 @@ public final class RecentLog {
   }
 
   /**
-   * Returns the end position of the revisions that begin before chunk {@code c}, including a
-   * revision that continues in that chunk. Once the older chunks are dropped, readers look for
-   * these revisions in the engine. If the engine had only part of a revision, a watcher would miss
-   * events.
+   * Returns the position up to which the log must be flushed before the chunks that precede chunk
+   * {@code c} can be dropped. If a revision extends from those chunks into chunk {@code c}, the
+   * result is the end of that revision. Readers look for a dropped revision in the engine, so a
+   * watcher would miss events if the engine had only part of it.
    */
   private long endOfRevisionsBefore(int c) {
     RecentChunk chunk = chunks[c];

@@ -16,19 +16,19 @@ import org.jspecify.annotations.Nullable;
  * Keeps records that are read repeatedly but do not fit into the {@link ValueCache}. It uses
  * off-heap memory that the machine can spare.
  *
- * <p>The cache is empty until reads repeat ({@link CacheAdmission}), and writes never fill it.
- * While the cache holds records or is offered records, a lane queries the memory limit once a
- * second and releases any excess memory. The lane also evicts records that have not been read for
- * five to ten minutes. So the cache is only as large as the working set, and holds compacted
- * records for ten minutes at most.
+ * <p>The cache is empty until the same records are read repeatedly ({@link CacheAdmission}), and
+ * writes never fill it. While the cache holds records or is offered records, a lane queries the
+ * memory limit once a second and releases any excess memory. The lane also evicts records that have
+ * not been read for five to ten minutes. So the cache is only as large as the working set, and
+ * holds compacted records for ten minutes at most.
  *
- * <p><b>Ownership.</b> Readers get copies. {@link #close} must follow the last use.
+ * <p><b>Ownership.</b> Readers get copies. Call {@link #close} after the last use of the cache.
  */
 @ThreadSafe
 public final class SecondaryCache implements AutoCloseable {
   /**
-   * The largest record that is cached. For larger records the engine's look-up costs little
-   * compared with the copy.
+   * The size of the largest record that is cached. Caching a larger record would save little,
+   * because copying the record costs much more than looking it up in the engine.
    */
   static final int RECORD_BYTES_MAX = 64 << 10;
 
@@ -46,8 +46,8 @@ public final class SecondaryCache implements AutoCloseable {
   static final int SHARDS = 1 << SHARD_BITS;
 
   /**
-   * Each group of 2^RUN_BITS consecutive revisions maps to one shard, so its records are adjacent
-   * in memory.
+   * Revisions are assigned to shards in groups of 2^RUN_BITS consecutive revisions, so that the
+   * records of a group are adjacent in memory.
    */
   private static final int RUN_BITS = 6;
 
@@ -66,7 +66,8 @@ public final class SecondaryCache implements AutoCloseable {
   // updates are not running.
   private volatile long limitBytes;
 
-  // Set by readers and cleared by the lane: whether a record was admitted since the last tick.
+  // Whether a record has been admitted since the last tick. Readers set the flag, and the lane
+  // clears it.
   private volatile boolean isWanted;
 
   /** An empty cache that is maintained on {@code lane}. */
@@ -144,8 +145,8 @@ public final class SecondaryCache implements AutoCloseable {
   }
 
   /**
-   * Evicts records from at most one segment per shard in each task, so that other tasks on the lane
-   * can run in between.
+   * Evicts records in a series of short tasks, so that other tasks on the lane can run in between.
+   * Each task handles at most one segment per shard.
    */
   private void tidy(boolean goesOn) {
     boolean hasSwept = false;

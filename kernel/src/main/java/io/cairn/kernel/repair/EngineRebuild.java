@@ -37,8 +37,8 @@ import java.util.concurrent.TimeUnit;
  *       #finish} ends the repair once the member is serving clients.
  * </ol>
  *
- * <p>A member with a shared log needs no other member. It continues with an empty engine and fills
- * it from the log.
+ * <p>If the log is shared, the rebuild needs no other member. The member starts with an empty
+ * engine and fills the engine from the log.
  */
 @ThreadSafe
 public final class EngineRebuild {
@@ -224,8 +224,8 @@ public final class EngineRebuild {
   }
 
   /**
-   * Cancels a requested rebuild. Call this method when the member has forced a new cluster, in
-   * which no other copy of the data exists.
+   * Cancels a requested rebuild. Call this method when the member has been forced to form a new
+   * cluster. That cluster has no other copy of the data to rebuild from.
    */
   public synchronized void cancel() throws IOException {
     marks.unmark();

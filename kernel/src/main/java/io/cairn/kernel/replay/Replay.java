@@ -24,9 +24,9 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One pass over a base and its deltas. It returns the records in order, and collects the leases,
- * the users and the compact revision on the way. The collected data is complete once {@link #next}
- * has returned false.
+ * One pass over a base snapshot and its deltas. The pass returns the records in order. It also
+ * collects the leases, the users and the compact revision. The collected data is complete once
+ * {@link #next} has returned false.
  *
  * <p><b>Failure.</b> {@link DamagedObjectException} for an object that is missing or invalid.
  */
@@ -234,8 +234,8 @@ final class Replay {
   }
 
   /**
-   * Ends the pass before the item {@code next}. If the last records had no timestamp, the time of
-   * {@code next} is used.
+   * Ends the pass just before the item {@code next}. If the last records had no timestamp, the pass
+   * takes its end time from {@code next}.
    */
   private void end(Item.Reached next) {
     require(

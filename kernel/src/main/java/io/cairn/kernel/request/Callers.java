@@ -110,7 +110,7 @@ public final class Callers {
    * permission is checked again, because the values may have been written after the permission was
    * revoked.
    *
-   * @param rejection why the request is refused, or null
+   * @param rejection the permission check, which returns the reason for refusal or null
    */
   @SuppressWarnings(
       "ReferenceEquality") // Views are immutable: an unchanged view needs no second check.

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 @FunctionalInterface
 public interface Quota {
-  /** The number of bytes that a lease grant counts against the quota. */
+  /** The number of bytes charged to the quota for a lease grant. */
   long LEASE_COST = 64;
 
   /** A quota that admits every write. */
@@ -34,8 +34,8 @@ public interface Quota {
   @Nullable CompletableFuture<Void> exceededBy(long cost);
 
   /**
-   * Estimates the bytes that an operation counts against the quota, as etcd does. Only puts count.
-   * A transaction costs as much as its more expensive branch.
+   * Estimates how many bytes of the quota an operation uses, as etcd does. Only puts count. A
+   * transaction costs as much as its more expensive branch.
    */
   static long cost(Operation operation) {
     return switch (operation) {

@@ -12,7 +12,7 @@ import io.cairn.spi.store.Caller;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Lets clients use a newly issued token on every member at once. Authentication waits until this
+ * Makes a newly issued token immediately usable on every member. Authentication waits until this
  * member has applied the entry that issued the token.
  */
 @ThreadSafe
@@ -39,8 +39,9 @@ public final class TokenBarrier implements Authenticator {
 
   @Override
   public CompletionStage<Identity> identify(Caller caller, AccessView view) {
-    // Wait for a read barrier, not for the token's index, because a forged token may name an index
-    // beyond the commit index. Read the view again, because it may predate that entry.
+    // A forged token may name an index beyond the commit index, so wait for a read barrier instead
+    // of waiting for that index. Use a fresh view, because the given view may predate the entry
+    // that issued the token.
     return authenticator.issuedAt(caller) <= statePublisher.state().appliedIndex()
         ? authenticator.identify(caller, access.view())
         : StoreFutures.then(

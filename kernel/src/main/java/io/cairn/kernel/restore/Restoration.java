@@ -45,8 +45,8 @@ public final class Restoration {
   public static final long TERM = 1;
 
   /**
-   * The log index that is recorded as having granted each restored lease. Leases granted after the
-   * restore have higher indexes.
+   * The grant index of every restored lease. A grant index is the log index of the entry that
+   * granted the lease. Leases granted after the restore have higher indexes.
    */
   private static final long GRANT_INDEX = 1;
 

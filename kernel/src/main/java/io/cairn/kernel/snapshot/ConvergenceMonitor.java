@@ -6,9 +6,10 @@ import io.cairn.spi.environment.OnLane;
 /**
  * Determines whether a snapshot transfer sends records faster than clients write new ones.
  *
- * <p>The transfer falls behind once the records that were written after its start amount to more
- * than half of the records that existed at its start. The monitor compares totals, because a single
- * large revision or a short burst of writes says nothing about the rates.
+ * <p>A record is old if it existed when the transfer began, and new otherwise. The transfer counts
+ * as falling behind once the new records exceed half the size of the old records. The monitor
+ * compares totals, because a single large revision or a short burst of writes says nothing about
+ * the rates.
  */
 @OnLane("snapshot")
 final class ConvergenceMonitor {

@@ -53,7 +53,7 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
   /**
    * Manages the transfers of member {@code self}.
    *
-   * @param committed the committed index that this member knows
+   * @param committed the highest index that this member knows to be committed
    * @param background removes the leftover data of incoming transfers that will not be resumed
    * @param whenDamaged receives any damage that is found in this member's state while a snapshot is
    *     sent

@@ -38,7 +38,8 @@ final class NextEngine {
   private static final long NONE = -1;
 
   /**
-   * The extra free space, in percent, that a transfer needs after an earlier one filled the disk.
+   * A safety margin, in percent. If a transfer fills the disk, the next transfer requires as much
+   * free space as the failed transfer used, plus this margin.
    */
   private static final int HEADROOM_PERCENT = 10;
 
@@ -58,8 +59,9 @@ final class NextEngine {
   /**
    * The commit index at the start of the last interrupted transfer; {@link #NONE} if no such
    * transfer has left data. If the member commits a later entry, it no longer needs a snapshot, and
-   * the leftover data is obsolete. Written by the lanes that open and remove that data, and by the
-   * apply lane. The apply lane compares this index with each published state.
+   * the leftover data is obsolete. To detect this, the apply lane compares this field with the
+   * applied index of each published state. The field is written by the apply lane and by the lanes
+   * that open or remove the leftover data.
    */
   private final AtomicLong remainsSince = new AtomicLong(NONE);
 
@@ -75,7 +77,7 @@ final class NextEngine {
   private long tookBytes;
 
   /**
-   * Creates the manager for the engine in {@code home} that receives snapshots.
+   * Creates an instance that keeps the receiving engine in {@code home}.
    *
    * @param committed the committed index that this member knows
    * @param lane removes a leftover engine, which may take a long time
@@ -220,7 +222,8 @@ final class NextEngine {
     } catch (StorageException e) {
       logFailedRemoval(e);
     } finally {
-      // Do both in one step, or the removal would mistake this transfer for a new one.
+      // Set remainsSince and clear `busy` atomically. Otherwise removeRemains could run in between,
+      // assume that a new transfer has begun, and skip the removal.
       synchronized (this) {
         if (remains == Remains.KEPT || remains == Remains.CLOSED) {
           remainsSince.set(begunAt);

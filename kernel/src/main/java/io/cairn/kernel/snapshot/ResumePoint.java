@@ -8,13 +8,13 @@ import io.cairn.spi.store.WireCursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The point that the receiver of a snapshot has reached, from which an interrupted transfer can
- * resume.
+ * The receiver's progress in a snapshot transfer. An interrupted transfer can resume from this
+ * point.
  *
  * @param cluster the cluster of the snapshot
  * @param sender the last sender
- * @param compactRevision the highest compact revision that a sender had, -1 for none
- * @param revision the highest revision that a sender had
+ * @param compactRevision the highest compact revision of any sender so far, -1 for none
+ * @param revision the highest revision of any sender so far
  * @param last the last record that has arrived
  */
 record ResumePoint(long cluster, long sender, long compactRevision, long revision, Bytes last) {

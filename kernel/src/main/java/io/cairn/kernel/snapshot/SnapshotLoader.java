@@ -18,8 +18,8 @@ import io.cairn.spi.store.Bytes;
 import java.util.List;
 
 /**
- * Builds the index, leases and members from an engine while the engine is still being filled.
- * Reading the whole store only at the end would occupy a processor for seconds.
+ * Loads the index, leases and members from an engine while a snapshot is still being written to
+ * that engine. Loading everything after the transfer would take seconds of CPU time.
  *
  * <p>The loader reads back everything that was stored, and verifies it against the sender's count
  * and hash.

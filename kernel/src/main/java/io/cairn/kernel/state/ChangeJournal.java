@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class ChangeJournal {
   /**
-   * The tables whose row changes are recorded. Members and alarms are left out, because they apply
-   * only to the original cluster.
+   * The tables whose row changes are recorded. Members and alarms are left out, because they do not
+   * apply to a cluster that is restored from the archive.
    */
   public static final List<Table> TABLES = List.of(Tables.LEASES, Tables.AUTH);
 

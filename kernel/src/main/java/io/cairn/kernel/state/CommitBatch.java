@@ -37,8 +37,8 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
 
   /** Appends a mutation that stores a record. The record's bytes must not change afterwards. */
   void addRecord(long main, int sub, boolean isTombstone, Bytes record) {
-    // Capture the array and its bounds instead of the slice, so that only one object per record is
-    // retained.
+    // The lambda captures the array and its bounds instead of the slice. The lambda is then the
+    // only object that the batch retains per record.
     byte[] array = record.array();
     int offset = record.offset();
     int length = record.length();

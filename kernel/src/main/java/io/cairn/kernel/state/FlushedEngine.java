@@ -23,15 +23,15 @@ public interface FlushedEngine {
   StorageEngine engine();
 
   /**
-   * Returns the index of the last entry that is durable in the engine, and so need not be replayed
-   * from the log after a power failure.
+   * Returns the index of the last entry that is durable in the engine. After a power failure, only
+   * later entries need to be replayed from the log.
    */
   long durableIndex();
 
   /**
-   * Reports a damaged record. A reader of the engine calls this method, on any thread, before it
-   * fails its request. The member then leaves service if the rest of the cluster can continue
-   * without the member.
+   * Reports a damaged record. Call this method, on any thread, before failing the request that read
+   * the record. This member then takes itself out of service, provided that the remaining members
+   * can keep the cluster running.
    */
   void damaged(StorageException.Damaged damage);
 }

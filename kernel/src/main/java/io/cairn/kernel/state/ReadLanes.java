@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The lanes for reads that may block or take long. Callers bound the number of their tasks, and
- * stop between two chunks of a read when the client's call has ended.
+ * The lanes for reads that may block or take a long time. Callers must limit the number of tasks
+ * that they submit. If the client's call has ended, they must stop the read before its next chunk.
  */
 @ThreadSafe
 public final class ReadLanes {

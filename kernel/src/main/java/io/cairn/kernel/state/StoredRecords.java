@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the records of published revisions in the recent log, the caches and the engine.
  *
- * <p>It always uses the recent log and the engine of the newest state. That is correct for older
- * states too, because records never change, and the newest engine lacks only compacted records.
+ * <p>Even a read of an older state uses the newest state's recent log and engine. This is safe
+ * because records never change, and only compacted records can be missing from the newest engine.
  */
 @ThreadSafe
 public final class StoredRecords implements RecordReader {
@@ -139,9 +139,9 @@ public final class StoredRecords implements RecordReader {
   }
 
   /**
-   * Checks that compaction accounts for every missing record. Only a compaction removes records,
-   * and it publishes its revision first. Unpublished records are not checked, because only the
-   * apply lane reads them, using a separate lookup.
+   * Reports damage if a record is missing and cannot have been compacted. Only compaction removes
+   * records, and the compact revision is published before any record is removed. Unpublished
+   * records are skipped: only the apply lane reads them, and it looks them up separately.
    */
   private void checkNoneMissing(List<Miss> misses, @Nullable Bytes[] found) {
     State state = statePublisher.state();
@@ -160,10 +160,10 @@ public final class StoredRecords implements RecordReader {
   }
 
   /**
-   * Whether a read may evict cached records to cache its own. A scan that is larger than the cache
-   * would evict all records that other reads use, and the eviction would cost about as much as the
-   * scan itself. So only some parts of a scan go into a full cache; records that are read
-   * repeatedly are cached after a few reads.
+   * Whether a read may evict records from a full cache to store the records that it has fetched. A
+   * scan that is larger than the cache would evict every record that other reads use. The evictions
+   * would also cost about as much as the scan itself. Therefore only a fraction of a scan's reads
+   * may evict. Records that are scanned repeatedly still enter the cache after a few scans.
    */
   private boolean isWorthEvicting(int misses, int count) {
     return misses < Math.max(Scale.count(SCAN_MISSES_MIN), count - count / 8)

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The total size of the results that streams have not yet consumed is limited. When a read
  * exceeds that limit, the lane waits until streams have consumed enough results. After {@link
  * #TAKEN_WITHIN_NANOS} the lane evicts the oldest batches, whose clients have probably stopped
- * reading. Evicted batches are read again when their streams ask for them. Without the wait, many
- * streams that take turns would each find their batch evicted.
+ * reading. Evicted batches are read again when their streams ask for them. If the lane did not
+ * wait, then with many streams each batch would be evicted before its stream could consume it.
  */
 @ThreadSafe
 final class CatchUp {
@@ -40,7 +40,10 @@ final class CatchUp {
    */
   static final int RECORDS_PER_TURN = 1 << 16;
 
-  /** How long a batch is kept for its stream while other reads wait for memory. */
+  /**
+   * How long a stream has to consume its batch while other reads wait for memory. After this time
+   * the batch may be evicted.
+   */
   static final long TAKEN_WITHIN_NANOS = 100_000_000;
 
   /** A request to read a watcher's events in a range of revisions. */
@@ -140,8 +143,8 @@ final class CatchUp {
   }
 
   /**
-   * Whether the batches that streams have not yet consumed exceed the memory limit. A single batch
-   * is always allowed.
+   * Whether the unconsumed batches exceed the memory limit. A single batch is allowed regardless of
+   * its size.
    */
   private boolean isOverBound() {
     return heldBytes > bytesMax && held.size() > 1;

@@ -159,7 +159,7 @@ final class ClientStream implements WatchStream {
     hub.closed(this);
   }
 
-  // Returns the stream's inbox. Any thread may call it.
+  // Returns the stream's inbox. Any thread may call this method.
 
   StreamInbox inbox() {
     return inbox;

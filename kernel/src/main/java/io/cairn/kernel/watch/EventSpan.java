@@ -2,7 +2,8 @@
 package io.cairn.kernel.watch;
 
 /**
- * The position of one message's events in the history, from which the events can be read again.
+ * Records which part of the history a watch message covers, so that the message's events can be
+ * read again.
  *
  * @param watcher selects the events
  * @param noted the revisions with events for the watcher, if they are known; otherwise all
@@ -17,10 +18,7 @@ package io.cairn.kernel.watch;
 record EventSpan(
     Watcher watcher, long[] noted, long from, int fromSub, long next, int nextSub, long bytes) {
 
-  /**
-   * Returns the position of the events of {@code batch}, which is about to be sent to {@code
-   * watcher}.
-   */
+  /** Creates the span for a batch that is about to be sent to {@code watcher}. */
   static EventSpan of(Watcher watcher, long[] noted, WatchBatch batch) {
     return new EventSpan(
         watcher,
@@ -44,8 +42,8 @@ record EventSpan(
   }
 
   /**
-   * Whether the message ends before the cursor's current event, and therefore before all later
-   * events.
+   * Whether the cursor has moved past the end of the message. If so, no later event is in the
+   * message either.
    */
   boolean endsBefore(EventCursor event) {
     return event.main() > next || (event.main() == next && event.sub() >= nextSub);

@@ -34,8 +34,8 @@ final class StoredEvents implements EventCursor {
 
   /**
    * Opens a cursor over the events of the revisions {@code from} to {@code to}, both inclusive. The
-   * cursor skips the first {@code fromSub} changes of revision {@code from}, and starts on the next
-   * event.
+   * cursor skips the first {@code fromSub} changes of revision {@code from}, and is positioned on
+   * the event that follows them.
    */
   StoredEvents(StorageEngine engine, long from, int fromSub, long to) {
     this.view = engine.view();
@@ -46,8 +46,8 @@ final class StoredEvents implements EventCursor {
 
   /**
    * Opens a cursor over the events of {@code revisions}, which must be nonempty and ascending. The
-   * cursor skips the first {@code fromSub} changes of the first revision, and starts on the next
-   * event.
+   * cursor skips the first {@code fromSub} changes of the first revision, and is positioned on the
+   * event that follows them.
    */
   StoredEvents(StorageEngine engine, long[] revisions, int fromSub) {
     this.view = engine.view();

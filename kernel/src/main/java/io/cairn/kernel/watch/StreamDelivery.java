@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("caller")
 final class StreamDelivery {
   /**
-   * The maximum number of revisions that the stream's own thread searches for a watcher that is
-   * catching up.
+   * When a watcher is catching up, the stream scans at most this many revisions on its own thread.
    */
   static final int REVISIONS_HERE_MAX = 1024;
 
@@ -73,7 +72,7 @@ final class StreamDelivery {
   /** The newest revision at which events were sent or a watcher was created. */
   private long newestSent;
 
-  /** The position of the latest message's events in the history. */
+  /** Locates the events of the latest message in the history. */
   private @Nullable EventSpan latest;
 
   StreamDelivery(
@@ -205,9 +204,9 @@ final class StreamDelivery {
         return null;
       }
     }
-    // The stream must wake itself, because its queue may not be empty. Other threads wake a stream
-    // only after its queue has been empty. The stream continues after other streams have had their
-    // turn on the thread.
+    // Yield the thread to other streams, and schedule this stream to continue afterwards. The
+    // stream must wake itself: its queue may still hold work, and other threads wake it only after
+    // the queue has drained.
     inbox.wake();
     return null;
   }
@@ -231,23 +230,23 @@ final class StreamDelivery {
   }
 
   /**
-   * The next message for {@code watcher}, or null if there is no message or the events must be read
-   * first.
+   * The next message for {@code watcher}, or null if there is none or the watcher's events have yet
+   * to be fetched.
    *
    * @param first whether all other messages of the stream wait for this watcher
    * @param published the newest revision whose events may be sent
    */
   private @Nullable WatchMessage advance(Watcher watcher, boolean first, long published) {
-    // Read the hub's revision before the watcher's queued revisions, so that any revision that is
-    // queued later is higher.
+    // Read the hub's revision first, and then the watcher's queue. Any revision that is queued
+    // afterwards is then higher than notedUpTo.
     long notedUpTo = hub.revision();
     long limit = sweep == null ? published : Math.min(published, sweep.revision());
     StreamInbox.PendingEvents stock = watcher.compacted ? null : inbox.take(watcher, limit);
     if (stock == null) {
       return null;
     }
-    // Start the next catch-up read even if this watcher has no fetched events, because they may
-    // have been evicted.
+    // Start the next catch-up read even if this watcher has no fetched events. Its events may have
+    // been fetched and then evicted.
     fetchNext();
     @Nullable WatchBatch watchBatch = stock.fetched();
     if (watchBatch != null) {
@@ -391,7 +390,7 @@ final class StreamDelivery {
   /**
    * Starts to serve a progress request. As in etcd, the request is dropped if a watcher is catching
    * up or has not started yet, and the client asks again. If the client has seen a revision that
-   * the hub is still processing, the request keeps waiting.
+   * the hub is still processing, the request is deferred.
    */
   private void beginSweep() {
     long revision = hub.revision();

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Checks after each change of access control whether the caller of a stream may still read the
  * watched keys.
  *
- * <p>The caller keeps the identity with which it created its watchers. The caller keeps its rights
- * even if its token expires or predates a role change. It loses its rights when its user is deleted
- * or the user's password changes.
+ * <p>The check uses the identity that the caller had when it created its watchers. That identity
+ * stays valid even if the token expires, or roles change after the token was issued. It becomes
+ * invalid when the user is deleted or the user's password changes.
  */
 @OnLane("caller")
 final class WatchRights {
@@ -45,7 +45,7 @@ final class WatchRights {
 
   private @Nullable CompletableFuture<Identity> awaited;
 
-  /** The state of access control when {@link #awaited} began. */
+  /** The access control state at the start of the pending authentication, {@link #awaited}. */
   private @Nullable AccessView awaitedIn;
 
   WatchRights(Callers callers, Caller caller) {
@@ -70,8 +70,8 @@ final class WatchRights {
   }
 
   /**
-   * Records that a watcher is created on behalf of {@code known}, as authenticated under {@code
-   * view}.
+   * Records the caller's identity when a watcher is created. {@code view} is the access control
+   * state against which the caller was authenticated.
    */
   void identified(Identity known, AccessView view) {
     awaited = null;
@@ -80,8 +80,9 @@ final class WatchRights {
   }
 
   /**
-   * Authenticates the caller of watchers that were created while authentication was disabled. If
-   * users or roles change meanwhile, the caller is authenticated again.
+   * Authenticates the caller if its identity is still unknown, which happens when its watchers were
+   * created with authentication disabled. If users or roles change during the attempt, the attempt
+   * is repeated.
    *
    * @param whenKnown runs on any thread when authentication completes, unless it completes
    *     immediately

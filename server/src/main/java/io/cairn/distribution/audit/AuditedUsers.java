@@ -15,7 +15,10 @@ import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Records requests about users and roles. Records contain names, never passwords. */
+/**
+ * Writes requests about users and roles to the audit log. The audit log gets names, but never
+ * passwords.
+ */
 @ThreadSafe
 record AuditedUsers(AuthService auth, Recorder recorder) implements AuthService {
   private static final String USER = "target_user";
@@ -32,7 +35,10 @@ record AuditedUsers(AuthService auth, Recorder recorder) implements AuthService 
     };
   }
 
-  /** Record only a refusal here. An accepted request is recorded once it has been read. */
+  /**
+   * Records the check only if it fails. An accepted request is recorded later, after the transport
+   * has read it.
+   */
   @Override
   public CompletionStage<?> authorizeLargeRequest(Caller caller) {
     return auth.authorizeLargeRequest(caller)

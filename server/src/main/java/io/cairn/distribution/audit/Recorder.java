@@ -140,9 +140,9 @@ final class Recorder {
   }
 
   /**
-   * Returns the actor without waiting for token verification, because a waiting record would keep
-   * its request in memory. If the store needed the caller's identity, the token has already been
-   * verified.
+   * Returns the actor if the token has already been verified, and otherwise an anonymous actor.
+   * Waiting for the verification would keep the request in memory. For any call in which the store
+   * needed the caller's identity, the verification has already finished.
    */
   private static Actor known(CompletableFuture<Actor> actor) {
     return actor.state() == Future.State.SUCCESS ? actor.resultNow() : new Actor("", false);
@@ -192,8 +192,8 @@ final class Recorder {
     }
 
     /**
-     * Whether the call reads or writes keys. An administrative call may also name a range, but only
-     * administrative calls have details.
+     * Whether the call reads or writes keys. Such a call has a key range and no details. An
+     * administrative call may also have a key range, but then it has details too.
      */
     boolean isAboutData() {
       return keys != null && details.isEmpty();

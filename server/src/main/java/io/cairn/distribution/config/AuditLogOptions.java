@@ -18,7 +18,10 @@ final class AuditLogOptions {
   private static final String WRITES = "audit-log-writes";
   private static final String READS = "audit-log-reads";
 
-  /** The option value for the empty prefix, because a list option cannot hold an empty string. */
+  /**
+   * The option value that selects every key. It stands for the empty prefix, which cannot be
+   * written in a list option.
+   */
   private static final String EVERY_KEY = "*";
 
   private final Configuration values;

@@ -10,8 +10,9 @@ final class ConfigErrors {
   private boolean areSyntax;
 
   /**
-   * Runs a check and records a {@link ConfigException} or {@link IllegalArgumentException} that it
-   * throws. The latter may come from code that is unaware of configuration options.
+   * Runs a check, and records the error if the check throws a {@link ConfigException}. An {@link
+   * IllegalArgumentException} is recorded too, because the check may call code that knows nothing
+   * about configuration options.
    */
   void check(Runnable check) {
     try {

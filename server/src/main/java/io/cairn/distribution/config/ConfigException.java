@@ -29,7 +29,8 @@ public final class ConfigException extends RuntimeException {
   }
 
   /**
-   * Converts this error to one with exit code 1, for values that do not come from the command line.
+   * Returns a copy of this error with exit code 1. Use it if the invalid value did not come from
+   * the command line.
    */
   ConfigException asInvalid() {
     return invalid(String.valueOf(getMessage()));

@@ -93,8 +93,8 @@ final class DiscoveryOptions {
       throw ConfigException.invalid(
           "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\"");
     }
-    // Treat the option as unset if it is empty, as templates may leave it, or if it has the default
-    // value from etcd's sample file.
+    // Treat --initial-cluster as unset in two cases: it is empty, which can happen with templates,
+    // or the configuration file has the default value from etcd's sample file.
     String initial = values.text("initial-cluster");
     boolean isStatic =
         values.isGiven("initial-cluster")

@@ -18,16 +18,16 @@ import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
- * Limits the nesting and the expanded size of a YAML file before its objects are built. The library
- * and the code that reads its result are recursive. Deep nesting, or an alias inside its own
- * anchor, would therefore overflow the stack.
+ * Checks the nesting depth and the expanded size of a YAML file before the file is converted to
+ * objects. Both the YAML library and the code that reads those objects are recursive. Deep nesting
+ * or a self-referencing alias would therefore overflow the stack.
  */
 final class DocumentLimits {
   private static final int DEPTH_MAX = 20;
 
   /**
-   * The size limit after aliases are expanded: the characters, plus one for each node. Only a file
-   * with aliases can reach this limit.
+   * The maximum size of the document after alias expansion. The size is the number of characters
+   * plus the number of YAML nodes. Only a file with aliases can reach this limit.
    */
   private static final long EXPANDED_SIZE_MAX = 4 << 20;
 
@@ -40,8 +40,8 @@ final class DocumentLimits {
   private record Open(Optional<Anchor> anchor, long start) {}
 
   /**
-   * Checks the YAML parser's events up to the first syntax error, which the caller finds and
-   * reports itself.
+   * Checks {@code text} against the limits. The check stops silently at the first syntax error,
+   * because the caller detects and reports syntax errors.
    *
    * @throws ConfigException if the text is nested too deeply or its aliases expand too far
    */
@@ -53,8 +53,8 @@ final class DocumentLimits {
       for (Event event : new Parse(settings).parseString(text)) {
         if (event instanceof CollectionStartEvent start) {
           open.push(new Open(start.getAnchor(), size++));
-          // An alias inside the collection that it refers to would expand forever. So the anchor
-          // counts as the maximum size until the collection ends.
+          // A collection that contains an alias to itself would expand forever. Give the anchor the
+          // maximum size while its collection is open, so that such an alias exceeds the limit.
           start.getAnchor().ifPresent(anchor -> sizes.put(anchor, EXPANDED_SIZE_MAX));
         } else if (event instanceof CollectionEndEvent) {
           Open ended = open.pop();
@@ -75,8 +75,8 @@ final class DocumentLimits {
         }
       }
     } catch (YamlEngineException e) {
-      // Ignore the syntax error here. Nothing after the error is built, and an error after the
-      // first document is tolerated.
+      // Leave syntax errors to the caller, which tolerates an error after the first document. The
+      // text after an error needs no check, because no objects are built from it.
     }
   }
 

@@ -68,7 +68,8 @@ final class FlagParser {
       Option option = table.find(name);
       if (option == null) {
         errors.add(unknown(name, table));
-        // Skip the probable value, so that later unknown flags are reported too.
+        // If the next argument looks like the unknown flag's value, skip it. Parsing can then
+        // continue and report any further unknown flags.
         if (equals < 0 && i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-")) {
           i++;
         }

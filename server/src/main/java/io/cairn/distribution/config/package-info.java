@@ -4,9 +4,9 @@
  *
  * <p>{@link io.cairn.distribution.config.OptionTable} is the one list of options. The command line,
  * the environment or a file yields a map of option values, which is validated and converted to a
- * {@link io.cairn.distribution.config.ServerConfig}. This package opens only the configuration
- * file, and on request the archive's key file and object store. Start reading at {@link
- * io.cairn.distribution.config.Configuration}.
+ * {@link io.cairn.distribution.config.ServerConfig}. This package normally opens only the
+ * configuration file. On request it also opens the archive's key file and object store. Start
+ * reading at {@link io.cairn.distribution.config.Configuration}.
  */
 @NullMarked
 package io.cairn.distribution.config;

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The list of cluster founders that a new member has obtained through discovery. The member stores
- * the list in its data directory, because the first log entries are derived from that list. A
- * member that restarts before it has a log might otherwise discover different founders.
+ * The list of cluster founders that a new member has obtained through discovery. The first log
+ * entries are derived from this list, so the member stores it in the data directory. Otherwise, if
+ * the member restarted before creating its log, a second discovery might return different founders.
  *
  * @param self the name that this member has among the founders
  * @param origin the founders

@@ -58,7 +58,7 @@ final class RegistryDiscovery implements AutoCloseable {
     }
   }
 
-  /** Creates a client that calls the registry until {@code stopRequested} completes. */
+  /** Creates a client of the registry. The client gives up when {@code stopRequested} completes. */
   RegistryDiscovery(
       Discovery.Registry registry,
       TlsProvider tls,

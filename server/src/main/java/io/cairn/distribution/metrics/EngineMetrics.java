@@ -82,8 +82,8 @@ final class EngineMetrics implements MetricSource {
     }
 
     /**
-     * The barrier's duration is recorded in the commit metric, because a commit in etcd includes
-     * making the data durable.
+     * Record the barrier's duration in the commit metric, because etcd's commit duration includes
+     * the time to make the data durable.
      */
     @Override
     public void barrier() {

@@ -11,9 +11,9 @@ import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryUsage;
 
 /**
- * JVM metrics under the names that Prometheus uses for Go's runtime. Dashboards for etcd show them,
- * and scripts check that they exist. Values that the JVM does not provide, such as the number of
- * objects, are 0.
+ * JVM metrics under the names that Prometheus uses for Go's runtime. Dashboards for etcd show these
+ * metrics, and scripts check that the metrics exist. Values that the JVM does not provide, such as
+ * the number of objects, are 0.
  */
 @ThreadSafe
 final class RuntimeMetrics implements MetricSource {

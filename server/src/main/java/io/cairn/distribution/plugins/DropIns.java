@@ -34,7 +34,9 @@ public final class DropIns implements ExtensionPlugin {
 
   private static final String SHARED = "io.cairn.spi.";
 
-  /** The plugins found in a directory, and the jars there that contain no plugin. */
+  /**
+   * The result of scanning a directory. {@code libraries} lists the jars that contain no plugin.
+   */
   record Found(List<Installed> plugins, List<Path> libraries) {}
 
   @Override

@@ -11,12 +11,13 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks that leases last as long as promised, and not much longer.
+ * Checks that no lease expires earlier than promised.
  *
- * <p>An acknowledged grant or keep-alive promises the TTL from the time of the request, because no
- * member can have begun to count earlier. A leader expires a lease only after the TTL has elapsed.
- * An expiry in the log must therefore not precede the end of the last promise. An expiry is
- * recognized by the term in which it was decided. The check uses true time rather than members'
+ * <p>An acknowledged grant or keep-alive promises that the lease will last for its TTL. The TTL is
+ * measured from when the client sent the request, because no member can have started its timer
+ * earlier. A leader expires a lease only after the TTL has elapsed. An expiry in the log must
+ * therefore not precede the end of the last promise. In the log, an expiry is a revoke command that
+ * carries the term of the leader that issued it. The check uses true time rather than members'
  * clocks, and allows for clock drift.
  */
 @OnLane("owner")
@@ -68,7 +69,8 @@ public final class LeaseCheck {
       double clockRateMax,
       List<Violation> violations) {
     for (LeasePromise promise : promises) {
-      // An earlier lease may have had the same ID. Only later requests concern the current lease.
+      // Skip promises that predate this lease's grant. They belong to an earlier lease with the
+      // same ID.
       boolean about =
           promise.grant()
               ? promise.returnedNanos() >= grantedNanos

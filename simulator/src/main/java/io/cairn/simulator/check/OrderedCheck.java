@@ -66,7 +66,10 @@ public final class OrderedCheck {
 
   private final Timeline floors = new Timeline();
 
-  /** The highest revision and compact revision that clients had seen, over time. */
+  /**
+   * These two timelines record the highest revision and the highest compact revision that any
+   * client had seen at each point in time.
+   */
   private final Timeline returned = new Timeline();
 
   private final Timeline compacted = new Timeline();
@@ -174,8 +177,9 @@ public final class OrderedCheck {
   }
 
   /**
-   * Checks that the production code and the model make the same permission decision. This check is
-   * needed because the log replay uses the production code.
+   * Checks that the production code and the model make the same permission decision. The log replay
+   * cannot detect a wrong decision, because the replay itself uses the production code to check
+   * permissions.
    */
   private void comparePermission(Operation operation) {
     io.cairn.spi.store.Operation request =
@@ -296,8 +300,8 @@ public final class OrderedCheck {
   }
 
   /**
-   * Checks that a read was permitted at some moment between its call and its response. A user who
-   * has lost a permission must not read data that is written later.
+   * Checks that a read was permitted at some moment between its call and its response. A user must
+   * never see data that was written after the user's permission was revoked.
    */
   private void checkPermission(Operation operation, io.cairn.spi.store.Operation read) {
     long last = access.at(operation.returnedNanos(), 0);

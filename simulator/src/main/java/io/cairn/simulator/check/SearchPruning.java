@@ -28,8 +28,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Facts about operations that follow from the responses in a history. The search uses them to prune
- * orders that a later response would rule out:
+ * Facts about operations that follow from the responses in a history. The search uses them to skip
+ * orderings of the operations that would contradict a later response:
  *
  * <ul>
  *   <li>the revision of an acknowledged change belongs to that change alone;
@@ -89,7 +89,10 @@ final class SearchPruning {
 
   private final Map<Long, Long> pinned = new HashMap<>();
 
-  /** For each return time, the highest revision in any response up to that time. */
+  /**
+   * Maps each time at which an operation returned to the highest revision that any response had
+   * reported by then.
+   */
   private final NavigableMap<Long, Long> known = new TreeMap<>();
 
   SearchPruning(List<Operation> history, List<Operation> judged) {
@@ -151,30 +154,34 @@ final class SearchPruning {
   }
 
   /**
-   * The highest revision that was known when an operation was called. The operation's revision is
-   * higher.
+   * Returns the highest revision that any response had reported before {@code operation} was
+   * called. If the operation makes a change, that change has a higher revision.
    */
   long knownBefore(Operation operation) {
     Map.Entry<Long, Long> entry = known.lowerEntry(operation.calledNanos());
     return entry == null ? 0 : entry.getValue();
   }
 
-  /** The revision at which an operation without a response took effect, or 0 if it is unknown. */
+  /**
+   * For an operation that got no response, returns the revision at which it took effect. Returns 0
+   * if that revision is unknown.
+   */
   long pinned(Operation operation) {
     return pinned.getOrDefault(operation.number(), 0L);
   }
 
   /**
-   * Returns the version that the write at {@code modRevision} must give the key, or 0 if no
-   * response shows that version.
+   * Returns the key's version after the write at {@code modRevision}, or 0 if no response shows
+   * that version.
    */
   long versionAt(Bytes key, long modRevision) {
     return versions.getOrDefault(new Written(key, modRevision), 0L);
   }
 
   /**
-   * Returns the key's first version after {@code revision} that appears in any response, or {@link
-   * Long#MAX_VALUE} if there is none. Only versions with the given create revision are considered.
+   * Returns the key's earliest known version after {@code revision}, or {@link Long#MAX_VALUE} if
+   * there is none. A version is known if a response contains it. Only versions with the given
+   * create revision are considered.
    */
   long versionAfter(Bytes key, long createRevision, long revision) {
     NavigableMap<Long, Long> seen = versionsOf.get(new Created(key, createRevision));

@@ -32,9 +32,8 @@ record ExitReason(String what, Throwable cause) {
   }
 
   /**
-   * Whether the member has detected that its data is incomplete. Either peers have refused the
-   * member, or the loss was revealed by a delayed message that a leader sent before the member
-   * restarted.
+   * Whether the member has detected that its data is incomplete. It detects the loss when peers
+   * refuse it, or when a leader's message from before the member's restart arrives late.
    */
   boolean hasDetectedLoss() {
     return isRefusedByOthers()

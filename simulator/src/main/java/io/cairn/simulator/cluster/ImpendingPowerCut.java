@@ -30,9 +30,9 @@ final class ImpendingPowerCut {
   /**
    * Cuts the power in the middle of one of the next few disk operations.
    *
-   * @param cutOff called when the power fails, from within the code of the process. That code must
-   *     not continue
-   * @param clearAway called when that code is no longer on the stack
+   * @param cutOff called inside the disk operation during which the power fails. The simulated
+   *     process must not continue afterwards
+   * @param clearAway called after the process's call stack has unwound
    * @param otherwise called if there was no disk operation in time
    */
   void within(int operations, Runnable cutOff, Runnable clearAway, Runnable otherwise) {

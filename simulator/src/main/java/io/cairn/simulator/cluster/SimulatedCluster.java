@@ -153,9 +153,9 @@ public final class SimulatedCluster {
   }
 
   /**
-   * Whether all other members can identify this member's directory, and could therefore detect the
-   * loss of that directory. The result is false for a sole initial member, because it would create
-   * a new cluster without contacting any other member.
+   * Whether all other members know the data directory of {@code member}, and could therefore detect
+   * its loss. Returns false if {@code member} is the only founder. After losing its directory, such
+   * a member would create a new cluster without contacting the others.
    */
   public boolean knowsDirectoryOf(SimulatedMember member) {
     if (founders.equals(List.of(member.id()))) {

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("simulation")
 final class SimulatedDirectory {
-  /** The log is damaged only in a file that has this many bytes before its last append. */
+  /**
+   * {@link #rot} damages a log file only if more than this many bytes of the file are provably
+   * durable.
+   */
   private static final int COVERED_BYTES_MIN = 4_000;
 
   private final String name;
@@ -149,7 +152,8 @@ final class SimulatedDirectory {
       long covered = disk.coveredBytes(segment);
       if (segment.startsWith(logDirectory) && covered > COVERED_BYTES_MIN) {
         damaged = true;
-        // Stay well before the end, because a log learns of a completed sync with a delay.
+        // Stay well before the end of the durable part, because the log learns only after a delay
+        // that a sync has completed.
         disk.rot(segment, covered / 3 * perMille / 1000, perMille % 8);
         return true;
       }

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("simulation")
 public final class SimulatedMember {
-  /** The maximum delay from the start of an incoming snapshot to the injected compaction. */
+  /**
+   * When a snapshot begins to arrive, the simulator may trigger a compaction. This is the maximum
+   * delay of that compaction.
+   */
   private static final int COMPACTED_WITHIN_NANOS = 3_000_000;
 
   /**
@@ -149,7 +152,10 @@ public final class SimulatedMember {
     return running.status();
   }
 
-  /** The voters that the member knew last; empty unless it runs Cairn's Raft. */
+  /**
+   * The voters in the member's last known configuration. The list is empty unless the member runs
+   * Cairn's Raft.
+   */
   public List<Long> knownVoters() {
     return log.voters();
   }
@@ -205,8 +211,8 @@ public final class SimulatedMember {
   /**
    * Replaces the directory with its earlier copy. The member must be down, and there must be a
    * witness. A witness is another member that has durably recorded a later start, and can therefore
-   * detect the rollback. The member is then started only when a witness is reachable, until the
-   * member has recorded its own rejection.
+   * detect the rollback. Until the member has recorded that it was refused, the simulator starts it
+   * only when a witness is reachable.
    *
    * @return whether there is a witness
    */
@@ -262,9 +268,11 @@ public final class SimulatedMember {
   }
 
   /**
-   * Flips a bit in a record of the engine, or deletes the engine if the member is down.
+   * Damages the engine: flips a bit in a record if the member is up, or deletes the engine if the
+   * member is down.
    *
-   * @return whether there was something to damage, and the member can rebuild its engine
+   * @return false if there was nothing to damage, or if the member would be unable to rebuild its
+   *     engine
    */
   public boolean spoil(int perMille) {
     if (!isUp()) {
@@ -492,8 +500,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * Crashes the members that could detect the older copy of the directory. This checks that the
-   * member has durably recorded its rejection.
+   * Crashes the peers that can detect that this member's directory was rolled back. The crashes
+   * test whether this member has durably recorded that it was refused.
    */
   private void loseWitnesses() {
     for (SimulatedMember witness : cluster.witnesses(this, directory.bootOfCopy())) {

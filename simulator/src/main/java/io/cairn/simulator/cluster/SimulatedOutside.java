@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The simulated environment of a shared log. Faults are injected into the log and into the members
- * during the same phase of the simulation.
+ * The simulated environment of a shared log. The log suffers faults only during the phase of the
+ * simulation in which the members do.
  */
 @OnLane("simulation")
 public final class SimulatedOutside implements SharedSurroundings {

@@ -27,7 +27,10 @@ import javax.tools.ToolProvider;
  * separate process.
  */
 final class Mutants {
-  /** A normal run tries only the planted bugs that must be found within this many seeds. */
+  /**
+   * Each planted bug has a limit on the number of seeds needed to find it. A normal run skips bugs
+   * whose limit exceeds this value.
+   */
   private static final int CHEAP_SEEDS = 500;
 
   /**
@@ -61,8 +64,9 @@ final class Mutants {
   /**
    * Plants bugs and checks that each is found.
    *
-   * @param names name prefixes of the bugs to try over one range of seeds; {@code --all} for all
-   *     bugs over three ranges; empty for the canary and two others
+   * @param names selects bugs by name prefix; each bug is tried with one range of seeds. {@code
+   *     --all} tries every bug with three ranges. An empty list selects the canary and two other
+   *     bugs
    */
   int run(List<String> names) throws IOException, InterruptedException {
     boolean all = names.contains("--all");
@@ -124,7 +128,7 @@ final class Mutants {
   private String commit() throws IOException {
     Path git = root.resolve(".git");
     if (Files.isRegularFile(git)) {
-      // In a linked working tree, this file contains the path of its repository.
+      // In a linked worktree, .git is a file that contains the path of the actual Git directory.
       git = root.resolve(Files.readString(git).substring("gitdir:".length()).strip());
     }
     Path head = git.resolve("HEAD");
@@ -139,7 +143,8 @@ final class Mutants {
     Path common = git.resolve("commondir");
     Path shared = Files.exists(common) ? git.resolve(Files.readString(common).strip()) : git;
     Path loose = shared.resolve(ref);
-    // A packed reference rarely changes, so use its name instead of its commit.
+    // If the ref has no loose file, it is packed. A packed ref rarely changes, so its name can
+    // stand in for the commit hash.
     return Files.exists(loose) ? Files.readString(loose).strip() : named;
   }
 

@@ -160,7 +160,7 @@ public final class Explorer {
     for (Object part : world.parts()) {
       key = mix(key + number(part));
     }
-    // The order in which messages were sent does not matter: each may arrive next.
+    // Messages may arrive in any order, so combine their hashes with an order-independent sum.
     long inFlight = 0;
     for (Object message : world.messages()) {
       inFlight += mix(number(message));

@@ -165,8 +165,8 @@ public final class ScenarioRunner {
       Message.Header self = new Message.Header(member.id, member.id, term, member.incarnation);
       member.step(new Input.Receive(new Message.TimeoutNow(self)));
       cluster.settle(votes);
-      // Campaign again if a voter has already voted for another member, because that voter may vote
-      // again in the next term.
+      // If a voter has already voted for another member in this term, campaign again. The voter is
+      // free to vote for this member in the next term.
     } while (member.core().role().kind() == Effects.RoleKind.CANDIDATE
         && voters.stream().anyMatch(id -> votedForOther(id, member)));
     cluster.network.removeIf(message ->

@@ -79,7 +79,7 @@ final class NetworkEnd implements PeerNetwork {
 
   @Override
   public void reach(long other, List<String> urls) {
-    // Register the address, because the machine of an added member may not have been started yet.
+    // A newly added member may not have started yet, so register its addresses on its behalf.
     urls.forEach(url -> network.listeners.putIfAbsent(url, other));
     if (other == member) {
       return;
@@ -214,8 +214,8 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   /**
-   * Closes the connection to another member, reports the loss and reconnects. If {@code ofLife} is
-   * not null, this happens only if the connection leads to that endpoint.
+   * Closes the connection to another member, reports the loss and reconnects. A non-null {@code
+   * ofLife} names the expected remote endpoint; a connection to any other endpoint stays open.
    */
   void lose(long other, @Nullable NetworkEnd ofLife) {
     Peer peer = peers.get(other);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The credentials of a client. Half of the users have a certificate. The others log in to get a
- * token, and send that token to every member until it is refused.
+ * token, and use that token with all members until a member refuses it.
  */
 @OnLane("simulation")
 public final class Credentials {

@@ -39,8 +39,8 @@ public final class Recorder {
   private long newestRevision = 1;
 
   /**
-   * A lookup key for an event. It is not quite unique, but it avoids the cost of hashing large
-   * values.
+   * A lookup key for an event. The key omits the values, which are costly to hash, so different
+   * events can have the same key.
    */
   private record EventId(long revision, Bytes key, boolean hasPrevious) {}
 

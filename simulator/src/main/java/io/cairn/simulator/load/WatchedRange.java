@@ -123,7 +123,10 @@ final class WatchedRange {
     next = compactRevision;
   }
 
-  /** Records the messages since the last request, if that request got a response. */
+  /**
+   * Records the messages received since the last watch request. Does nothing if that request got no
+   * response.
+   */
   void record(int client, long member, Recorder recorder) {
     if (createdRevision >= 0) {
       recorder.watched(

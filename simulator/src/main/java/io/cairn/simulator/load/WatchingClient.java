@@ -97,8 +97,8 @@ public final class WatchingClient {
 
   /**
    * Maps each watcher ID to the position of its last progress notification in the recorded
-   * messages. To save memory, the watcher's next notification overwrites that position. The
-   * position is discarded once any other kind of message arrives.
+   * messages. To save memory, the watcher's next notification replaces the one at that position.
+   * The position is forgotten once any other kind of message arrives.
    */
   private final Map<Long, Integer> notices = new TreeMap<>();
 
@@ -437,8 +437,8 @@ public final class WatchingClient {
 
   /**
    * Retries a refused watcher after a delay. The retry uses a new stream if the token was refused.
-   * After the fault phase the permissions no longer change, so the client switches to root to catch
-   * up.
+   * After the fault phase a missing permission would never be granted, so the client catches up as
+   * the root user.
    */
   private void retry(WatchedRange range, Reason reason, WatchConnection from) {
     credentials.note(new Outcome.No(reason));

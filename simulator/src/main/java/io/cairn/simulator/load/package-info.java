@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Clients, and the recording of their requests and responses.
+ * Simulates clients and records their requests and responses.
  *
  * <p>A {@link io.cairn.simulator.load.LoadClient} makes one call at a time and never retries; a
  * {@link io.cairn.simulator.load.WatchingClient} follows changes and resumes where it was

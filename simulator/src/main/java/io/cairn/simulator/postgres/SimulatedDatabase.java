@@ -192,7 +192,8 @@ final class SimulatedDatabase {
       boolean isPrimary = target.equals(primary);
       boolean isCancelled = fate == Fate.WAIT_CANCELLED || fate == Fate.FAIL_OVER;
       if (isPrimary && writes) {
-        // A confirmed commit shows that the standby also has all earlier commits.
+        // If this commit is confirmed, the standby has caught up with all commits. If the wait is
+        // cancelled, the standby keeps its earlier state.
         standby = !isCancelled ? null : standby != null ? standby : target.copy();
       }
       T response;

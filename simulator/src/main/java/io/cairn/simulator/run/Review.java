@@ -30,13 +30,13 @@ final class Review {
 
   /**
    * The linearizability search is skipped for histories with more operations than this. Each search
-   * step examines all calls without a response, so the search time grows faster than linearly.
+   * step examines every call that got no response, so the search time grows faster than linearly.
    */
   private static final int SEARCHED_OPERATIONS_MAX = 20_000;
 
   /**
-   * The reason for a failure after a leader change. Only reads and keep-alives fail with this
-   * reason, and clients retry them.
+   * The error reported when a leader change makes a call fail. Only reads and keep-alives fail with
+   * this error, and clients retry them.
    */
   private static final String LEADER_CHANGED = new Reason.LeaderChanged().toString();
 
@@ -49,7 +49,7 @@ final class Review {
   /**
    * Checks a history and updates the coverage counters.
    *
-   * @param mustComplete the number of initial calls that must have a response
+   * @param mustComplete the highest call number for which a response is required
    */
   static List<Violation> run(History history, int mustComplete, CoverageCounters reached) {
     boolean searched = history.operations().size() <= SEARCHED_OPERATIONS_MAX;

@@ -196,8 +196,8 @@ public final class Swarm {
   }
 
   /**
-   * Generates a plan for a long run with many watching clients, a quarter of which read nothing
-   * until the end. A few values are a megabyte long.
+   * Generates a plan for a long run with many watching clients. A quarter of these clients read
+   * nothing until the end. The workload includes a few one-megabyte values.
    */
   public static Plan watchers(long seed, int minutes, int clients) {
     Rng rng = new SplitMixRng(seed);
@@ -227,8 +227,9 @@ public final class Swarm {
     Swarm swarm = new Swarm(rng.split("nemesis"), members, millis);
     swarm.draw();
     Knobs knobs = Knobs.draw(rng.split("knobs"));
-    // Use a short log only if the faults make some member unhealthy. Installing a snapshot may
-    // leave a call without a response, and L7 forbids that if all members are healthy.
+    // If all members stay healthy, L7 requires a response to every call. A short log leads to
+    // snapshots, and installing a snapshot may leave a call without a response. So use a short log
+    // only if the faults make some member unhealthy.
     boolean shortLog =
         !Plan.leaveMembersHealthy(swarm.faults) && rng.split("short log").below(2) == 0;
     return new Plan(
@@ -395,9 +396,10 @@ public final class Swarm {
   }
 
   /**
-   * Schedules three steps: a directory is copied, restarts make the copy outdated, and the member
-   * restarts from the copy. In half of the plans another member is down meanwhile, so that few
-   * members have seen the later state.
+   * Schedules a rollback of a member's data directory. The directory is copied, the member restarts
+   * at least once so that the copy becomes outdated, and then the member starts from the copy. In
+   * half of the plans a second member is down during these steps, so that few members see the state
+   * that is rolled back.
    */
   private void drawRollBack(long at) {
     long member = anyone();

@@ -7,8 +7,8 @@ import io.cairn.spi.store.Caller;
 import java.util.concurrent.CompletionStage;
 
 /**
- * An authenticator for users with passwords. Access control that supports user management requires
- * such an authenticator (A7-A9).
+ * An authenticator for users with passwords. An access control implementation needs such an
+ * authenticator to support user management (A7-A9).
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never; hashing runs on a lane of the authenticator.
  * <b>Failure.</b> Stages fail with {@link io.cairn.spi.store.StoreException}, in particular if the
@@ -34,9 +34,9 @@ public interface LoginAuthenticator extends Authenticator {
      * A token that must be replicated to every member. Once {@code command} has been applied, the
      * token is {@code secret} followed by the result of the command.
      *
-     * @param secret the part of the token that only the client knows; {@code command} holds its
-     *     fingerprint (A8)
-     * @param command the command to replicate; its password is the fingerprint
+     * @param secret the part of the token that only the client knows; {@code command} holds the
+     *     secret's fingerprint (A8)
+     * @param command the command to replicate; its password field holds the fingerprint
      */
     record Command(String secret, AuthRequest.Authenticate command) implements Login {
       /** Returns a description that omits the secret. */

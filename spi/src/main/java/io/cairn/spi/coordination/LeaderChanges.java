@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The successive values of an election among clients. A new leader or a Proclaim call changes the
- * value. Values are read from the store on demand.
+ * Follows the leader's value in an election among clients. The value changes when a new leader is
+ * elected or the leader calls Proclaim. Each value is read from the store on demand.
  */
 @OnLane("executor of the call")
 public final class LeaderChanges implements AutoCloseable {
@@ -23,8 +23,8 @@ public final class LeaderChanges implements AutoCloseable {
   private final KeyRange contenders;
 
   /**
-   * The watch on the current leader's key. While there is no leader, it covers all keys of the
-   * election.
+   * The watch on the current leader's key. While there is no leader, the watch covers all keys of
+   * the election.
    */
   private @Nullable KeyChanges changes;
 

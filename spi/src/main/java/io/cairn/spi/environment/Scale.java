@@ -4,13 +4,13 @@ package io.cairn.spi.environment;
 import java.util.function.Supplier;
 
 /**
- * Scales down constant sizes and periods, so that a short simulation with little data reaches these
- * limits (X8).
+ * Scales down fixed size limits and time intervals, so that even a short simulation with little
+ * data reaches them (X8).
  *
- * <p>Code that works in batches passes its constant through {@link #count}, {@link #bytes} or
- * {@link #nanos}. In production these methods return their argument. Scaling never reverses the
- * order of two constants of the same kind. A constant that decides the result of a request, such as
- * a limit that causes a refusal, must not be scaled.
+ * <p>Code that works in batches passes the batch size or interval through {@link #count}, {@link
+ * #bytes} or {@link #nanos}. In production these methods return their argument. Scaling never
+ * reverses the order of two constants of the same kind. A constant that decides the result of a
+ * request, such as a limit that causes a refusal, must not be scaled.
  *
  * @param countMax the largest number of items in a batch
  * @param bytesDivisor the divisor of sizes. It is a power of two, so that a power-of-two size

@@ -8,11 +8,12 @@ import java.util.List;
 /**
  * Chooses the connections to close when clients exceed their memory limit.
  *
- * <p>A connection's weight (its memory, weighted by age) is not a sufficient criterion. A pause of
- * the member ages all pending requests. One small, old request can then outweigh the large, new
- * buffers of a request flood. Yet closing the small request's connection frees almost nothing.
- * Small connections are therefore exempt, up to a total of 13/16 of the capacity. The oldest are
- * exempted first. All other connections are closed in order of decreasing weight.
+ * <p>A connection's weight (its memory, weighted by age) is not a sufficient criterion. If the
+ * member's process pauses, all pending requests grow older. One small, old request can then
+ * outweigh the large, new buffers of a request flood. Yet closing the small request's connection
+ * frees almost nothing. Small connections are therefore exempt, up to a total of 13/16 of the
+ * capacity. The oldest are exempted first. All other connections are closed in order of decreasing
+ * weight.
  */
 final class EvictionChoice {
   /** The state of an account at one moment. */
@@ -24,8 +25,8 @@ final class EvictionChoice {
    * Chooses the accounts to evict, so that the remaining ones reserve at most {@code targetBytes}.
    */
   static List<MemoryAccount> of(List<Candidate> oldestFirst, long capacity, long targetBytes) {
-    // The exempt amount is 13/16 of the capacity. That is more than the 3/4 that idle connections
-    // may use, and less than the eviction target.
+    // Small connections are exempt from eviction up to a total of 13/16 of the capacity. This total
+    // is above the limit for idle connections (3/4) and below the eviction target.
     long exemptBytesLeft = capacity / 16 * 13;
     long excess = -targetBytes;
     List<Candidate> exposed = new ArrayList<>();

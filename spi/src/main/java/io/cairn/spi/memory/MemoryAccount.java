@@ -201,8 +201,8 @@ public final class MemoryAccount implements AutoCloseable {
   }
 
   /**
-   * Returns the time since one of the account's charges last became non-empty. The result is
-   * negative if the account holds memory or has been evicted.
+   * Returns how long the account has been idle, measured from the last time that one of its charges
+   * rose from zero. Returns -1 if the account holds memory or has been evicted.
    */
   synchronized long idleNanos(long nowNanos) {
     return held.total() == 0 && !isEvicted ? nowNanos - lastChargeNanos : -1;

@@ -71,8 +71,8 @@ public final class EngineLifecycle {
   }
 
   /**
-   * Takes the write lock. Unlike with {@link #write}, a failure under this lock leaves the engine
-   * usable.
+   * Takes the write lock. A failure while the caller holds the lock leaves the engine usable,
+   * whereas a failure in {@link #write} does not.
    */
   public void lock() {
     writing.lock();

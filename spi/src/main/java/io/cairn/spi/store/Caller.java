@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param requireLeader whether the request must fail if this member has no known leader
  * @param viaGateway whether the request came through the JSON gateway, which presents no
  *     certificate
- * @param call the call that carries the request. It signals its end, so that work can be cancelled.
- *     It also accounts for the memory of the response
+ * @param call the call that carries the request. The store uses it to cancel work when the call is
+ *     over, and to account for the response's memory
  */
 public record Caller(
     @Nullable String token,
@@ -72,10 +72,10 @@ public record Caller(
     }
 
     /**
-     * The executor on which the store continues a read that has waited for other members. An
-     * example is the event loop of the connection. Tasks are short and do not block. The executor
-     * may drop them once the call has ended. By default the store continues on one of its own
-     * lanes, which delays writes on that lane.
+     * After a read has waited for other members, the store resumes it on this executor, for example
+     * the connection's event loop. Tasks are short and do not block. The executor may drop them
+     * once the call has ended. By default the store continues on one of its own lanes, which delays
+     * writes on that lane.
      */
     default Executor executor() {
       return Runnable::run;

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The key-values of a range that does not fit into the memory for responses. Their total size is
- * known, so that the transport can send the length of the message first. The key-values are read
- * while the message is being sent.
+ * A range result that exceeds the memory available for responses. Its total size is known in
+ * advance, so the transport can send the length of the message first. The key-values are read while
+ * the message is being sent.
  *
  * <p><b>Threads.</b> One at a time; the next part is requested after the previous one has arrived.
  */

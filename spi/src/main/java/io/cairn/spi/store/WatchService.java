@@ -9,9 +9,9 @@ public interface WatchService {
   /**
    * Opens a stream that carries any number of watchers.
    *
-   * @param wake a callback that signals that a message may be available, after {@link
-   *     WatchStream#next} has returned null. It runs on any thread and must be short. One call may
-   *     stand for several messages, or for none.
+   * @param wake is called when a message may have arrived since {@link WatchStream#next} returned
+   *     null. The callback runs on any thread and must be short. One call may stand for several
+   *     messages, or for none.
    * @throws StoreException if the caller requires a leader and there is none, or the member is a
    *     learner
    */

@@ -20,8 +20,9 @@ final class BlockingCall implements Caller.Call, AutoCloseable {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /**
-   * Waits for a task and runs it. If the deadline passes first, this method ends the call. Later
-   * invocations wait without a deadline for the request that is still in flight.
+   * Waits for a task and runs it. If the deadline passes first, this method ends the call. The
+   * request is then still in flight, so later invocations ignore the deadline and wait until a task
+   * arrives.
    */
   void runNextTask(long deadlineNanos) throws InterruptedException {
     Runnable task =

@@ -32,7 +32,7 @@ final class ChangeFeed {
   /** Released when the reading thread may have something to do. */
   private final Semaphore wakes = new Semaphore(0);
 
-  // Any thread may set the next two flags. It then wakes the reading thread.
+  // Any thread may set the next two flags, and must then wake the reading thread.
   private final AtomicBoolean wantsProgress = new AtomicBoolean();
   private volatile boolean cancelled;
 
@@ -90,8 +90,8 @@ final class ChangeFeed {
       open = store.watch().open(Caller.LOCAL, wakes::release);
       stream = open;
       KeyRange range = keys.range();
-      // Progress notifications advance the resume revision while the keys are idle. Otherwise that
-      // revision could be compacted.
+      // Request progress notifications, so that nextRevision advances even while the keys do not
+      // change. Otherwise nextRevision might already be compacted when the feed has to resume.
       open.create(
           new WatchRequest(
               range.key(), range.end(), nextRevision, true, false, false, true, 0, false));

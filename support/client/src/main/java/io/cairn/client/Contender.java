@@ -27,8 +27,9 @@ final class Contender {
   private final Request request;
 
   /**
-   * A request to join the wait queue under a lease. The result completes when this contender is
-   * first in the queue, or when the call {@code wait} ends.
+   * A request to join the wait queue with a key that is attached to {@code lease}. The returned
+   * stage completes when this contender reaches the head of the queue, or when the caller stops
+   * waiting by ending {@code wait}.
    */
   private interface Request {
     CompletionStage<Locks.Held> send(Call wait, long lease);

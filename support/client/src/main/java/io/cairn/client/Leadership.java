@@ -19,7 +19,10 @@ public final class Leadership implements AutoCloseable {
     this.lock = lock;
   }
 
-  /** Replaces the leader's value. Returns false, and changes nothing, if the term has ended. */
+  /**
+   * Replaces the leader's value. Returns false, and changes nothing, if this leadership is not held
+   * any more.
+   */
   public boolean proclaim(String value) {
     return new Transaction.When(session, List.of(isStillHeld()))
         .then(lock.put(Utf8.encode(value)))

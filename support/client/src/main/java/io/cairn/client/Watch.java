@@ -142,8 +142,9 @@ public final class Watch implements AutoCloseable {
   }
 
   /**
-   * Starts closing the watch. A caller that is itself a listener does not wait for completion.
-   * Otherwise two listeners that close each other's watch would deadlock.
+   * Starts closing the watch, and returns a future for the caller to wait on. If the caller is a
+   * listener, the future is already complete. Otherwise two listeners could deadlock by closing
+   * each other's watch.
    */
   private CompletableFuture<?> abort() {
     feed.cancel();
@@ -169,8 +170,8 @@ public final class Watch implements AutoCloseable {
         }
       }
     } catch (CairnException e) {
-      // Closing the client makes the requests of a listener fail. That does not count as a failure
-      // of the watch.
+      // Once the client is closed, any request that the listener makes fails. Do not report such an
+      // error as a failure of the watch.
       if (!session.isClosed()) {
         throw e;
       }

@@ -151,7 +151,8 @@ public final class DirectoryStore implements ObjectStore {
       for (Path entry : entries) {
         String file = entry.getFileName().toString();
         String name = directory + file;
-        // A directory sorts as its name plus a slash. The file type is read only if needed.
+        // A directory sorts as if its name ended with a slash. Filter by name first, to avoid
+        // reading the file type.
         boolean passed = (name + "0").compareTo(after) <= 0 || (name + "/").compareTo(done) <= 0;
         boolean beyond = page.size() == Scale.count(PAGE_NAMES) && name.compareTo(page.last()) > 0;
         if (passed || beyond || file.startsWith(".") || file.equals("lost+found")) {

@@ -41,8 +41,9 @@ public final class ProcessLimits {
   }
 
   /**
-   * Checks that {@code count} threads can be started, by starting them. A native library that
-   * cannot start a thread terminates the process without a message.
+   * Checks that {@code count} threads can be started, by starting them. Without this check, a
+   * native library could fail to start a thread, and would then terminate the process without a
+   * message.
    *
    * @throws IllegalStateException with advice, if the system does not allow that many threads
    */

@@ -159,7 +159,10 @@ public final class RotatingFile extends OutputStream {
     return append(file);
   }
 
-  /** Creates a file with the permissions of {@code model}, which an operator may have changed. */
+  /**
+   * Creates a file with the same permissions as {@code model}. This preserves any permissions that
+   * an operator has set.
+   */
   private static void createLike(Path model, Path created) throws IOException {
     Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(model);
     var _ = Files.createFile(created, PosixFilePermissions.asFileAttribute(permissions));
@@ -210,8 +213,8 @@ public final class RotatingFile extends OutputStream {
           }
         }
       } catch (IOException e) {
-        // Ignore the failure, because it could be reported only to this log itself. The next
-        // rotation retries.
+        // Ignore the failure, because the only place to report it is the log that is being rotated.
+        // The next rotation retries the cleanup.
       }
     }
   }

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
  * The queue of slow handshake steps that wait for a thread. Steps run in arrival order unless the
  * wait becomes long.
  *
- * <p>When more clients connect than can be served, arrival order would make all of them time out,
- * and their signatures would be computed for nothing. So as soon as the oldest step has waited for
- * {@link #LIFO_THRESHOLD_NANOS}, the newest is taken first (LIFO). A handshake that has begun then
- * finishes quickly, and the older steps run when threads are free.
+ * <p>When more clients connect than can be served, serving them in arrival order would make all of
+ * them time out. The work of signing their handshakes would be wasted. So as soon as the oldest
+ * step has waited for {@link #LIFO_THRESHOLD_NANOS}, the newest is taken first (LIFO). A handshake
+ * that has begun then finishes quickly, and the older steps run when threads are free.
  */
 final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
   private static final long serialVersionUID = 1;

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * meanwhile. This handler precedes the TLS handler in the pipeline.
  *
  * <p>With TLS 1.3 a client can send its request and close its sending side while the server is
- * still verifying the client's certificate. The end of the input would close the connection before
- * the request has been decrypted. The handler that keeps a half-closed connection open is not
- * installed yet at that point.
+ * still verifying the client's certificate. At that point the pipeline has no handler for
+ * half-closed connections yet. Without the delay, the end-of-input event would close the connection
+ * before the request was decrypted.
  *
  * <p>The remote side has {@link TlsHandshake#SECONDS_MAX} for its part of the handshake. The time
  * that steps spend queued or running is not counted. Otherwise a burst of clients would time out

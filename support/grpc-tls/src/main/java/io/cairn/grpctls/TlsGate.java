@@ -39,8 +39,8 @@ public final class TlsGate {
   private static final int HANDSHAKE_RECORD = 0x16;
 
   /**
-   * The maximum number of unfinished handshakes. It is far above the number in progress when all
-   * clients reconnect at once.
+   * The maximum number of unfinished handshakes. Even if all clients reconnect at once, the count
+   * stays far below this limit.
    */
   static final int UNFINISHED_MAX = 4096;
 
@@ -123,8 +123,9 @@ public final class TlsGate {
   }
 
   /**
-   * Accepts plain text, and logs an attempt to use TLS. It does not wait for the first byte,
-   * because a gRPC server may send first.
+   * A handler that accepts plain text, and rejects and logs an attempt to use TLS. It adds the next
+   * handler without waiting for the client's first byte, because a gRPC server may send data before
+   * the client does.
    */
   private final class PlainOnly extends ChannelInboundHandlerAdapter {
     private final ChannelHandler next;

@@ -51,7 +51,9 @@ final class Link {
   private State state = State.IDLE;
   private @Nullable ConnectionAttempt current;
 
-  /** The URL to connect to next, whose host is being looked up. */
+  /**
+   * The URL for the next connection attempt, while its host name is being resolved; otherwise null.
+   */
   private @Nullable PeerUrl lookingUp;
 
   /** Counts look-ups, so that the results of earlier ones can be ignored. */
@@ -63,7 +65,10 @@ final class Link {
    */
   private Scheduler.@Nullable Cancellable pauseTimer;
 
-  /** Pings the other member. It is null unless this is the consensus link and the link is up. */
+  /**
+   * Pings the other member. This field is set only for the consensus link, and only while the link
+   * is up.
+   */
   private @Nullable Pinger pinger;
 
   Link(PeerEnvironment environment, Peer peer, Channel channel) {
@@ -334,7 +339,7 @@ final class Link {
     outbox.close();
     pauseTimer =
         environment.scheduler().after(schedule.failed(), environment.loop(), this::pauseOver);
-    // Notify the peer object last, because the watcher that it calls may close this link.
+    // Call the peer object last. It notifies the network's watcher, which may close this link.
     peer.linkDown(channel, reason, rejection);
   }
 

@@ -4,9 +4,9 @@ package io.cairn.networkgrpc;
 import io.cairn.spi.store.Bytes;
 
 /**
- * Identifies one run of a member's process by its data directory, its restart count and the
- * directory's history. The history distinguishes the process from one that runs on a copy of the
- * directory.
+ * Identifies one run of a member's process. The identity consists of the data directory, the
+ * restart count and the directory's history. If another process runs on a copy of the directory,
+ * the history tells the two apart.
  */
 record MemberIncarnation(long incarnation, long boot, Bytes evidence) {
   static MemberIncarnation of(Handshake handshake) {

@@ -95,8 +95,8 @@ final class NetworkLoop implements Lane {
   }
 
   /**
-   * Runs a lane task at the top level of the calling thread. If the task throws, the process exits
-   * (rule X3 of the SPI).
+   * Runs a lane task on the calling thread, and acts as the task's top-level exception handler. If
+   * the task throws, the process exits (rule X3 of the SPI).
    */
   void run(Runnable task) {
     try {

@@ -82,7 +82,7 @@ final class OutgoingCall {
     return stream != null && stream.isWritable();
   }
 
-  /** Sends a batch. This must not be called before the call first becomes writable. */
+  /** Sends a batch. Use this method only after the first {@link Listener#writable} callback. */
   void send(List<Frame> frames) {
     BatchStream.send(Objects.requireNonNull(stream), frames);
   }

@@ -170,8 +170,8 @@ final class Peer {
   }
 
   /**
-   * Registers the current run of the member's process. Streams from before its restart are closed
-   * before any message of the new run is handled.
+   * Records which run of the member's process is connected. If the member has restarted, its old
+   * streams are closed before any message from the new run is handled.
    *
    * @param via the link that connected to this run. That link stays open
    * @return whether the run is new. If so, the watcher has been notified
@@ -223,10 +223,10 @@ final class Peer {
   }
 
   /**
-   * Removes a disconnected caller that is not a known member. The caller is kept while this member
-   * is still connecting back to it. If this member has lost its own data directory, it finds out
-   * through that connection. Only the other members can detect the loss. They close their
-   * connections, and report the reason when this member connects back.
+   * Forgets this peer if it has disconnected and is not a known member. The peer is kept while an
+   * outgoing connection attempt to it is in progress, because the attempt may reveal that the local
+   * member has lost its data directory. Only other members can detect such a loss. They close their
+   * own connections, and give the reason when the local member connects to them.
    */
   private void forgetIfUnheard() {
     if (inbounds.isEmpty() && !isAccepting && !link(Channel.CONSENSUS).isConnecting()) {
@@ -279,8 +279,8 @@ final class Peer {
   }
 
   /**
-   * Notifies the watcher of lost messages. While there is no connection, only the first loss is
-   * reported. Otherwise every loss is reported.
+   * Notifies the watcher of lost messages. While the member is connected, every loss is reported.
+   * While it is disconnected, only the first loss is reported.
    */
   void lost() {
     if (connectedSince != null || !isLost) {

@@ -35,8 +35,8 @@ final class ClassPath {
   static final String INDEX = "cairn.jar";
 
   /**
-   * The libraries whose jars can be trimmed, because they load their native code from {@code
-   * java.library.path}. Other libraries may look only in their jars.
+   * The libraries whose native code can be removed from their jars. These libraries can load the
+   * code from {@code java.library.path}, whereas others may look only in their jars.
    */
   private static final Set<String> TRIMMED =
       Set.of(

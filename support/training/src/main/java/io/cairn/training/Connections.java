@@ -15,8 +15,8 @@ import javax.net.ssl.SSLException;
 
 /**
  * Several connections to one server. Half of them send the headers of etcd's Go client, so that the
- * training covers both code paths. A path that training has not reached causes a recompilation at
- * its first use.
+ * training covers both code paths. If training misses a path, the JVM must recompile the code when
+ * that path is first used.
  */
 final class Connections implements AutoCloseable {
   static final String HOST = "127.0.0.1";

@@ -119,7 +119,8 @@ final class CairnStoreExtension
       Request request = requestOf(field);
       try {
         field.setAccessible(true);
-        // A per-class test instance keeps the shared value that was injected first.
+        // One test instance may serve the whole class. Do not overwrite a shared value that has
+        // already been injected into the instance.
         if (instance == null || !request.isShared() || field.get(instance) == null) {
           field.set(instance, provide(context, request, field.getType()));
         }

@@ -182,8 +182,8 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Returns the store service, which is the interface that transports use. If there is a leader, it
-   * serves the calls. {@link Caller#LOCAL} has all permissions.
+   * Returns the store service, which is the interface that transports use. Calls go to the leader,
+   * if there is one. {@link Caller#LOCAL} has all permissions.
    */
   public StoreService service() {
     return service;
@@ -432,8 +432,8 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Returns the kernel that serves Java API calls. It belongs to the leader, or to any running
-   * member if there is no leader.
+   * Returns the kernel that serves Java API calls: the leader's kernel, or any running member's
+   * kernel if there is no leader.
    */
   private StoreService serving() {
     StoreMember leader = findLeader();
@@ -489,7 +489,7 @@ public final class TestStore implements AutoCloseable {
 
   /**
    * Fast-forwards the Raft clock until there is a leader, so that no test waits for election
-   * timeouts. The pauses between ticks grow, because messages take real time.
+   * timeouts. The pauses between ticks grow, to give messages enough real time to arrive.
    */
   private void awaitLeader() {
     leasesRestarted.set(true); // A new leader restarts the TTL of every lease.

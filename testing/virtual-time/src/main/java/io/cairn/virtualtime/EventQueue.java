@@ -183,7 +183,8 @@ public final class EventQueue {
     count++;
     note(event.what);
     task.run();
-    // An event's duration delays only that event's own effects.
+    // Reset the elapsed time. The time that an event takes delays its own effects, but not
+    // unrelated events.
     elapsedNanos = 0;
     return true;
   }

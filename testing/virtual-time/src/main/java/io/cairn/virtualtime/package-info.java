@@ -4,8 +4,8 @@
  *
  * <p>Start reading at {@link io.cairn.virtualtime.EventQueue}, which orders everything that
  * happens; the simulator runs its own members on that queue. {@link
- * io.cairn.virtualtime.VirtualTime} is enough for other tests. This package depends only on {@code
- * io.cairn.spi}, and follows its contracts.
+ * io.cairn.virtualtime.VirtualTime} is enough for other tests. This package follows the contracts
+ * of {@code io.cairn.spi}, which is its only dependency.
  */
 @NullMarked
 package io.cairn.virtualtime;

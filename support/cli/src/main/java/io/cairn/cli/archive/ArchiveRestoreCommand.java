@@ -99,8 +99,9 @@ final class ArchiveRestoreCommand implements Command {
   }
 
   /**
-   * Returns a revision bump that exceeds {@code laterRevisions}. It is rounded up, so that all
-   * members get the same bump even if the archive grows between their restores.
+   * Returns the amount by which to bump the revision, which is greater than {@code laterRevisions}.
+   * Members restore separately, and the archive may grow in between. The amount is rounded up so
+   * that all members still get the same value.
    */
   private static long bumpBeyond(long laterRevisions) {
     return Math.ceilDiv(laterRevisions + BUMP_STEP / 10, BUMP_STEP) * BUMP_STEP;

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** The archive and the snapshot that a command's options select. */
+/** The archive and snapshot selected by a command's options. */
 final class OpenArchive implements AutoCloseable {
   /** The options with this prefix belong to the server or to its archive plugins. */
   static final String SERVER_PREFIX = "--archive-";
@@ -74,8 +74,8 @@ final class OpenArchive implements AutoCloseable {
   private final ExecutorService downloads =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("cairn-download").daemon().factory());
 
-  // The step name under which the archive reader's progress is displayed. The step begins when the
-  // reader reports the total amount to read.
+  // The name of the current step in the progress display. The step begins when the reader reports
+  // the total amount to read.
   private String stepName = "";
   private ProgressLine.@Nullable Step step;
 

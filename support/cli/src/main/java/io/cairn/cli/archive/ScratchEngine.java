@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** A temporary engine that holds an archived snapshot. Only the directory's owner can read it. */
+/**
+ * A temporary engine that holds an archived snapshot. The engine's directory is readable only by
+ * its owner.
+ */
 final class ScratchEngine implements AutoCloseable {
   private static final String DIRECTORY = "--scratch-dir";
 

@@ -128,7 +128,8 @@ final class TimeArgument {
     Matcher offset = OFFSET.matcher(name);
     String advice =
         "; use the 24-hour clock with UTC, an offset like +01:00, or a zone like Europe/Berlin";
-    // Abbreviations such as CST have several meanings, and systems disagree on the sign in UTC+1.
+    // Reject ambiguous time zones. Abbreviations such as CST have several meanings, and systems
+    // disagree on whether UTC+1 is east or west of UTC.
     if (!offset.matches() && !name.contains("/")) {
       throw new IllegalArgumentException("'" + name + "' is not an unambiguous time zone" + advice);
     }
