@@ -18,7 +18,7 @@
  *
  * <p>{@code StorageRules} lists the rules. It also records which parts of a rule a black-box test
  * cannot cover, and every report lists these gaps. {@link io.cairn.conformancetests.StorageKit}
- * runs the suites on a jar, for authors who write no tests.
+ * runs the suites on a jar, and needs no test class.
  *
  * <h2>Other contracts</h2>
  *
