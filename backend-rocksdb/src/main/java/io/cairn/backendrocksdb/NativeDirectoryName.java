@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>RocksDB's binding passes paths in JNI's modified UTF-8. That encoding differs from the file
  * system's encoding for characters above U+FFFF, and for all non-ASCII characters if the locale is
- * not UTF-8. A directory whose path has such characters is held open and named by its descriptor in
- * {@code /proc}. A symbolic link would need a writable directory with a plain name, which a
- * container may not have.
+ * not UTF-8. If a path has such characters, this class keeps the directory open and uses the path
+ * of its descriptor in {@code /proc} instead. A symbolic link is not used, because a container may
+ * have no writable directory with a safe path to hold the link.
  */
 final class NativeDirectoryName implements AutoCloseable {
   private static final Path DESCRIPTORS = Path.of("/proc/self/fd");

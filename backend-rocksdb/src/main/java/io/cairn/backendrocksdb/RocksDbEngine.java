@@ -222,10 +222,10 @@ final class RocksDbEngine implements StorageEngine {
   /**
    * Flushes all column families, and waits until the new files and the manifest are synced.
    *
-   * <p>RocksDB 11.8 may end a flush of several families too early if an automatic flush is still in
-   * progress. RocksDB then compares the write buffer id of one family with that of another family.
-   * So each family that still has a buffer to flush is flushed again separately. That keeps the
-   * families consistent, because there is no commit between the two flushes.
+   * <p>If an automatic flush is still in progress, RocksDB 11.8 may return too early from a flush
+   * of several families, because it compares write buffer ids across different families. So each
+   * family that still has a buffer to flush is flushed again separately. The families stay
+   * consistent, because nothing is committed between the two flushes.
    */
   private void flush() throws RocksDBException {
     database.flush(settings.flushes, allFamilies);
@@ -285,7 +285,7 @@ final class RocksDbEngine implements StorageEngine {
   /**
    * Throws if a manual RocksDB compaction could fill the disk. A compaction writes new files before
    * it removes the old ones. If the disk filled up, RocksDB would refuse every later commit, even
-   * one that fits.
+   * if there were enough space for that commit.
    */
   static void requireRoom(long liveBytes, long usableBytes, Path directory) {
     long needed = liveBytes + liveBytes / 4 + MERGE_RESERVE_BYTES;

@@ -209,7 +209,7 @@ final class ComparisonCommand implements Callable<Integer> {
   }
 
   private static String cairnProgram() {
-    // The launcher script passes its location, so that the script can be run from any directory.
+    // The launcher script sets this property, so that Cairn is found from any working directory.
     return System.getProperty("io.cairn.benchmarks.cairn", "distribution/target/cairn/bin/cairn");
   }
 

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /**
  * Selects the flaws to plant in a test run. The run checks that a kit detects these flaws.
  *
- * <p>Every run draws a few flaws, from the same source as {@link Seeds}. {@code -Dcairn.flaws=all}
- * tries every flaw, and {@code -Dcairn.flaws=A,B} tries only the named ones.
+ * <p>By default, a run picks a few flaws at random, with a seed from {@link Seeds}. {@code
+ * -Dcairn.flaws=all} tries every flaw, and {@code -Dcairn.flaws=A,B} tries only the named ones.
  */
 public final class PlantedFlaws {
   private PlantedFlaws() {}

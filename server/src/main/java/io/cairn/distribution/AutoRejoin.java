@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * Implements {@code --auto-rejoin} in the server. If the member finds at startup that its log is
  * lost, startup is aborted, and the next {@link Server} of the process is told of the loss. That
  * server obtains a new id from the cluster. Only then does it set the old files aside. The loss is
- * not stored: a new process detects the loss again, unless an operator has restored the files.
+ * not recorded on disk. A new process detects the loss again, unless an operator has restored the
+ * files.
  */
 @Singleton
 final class AutoRejoin {

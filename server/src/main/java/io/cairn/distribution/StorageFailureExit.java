@@ -18,9 +18,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Terminates the process at once, except after a failure of the storage engine. The log is intact
- * in that case, so a leader first transfers leadership, and clients need not wait for an election.
- * If the engine is damaged and can be rebuilt, the process then restarts itself.
+ * Terminates the process after a failure, normally at once. If the storage engine failed, the log
+ * is still intact, so a leader first transfers leadership to spare clients the wait for an
+ * election. If the engine is damaged and can be rebuilt, the process then restarts itself.
  */
 @ThreadSafe
 @Singleton
@@ -29,10 +29,10 @@ final class StorageFailureExit implements ProcessExit {
   private final ProcessExit halt;
   private final Predicate<Throwable> repairsAtNextStart;
 
-  // Written by the server when its store is open, read by a lane that fails.
+  // The server sets this field once its store is open. A lane reads it when reporting a failure.
   private volatile @Nullable Runnable handOver;
 
-  // Written before the server starts, read by a lane that fails.
+  // This field is set before the server starts. A lane reads it when reporting a failure.
   private volatile BooleanSupplier mayRestart = () -> false;
 
   @Inject
@@ -78,7 +78,7 @@ final class StorageFailureExit implements ProcessExit {
     if (first != null) {
       first.run();
     }
-    // Check again, because another lane may since have reported the damage that caused this
+    // Check again. In the meantime, another lane may have reported the damage that caused this
     // failure.
     if (repairsAtNextStart.test(failure)) {
       restartIfAllowed("restarting the process to rebuild the storage engine");

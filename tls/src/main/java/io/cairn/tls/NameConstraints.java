@@ -19,8 +19,8 @@ import org.bouncycastle.asn1.ASN1TaggedObject;
  * The names that a CA may certify (RFC 5280, 4.2.1.10). As in Go, the constraints apply to all
  * subject alternative names below the CA, and not to subjects or common names.
  *
- * @param permitted the permitted subtrees. A name must lie in a subtree of its own kind, if the
- *     list has any of that kind
+ * @param permitted the permitted subtrees. If the list has subtrees of the same kind as a name, the
+ *     name must lie in one of them
  * @param excluded the excluded subtrees. A name must lie outside all of them
  * @param isComplete false if constraints of other kinds, such as directory names, were dropped
  */

@@ -140,7 +140,7 @@ record PemFile(Path path, String content) {
   }
 
   private PrivateKeyInfo decrypt(Object encrypted, PemFile password) throws IOException {
-    // The password is UTF-8, as it is when openssl reads it from a terminal.
+    // Decode the password as UTF-8, to match a password that openssl has read from a terminal.
     String text = new String(withoutMark(password.content()).getBytes(ISO_8859_1), UTF_8);
     char[] secret = text.lines().findFirst().orElse("").toCharArray();
     try {
@@ -180,8 +180,8 @@ record PemFile(Path path, String content) {
   }
 
   /**
-   * A PEM parser that skips the Diffie-Hellman parameters that other servers keep in their
-   * certificate file.
+   * A PEM parser that skips Diffie-Hellman parameters. Certificate files made for other servers may
+   * contain such parameters.
    */
   private static final class Parser extends PEMParser {
     Parser(String content) {

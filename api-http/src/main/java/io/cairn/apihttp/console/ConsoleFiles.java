@@ -24,8 +24,9 @@ final class ConsoleFiles {
   private static final Pattern FILE = Pattern.compile("[a-z]+\\.(?<type>css|js)");
 
   /**
-   * Scripts and styles load only from this origin, and no other page may frame the console. The
-   * console connects to other members at their advertised addresses.
+   * Scripts and styles load only from this origin, and no other page may frame the console.
+   * Connections to any origin are allowed, because the console contacts other members at their
+   * advertised addresses.
    */
   private static final HttpHeaders HEADERS =
       new DefaultHttpHeaders()

@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  * The memory for the body of one request. The memory is charged to the request's connection.
  *
  * <p>As with gRPC, a large body is read only after its client has logged in and memory has been
- * reserved for the body. Many concurrent large requests are thus served in turn instead of being
- * refused. A client that then stops sending loses its reservation if other requests are queued.
+ * reserved for the body. So when many large requests arrive at once, they are queued instead of
+ * refused. If a client stops sending while other requests are queued, the client loses its
+ * reservation.
  */
 @OnLane("event loop of the connection")
 public final class BodyMemory {

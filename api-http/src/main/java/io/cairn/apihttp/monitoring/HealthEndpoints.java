@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Health checks as etcd serves them: {@code /health}, {@code /livez} and {@code /readyz}. Each
- * check of a probe also has its own path.
+ * Health checks as etcd serves them: {@code /health}, {@code /livez} and {@code /readyz}. The
+ * individual checks behind a probe are also served at their own paths.
  *
  * <p>A check sends the store an ordinary request, without credentials. A check that passes returns
  * null. A check that fails returns the reason to report in the response.
@@ -172,8 +172,9 @@ public final class HealthEndpoints {
   }
 
   /**
-   * Checks the alarms that are not {@code excluded}, then the leader, and then a read. A
-   * serializable check does not require a leader. The response reports the first failure.
+   * Checks that no alarm is raised (ignoring the {@code excluded} alarms), that there is a leader,
+   * and that a read succeeds. A serializable check does not require a leader. The response reports
+   * the first failure.
    */
   private void health(List<String> excluded, boolean serializable, HttpResponder response) {
     GatewayServices services = startup.services();

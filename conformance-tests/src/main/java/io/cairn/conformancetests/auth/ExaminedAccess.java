@@ -100,7 +100,7 @@ final class ExaminedAccess {
     return may("ann", new Access.Write(range));
   }
 
-  /** Whether {@code user} would be granted the access after logging in now. */
+  /** Whether {@code user} would be granted the access {@code wanted} with a fresh login. */
   boolean may(String user, Access wanted) {
     AccessDirectory view = view();
     return view.check(new Identity(user, view.revision()), wanted) == null;

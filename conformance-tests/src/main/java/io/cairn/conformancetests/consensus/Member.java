@@ -192,8 +192,8 @@ final class Member {
   }
 
   /**
-   * Stops the member gracefully. The engine is stopped from another thread, because the lanes run
-   * on the calling thread.
+   * Stops the member gracefully. A separate thread stops the engine, because the calling thread
+   * must keep running the lanes until the engine has stopped.
    */
   RecordingMachine stop() throws InterruptedException {
     Running last = require();

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 /**
  * A completed system call, as {@code strace -f -xx} prints it.
  *
- * <p>A thread is stopped while its call is recorded, so a call takes effect between the moments
- * {@code begun} and {@code ended}, which are line numbers.
+ * <p>{@code begun} and {@code ended} are the numbers of the lines that record the call's start and
+ * end. strace suspends the thread while recording, so the call takes effect between these lines.
  *
  * @param plain the arguments without quoted strings
  * @param quoted the quoted strings
@@ -63,7 +63,8 @@ record SystemCall(
           text = text.substring(0, text.length() - UNFINISHED.length());
           unfinished.put(thread, new Begun(text, number));
           if (text.startsWith(CLOSE)) {
-            // The descriptor is free from now on: another thread may get it before this call ends.
+            // Report a close as soon as it begins, because another thread may reuse the descriptor
+            // before the close returns.
             calls.accept(
                 parse(text + ") = 0", CLOSE.length() - 1, text.length() + 1, begun, number));
           }

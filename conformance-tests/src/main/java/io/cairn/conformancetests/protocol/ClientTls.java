@@ -98,8 +98,9 @@ public record ClientTls(
   }
 
   /**
-   * The JDK reads only PKCS #8, which wraps the other formats with a version and an algorithm
-   * identifier. The identifier is the first element of the encoded public key.
+   * Converts a private key to PKCS #8, the only format that the JDK reads. PKCS #8 wraps the key
+   * together with a version and an algorithm identifier. The identifier is copied from the first
+   * element of the encoded public key.
    */
   private static byte[] toPkcs8(byte[] key, byte[] publicKey) {
     int from = 2 + (publicKey[1] < 0 ? publicKey[1] & 0x7f : 0);

@@ -39,14 +39,15 @@ final class LimitRules {
   private static final int ID_BYTES_MAX = 10;
 
   /**
-   * The allowance for the user name and revision that a request's envelope holds when
+   * The bytes allowed for the user name and revision. A request's envelope holds these fields when
    * authentication is enabled.
    */
   private static final int IDENTITY_BYTES_MAX = 256;
 
   /**
-   * The minimum encoded size of a request ID. Request IDs begin with the low 16 bits of the member
-   * ID, so they are shorter on one member out of 256.
+   * Returns the minimum encoded size of this member's request IDs. A request ID begins with the low
+   * 16 bits of the member ID. For one member in 256, the first eight of these bits are zero, which
+   * shortens the varint.
    */
   static int idBytesMin(long memberId) {
     return Math.min(ID_BYTES_MAX - 1, CodedOutputStream.computeUInt64SizeNoTag(memberId << 48));

@@ -58,7 +58,7 @@ public final class FixtureJars {
    * Loads the fixture specified in the options, and tests the implementation that the fixture
    * creates (the subject). The report includes the checksums of the fixture's jars.
    *
-   * @param create creates a subject once before the tests
+   * @param create is called once before the tests, to check that the fixture can create a subject
    * @throws CannotRunException if the fixture or its subject cannot be created
    */
   public static <T> Report examine(

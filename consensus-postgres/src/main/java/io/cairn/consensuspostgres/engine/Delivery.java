@@ -33,7 +33,10 @@ final class Delivery {
     return held;
   }
 
-  /** Suspends delivery at {@link #held} until a snapshot that covers {@code start} is installed. */
+  /**
+   * Called when delivery cannot advance beyond {@link #held} until a snapshot that covers {@code
+   * start} is installed. Drops this process's own batches up to {@code start}.
+   */
   void awaitSnapshot(long start) {
     proposals.skipThrough(start);
   }

@@ -20,8 +20,8 @@ public record Response(
     /** The request took effect. Its batch was appended only if the batch's condition held. */
     ACCEPTED,
     /**
-     * The request was refused, because the journal has already seen a later exchange from this
-     * member, or another process running as this member (J4).
+     * The request was refused. Either the journal has already seen a later exchange from this
+     * member, or it has seen another process that runs as this member (J4).
      */
     FENCED,
     /** The journal lacks entries that the member has seen (J5). */

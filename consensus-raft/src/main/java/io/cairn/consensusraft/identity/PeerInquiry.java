@@ -10,11 +10,12 @@ import io.cairn.spi.network.PeerNetwork;
  * Keeps a restarted member from voting and acknowledging until its peers have checked its
  * directory.
  *
- * <p>A connection to a peer is established once the peer has accepted this member's handshake. If a
- * peer knows a later state of the directory, its refusal must arrive before any message of this
- * member counts. Messages are therefore dropped until all peers are connected, or until half an
- * election timeout has passed. A peer that is still unreachable then is assumed to be down. Dropped
- * messages are sent again, as after a loss on the network.
+ * <p>A connection to a peer is established once the peer has accepted this member's handshake. A
+ * peer refuses the handshake if it has seen a later state of the directory. This member's messages
+ * must not take effect before such a refusal can arrive. Messages are therefore dropped until all
+ * peers are connected, or until half an election timeout has passed. A peer that is still
+ * unreachable then is assumed to be down. Dropped messages are sent again, as after a loss on the
+ * network.
  */
 @OnLane("raft")
 public final class PeerInquiry {

@@ -80,8 +80,8 @@ public final class LogSyncs {
   }
 
   /**
-   * Called when an overlapping sync has completed. Returns the input for the core, or null if the
-   * sync made nothing new durable.
+   * Called when an overlapping sync has completed. Returns the input for the core, or null if
+   * everything that the sync covered was already durable.
    */
   public @Nullable Input completed(RaftRequests.Synced synced) {
     pipeline.done();

@@ -26,8 +26,8 @@ import java.util.List;
 public record ClusterDescription(
     long clusterId, long memberId, Membership membership, JoinMode joinMode) {
   /**
-   * The description that an initial member returns while it has no data directory and waits for the
-   * other initial members.
+   * The description of a cluster that has not been founded yet. An initial member without a data
+   * directory returns it while waiting for the other initial members.
    */
   public static final ClusterDescription UNFOUNDED = new ClusterDescription(0, 0, Membership.EMPTY);
 

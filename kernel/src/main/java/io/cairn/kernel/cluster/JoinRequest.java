@@ -12,8 +12,8 @@ import java.util.Optional;
  * A request to join the cluster as a learner. It is a protobuf message with the fields cluster id
  * (1), id (2), replaced id (3) and peer URL (4, repeated). Unknown fields are skipped.
  *
- * @param id the new id, which the process has drawn at random
- * @param replaces the member that had these URLs when the process last read the membership; 0 if
+ * @param id the new id, chosen at random by the sender
+ * @param replaces the member that had these URLs when the sender last read the membership; 0 if
  *     there was none. This field keeps a delayed request from removing a member that joined later
  */
 record JoinRequest(long clusterId, long id, long replaces, List<String> peerUrls) {

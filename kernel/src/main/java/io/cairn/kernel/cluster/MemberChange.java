@@ -13,8 +13,8 @@ import java.util.List;
  * A membership change, as the registry reads it from a configuration entry.
  *
  * <p>The context of an entry is a protobuf message: field 1 is the member ({@link MemberFormat}),
- * and field 2 the learner limit. The limit is part of the entry, because members with different
- * configurations must make the same decision.
+ * and field 2 the learner limit. The entry carries the limit so that all members make the same
+ * decision, even if they are configured with different limits.
  *
  * @param kind the kind of change
  * @param member the member: all fields for a new member, id and peer URLs for an update, otherwise

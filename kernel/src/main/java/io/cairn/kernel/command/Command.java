@@ -69,8 +69,8 @@ public sealed interface Command<R> {
    * @param decidedInTerm the term in which a leader measured the times; the command has no effect
    *     in any other term, because a later leader may have renewed the leases. 0 if the command has
    *     no conditions
-   * @param newestGrant the newest entry that granted one of the leases. A lease that was granted
-   *     after this entry only reuses an id, and is left alone
+   * @param newestGrant the index of the latest grant among these leases. A lease with a later grant
+   *     is a different lease with a reused id, so the command does not affect it
    */
   record LeaseCheckpoint(List<Remaining> leases, long decidedInTerm, long newestGrant)
       implements Command<HeaderResult> {
@@ -85,7 +85,8 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Whether the checkpoint counts in {@code term} for the lease granted at {@code grantIndex}.
+     * Whether this checkpoint, when applied in {@code term}, affects the lease that was granted at
+     * {@code grantIndex}.
      */
     public boolean appliesTo(long term, long grantIndex) {
       return decidedInTerm == 0 || (decidedInTerm == term && grantIndex <= newestGrant);

@@ -2,11 +2,11 @@
 package io.cairn.kernel.command;
 
 /**
- * The version of the state machine's behaviour. Applying an entry depends on entry, state and this
- * level, never on the release that a member runs. A release that changes the behaviour adds a
- * level. The cluster switches to the new level through a log entry, once every member has announced
- * that it knows the level. The level is never lowered. Decision 027 describes the only change that
- * has no level.
+ * The version of the state machine's behaviour. The result of applying an entry depends only on the
+ * entry, the state and this level, never on the release that a member runs. A release that changes
+ * the behaviour adds a level. The cluster switches to the new level through a log entry, once every
+ * member has announced that it knows the level. The level is never lowered. Decision 027 describes
+ * the only change of behaviour that did not add a level.
  */
 public final class FeatureLevel {
   /** The feature level of a new cluster. */

@@ -28,9 +28,9 @@ final class LoadRun {
   private static final int DIGIT = Long.BYTES;
 
   /**
-   * The recursion depth at which the radix sort falls back to comparing whole keys. Keys that are
-   * prefixes of each other need one level of recursion for every eight bytes, and threads have
-   * small stacks.
+   * The recursion depth at which the radix sort falls back to comparing whole keys. Without a
+   * limit, a thread's small stack could overflow: if keys are prefixes of each other, the sort
+   * recurses once for every eight bytes.
    */
   private static final int LEVELS_MAX = 64;
 
@@ -284,8 +284,9 @@ final class LoadRun {
   }
 
   /**
-   * Stably sorts records whose keys are prefixes of one another. Equal keys need no moves, and the
-   * others have at most nine different lengths, so one pass per length takes linear time.
+   * Stably sorts records by key length; the keys must be prefixes of one another. The sort makes
+   * one pass per length, or none if all lengths are equal. There are at most nine lengths, so the
+   * sort takes linear time.
    */
   private void sortByLength(int from, int to) {
     int shortest = Integer.MAX_VALUE;

@@ -177,7 +177,8 @@ final class PageKeys {
     int rowLength = suffixLength(s, row);
     int common = Math.min(length, rowLength) - Page.START;
     if (common < 0) {
-      // The shorter key, padded with zeros, equals the start of the longer key, so it is a prefix.
+      // The first four bytes are equal after zero padding, and the shorter key ends within them. So
+      // the shorter key is a prefix of the longer key.
       return Integer.compare(length, rowLength);
     }
     long heap = b + (s.getShort(row + Page.AT_KEY_HEAP) & 0xffff);

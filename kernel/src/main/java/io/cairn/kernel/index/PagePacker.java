@@ -27,8 +27,8 @@ final class PagePacker {
   private final PageRows pages = new PageRows(true);
 
   /**
-   * The length of the rows' common prefix, and the heap bytes that their keys need without that
-   * prefix.
+   * The length of the rows' common prefix. The next field is the heap space that the rows' keys
+   * need once this prefix is removed.
    */
   private int prefix;
 
@@ -54,7 +54,8 @@ final class PagePacker {
   }
 
   /**
-   * Writes the earlier rows to a page if the row that was just added does not fit on the same page.
+   * Called after a row has been added. If the new row does not fit on the current page, the earlier
+   * rows are written out and the new row starts the next page.
    */
   void added() {
     int last = rows.count - 1;

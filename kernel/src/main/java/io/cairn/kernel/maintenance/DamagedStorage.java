@@ -134,8 +134,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   }
 
   /**
-   * Called when a majority of the members has different data at {@code revision}. If this member's
-   * engine can be rebuilt, the member refuses clients from then on.
+   * Called when this member's data at {@code revision} differs from the majority's. If this
+   * member's engine can be rebuilt, the member refuses clients from then on.
    */
   public void contradicted(long revision) {
     var _ =
@@ -171,8 +171,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   }
 
   /**
-   * Reports whether this member's engine is free of known damage. Another member asks after it has
-   * found damage in its own engine, or before it proposes a membership change.
+   * Reports whether this member's engine is free of known damage. Another member sends this query
+   * after it has found damage in its own engine, or before it proposes a membership change.
    */
   public PeerResponse soundness() {
     return found.get() == null ? new PeerResponse.Sound() : new PeerResponse.NotNow();
@@ -225,8 +225,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   }
 
   /**
-   * If this member is the leader, transfers leadership to the voter with the longest log among
-   * those with no known damage.
+   * If this member is the leader, transfers leadership to a voter that has no known damage. The
+   * voter with the longest log is preferred.
    */
   private CompletionStage<Void> handOver(Census census) {
     return (census.sound().isEmpty() ? census.older() : census.sound())
@@ -253,8 +253,9 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
                 }
               })
               .exceptionallyCompose(failure ->
-                  // The voter may be down or run an older release. Every release serves
-                  // CompactionHash, so a response to that request identifies an older release.
+                  // The voter is either down or too old to support the request. To tell which, send
+                  // CompactionHash, which every release supports. If the voter responds, it runs an
+                  // older release.
                   StoreFutures.cause(failure) instanceof TimeoutException
                       ? CompletableFuture.completedFuture(null)
                       : calls

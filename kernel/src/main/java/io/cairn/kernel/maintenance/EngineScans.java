@@ -24,9 +24,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs hashes and backups, which read large parts of the engine. Each scan opens its own view, once
- * the engine holds everything that was published before the request. The scans take turns on the
- * background lane.
+ * Runs the scans for hashes and backups, which read large parts of the engine. A scan first waits
+ * until all state published before the request has been flushed to the engine. It then opens its
+ * own view. The scans take turns on the background lane.
  */
 @ThreadSafe
 final class EngineScans {

@@ -30,8 +30,8 @@ public final class PeerCalls {
   }
 
   /**
-   * Sends a request to {@code member}. The stage either fails, or completes with the response on a
-   * network lane.
+   * Sends a request to {@code member}. If the request succeeds, the stage completes with the
+   * response, on a network lane.
    */
   public CompletionStage<PeerResponse> ask(long member, PeerRequest request, long timeoutNanos) {
     return network

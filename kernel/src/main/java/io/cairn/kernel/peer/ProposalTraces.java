@@ -38,7 +38,7 @@ public final class ProposalTraces implements ProposalObserver {
   private final MemberStatus memberStatus;
   private final PeerCalls calls;
 
-  /** Maps each request ID to the leader's trace span, for requests that other members received. */
+  /** The leader's trace spans for requests that clients sent to other members, by request ID. */
   private final Map<Long, TracedRequest> expected = new ConcurrentHashMap<>();
 
   /**

@@ -23,18 +23,18 @@ import org.jspecify.annotations.Nullable;
  * returned stay valid.
  *
  * <p>Writes alone fill no more than 16 MiB. Beyond that the cache grows with the bytes that reads
- * had to fetch from the engine, up to its budget. So a member takes the memory only if reads
- * benefit.
+ * had to fetch from the engine, up to its budget. So the cache grows only if reads benefit from it.
  *
  * <p>The cache shrinks, down to an eighth of its budget, while other components need the heap
  * ({@link #yieldBytes}).
  *
  * <p>A table outside the heap maps a revision to the location of its record ({@link CacheSlots}).
  * Its entries are single words, so readers see either the old or the new entry, never a mixture.
- * Each record begins with its revision, which readers compare before use. So entries of dropped
- * arrays may stay: removing them one by one would cost more than everything else here. New entries
- * overwrite them, and a table that becomes too full is rebuilt. A reader that races with a change
- * may miss a cached record, and then reads it from the engine.
+ * Each record begins with its revision, which readers compare before use. Stale entries that point
+ * into dropped arrays are therefore harmless. They stay in the table, because removing them one by
+ * one would cost more than all the cache's other work. New entries overwrite stale entries, and a
+ * table that becomes too full is rebuilt. A reader that races with a change may miss a cached
+ * record, and then reads it from the engine.
  *
  * <p><b>Threads.</b> Lookups take no lock; the other methods hold a lock while one record is copied
  * or the records of one array are visited. <b>Ownership.</b> {@link #close} must follow the last
@@ -139,7 +139,8 @@ public final class ValueCache implements AutoCloseable {
   }
 
   /**
-   * Looks up each of the first {@code count} revisions whose element of {@code into} is null.
+   * Looks up the first {@code count} revisions and stores their records in {@code into}. Elements
+   * of {@code into} that are already set are skipped.
    *
    * <p>A lookup usually misses the CPU cache twice: in the table, and at the record. Each step
    * therefore has its own short loop, in which the processor can overlap the misses of several
@@ -161,7 +162,10 @@ public final class ValueCache implements AutoCloseable {
     }
   }
 
-  /** Returns the record that {@code entry} points to, or null unless it has the given revision. */
+  /**
+   * Returns the record that {@code entry} points to if that record has the given revision.
+   * Otherwise returns null.
+   */
   private @Nullable Bytes recordAt(long entry, long main, int sub) {
     Chunk chunk = chunk(CacheSlots.chunk(entry));
     byte[] data = chunk == null ? DROPPED : chunk.data;
@@ -318,8 +322,8 @@ public final class ValueCache implements AutoCloseable {
 
   private boolean mayAdd(int capacity) {
     long bytes = chunkBytesHeld + capacity;
-    // Let the cache grow an eighth beyond the bytes that reads have inserted, because records do
-    // not fill their arrays to the end.
+    // Allow the cache to be one eighth larger than the records that reads have inserted, because
+    // some space at the end of each array stays unused.
     boolean isOfUse = bytes <= UNREAD_BYTES_MAX || chunkBytesHeld <= demandBytes + demandBytes / 8;
     return isOfUse && bytes + slots.bytes() <= limitBytes;
   }
@@ -339,9 +343,9 @@ public final class ValueCache implements AutoCloseable {
   }
 
   /**
-   * Rebuilds the table without the entries of dropped chunks. The new table is at most half full.
-   * If the table keeps its size, readers may miss cached records during the rebuild, which takes a
-   * few milliseconds.
+   * Rebuilds the table without the entries of dropped chunks. The new table is at most half full. A
+   * table that need not grow is rebuilt in place, so readers may miss cached records for a few
+   * milliseconds.
    */
   private void rebuildTable() {
     CacheSlots table = slots;

@@ -56,8 +56,8 @@ public final class ReadBarrier {
   /**
    * Waits until a linearizable read is possible, and provides the state to read. The future
    * completes on the executor of {@code call}, so that reads do not occupy the apply lane or the
-   * consensus lanes. Any failure is a {@link StoreException}. The reason may be {@link
-   * Reason.CallCanceled} once the call has ended.
+   * consensus lanes. Any failure is a {@link StoreException}. If the call ends during the wait, the
+   * future may fail with {@link Reason.CallCanceled}.
    */
   public CompletableFuture<State> pass(Caller.Call call) {
     Executor executor = call.executor();

@@ -49,8 +49,8 @@ public record BackupHash(int hash, long hashRevision, long compactRevision) {
     BucketEntries records = backup.database().entries(Backup.KEY);
     try (IndexView keys = index.view()) {
       while (records.next() && RevisionKey.parse(records.key()).main() <= revision) {
-        // The marker record that etcdutl writes for --bump-revision belongs to no key. etcd always
-        // keeps and hashes it.
+        // For --bump-revision, etcdutl writes a marker record that belongs to no key. etcd always
+        // keeps this record and includes it in the hash.
         boolean everyRecord = compacted < 0 || records.value().isEmpty();
         hasher.add(records.key(), records.value(), everyRecord ? null : keys);
       }

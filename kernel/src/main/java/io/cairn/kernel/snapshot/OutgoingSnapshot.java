@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  *   <caption>Its stages</caption>
  *   <tr><th>stage</th><th>reads</th><th>until</th></tr>
  *   <tr><td>begin</td><td>the stored indexes and revisions</td><td>one part is made</td></tr>
- *   <tr><td>chasing</td><td>records after the last one, a view per part</td><td>a view has fewer
- *   records left than fit into a part, and is kept as the cut</td></tr>
+ *   <tr><td>chasing</td><td>the unsent records, from a new view for each part</td><td>the remaining
+ * records do not fill a part; that final view is kept and is called the cut</td></tr>
  *   <tr><td>survivors</td><td>all records of the cut</td><td>they are hashed; skipped if no record
  *   was removed since the first one was sent</td></tr>
  *   <tr><td>tables</td><td>the small tables of the cut</td><td>all are sent</td></tr>
@@ -79,8 +79,7 @@ final class OutgoingSnapshot implements SnapshotSource {
   private final ConvergenceMonitor convergenceMonitor = new ConvergenceMonitor();
 
   /**
-   * The key of the last record sent in the first stage of the transfer, or empty if no record has
-   * been sent yet.
+   * The key of the last record sent in the chasing stage, or empty if no record has been sent yet.
    */
   private Bytes last = Bytes.EMPTY;
 
@@ -95,13 +94,14 @@ final class OutgoingSnapshot implements SnapshotSource {
   private @Nullable AppliedPoint point;
 
   /**
-   * The cursor from which the surviving records are listed, and later the small tables are sent.
+   * The cursor of the current stage. It reads first the records that survived compaction, and then
+   * the small tables.
    */
   private @Nullable Cursor entries;
 
   /**
-   * The end of the key range in which the receiver may hold records that the sender has since
-   * removed.
+   * The receiver may hold records that the sender has since removed. All such records sort before
+   * this key.
    */
   private Bytes survivorsEnd = Bytes.EMPTY;
 

@@ -31,7 +31,8 @@ public final class ReplacementEngine implements Destination, AutoCloseable {
     this.home = home;
     this.cluster = cluster;
     this.indexBytes = indexBytes;
-    // No state is published, so a leftover engine is never removed in the background.
+    // The commit index is needed only to remove a leftover engine when a state is published. This
+    // class publishes no state, so 0 will do.
     this.next = new NextEngine(home, cluster, () -> 0, lane, log);
   }
 
@@ -77,7 +78,8 @@ public final class ReplacementEngine implements Destination, AutoCloseable {
   }
 
   /**
-   * Closes the engine that an interrupted transfer has left. Call it after consensus has stopped.
+   * Closes any engine left open by an interrupted transfer. Call this method after consensus has
+   * stopped.
    */
   @Override
   public void close() {

@@ -75,8 +75,8 @@ public final class RevisionPins {
   }
 
   /**
-   * Pins all revisions that are readable now. The pin also covers any state that the caller obtains
-   * later.
+   * Pins all revisions that are currently readable. They also stay readable in any state that the
+   * caller obtains later.
    */
   public Pin pinAll() {
     return pinAll(_ -> HELD_NANOS_MAX);
@@ -140,16 +140,17 @@ public final class RevisionPins {
     // Written only by the pin's owner, under the lock of RevisionPins.
     private volatile long revision;
 
-    // Whether this pin is holding back a compaction, since when, and how many bytes had been
-    // written by that time. These fields are guarded by the lock of RevisionPins.
+    // Whether this pin is holding back a compaction. If so, the next three fields hold the compact
+    // revision, the time and the count of written bytes from when the delay began. All four fields
+    // are guarded by the lock of RevisionPins.
     private boolean overtaken;
     private long overtakenBy;
     private long overtakenNanos;
     private long overtakenWritten;
 
     // False once the pin has been revoked. The flag is cleared under the lock of RevisionPins
-    // before any record is freed. A reader first obtains its state and then checks this flag, so
-    // the result holds for that state.
+    // before any record is freed. So if a reader obtains a state and then finds this flag still
+    // set, the pinned revision is readable in that state.
     private volatile boolean kept = true;
 
     private Pin(long revision, TimeLimit limit) {
@@ -163,8 +164,8 @@ public final class RevisionPins {
     }
 
     /**
-     * Checks that the pinned revision is readable in every state that was obtained before this
-     * call.
+     * Checks that the pin has not been revoked. If the check passes, the pinned revision is
+     * readable in any state obtained before the check.
      *
      * @throws StoreException if the pin was revoked and compaction has freed the revision
      */
@@ -177,7 +178,8 @@ public final class RevisionPins {
     }
 
     /**
-     * Whether the pinned revision is readable in every state that was obtained before this call.
+     * Whether the pin is still in effect. If so, the pinned revision is readable in any state
+     * obtained before this call.
      */
     public boolean isKept() {
       return kept;

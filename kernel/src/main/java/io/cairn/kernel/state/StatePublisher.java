@@ -30,23 +30,26 @@ public final class StatePublisher {
     void published(State before, State after);
   }
 
-  /** The number of waiters at which abandoned waiters are pruned for the first time. */
+  /**
+   * The initial pruning threshold. Abandoned waiters are first removed when the queue reaches this
+   * size.
+   */
   private static final int WAITERS_KEPT = 1024;
 
   private record Waiter(
       long index, BooleanSupplier ended, Consumer<State> action, Runnable dropped) {}
 
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  // Guarded by its own monitor. A reader locks the queue to wait for an index. publish() locks the
-  // queue only if a reader is waiting.
+  // Guarded by its own monitor. A reader takes the lock to register as a waiter. publish() takes
+  // the lock only if there are waiters.
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
   // Guarded by `waiters`. The number of waiters at which to prune next: twice the number that
   // remained after the last pruning.
   private int pruneThreshold = Scale.count(WAITERS_KEPT);
-  // Written under the lock of `waiters`, but read without the lock. No wake-up is lost: publish()
-  // sees every waiter that was added before it read this flag, and a later waiter checks the state
-  // itself.
+  // Written under the lock of `waiters`, but read without the lock. No wake-up is lost. If a waiter
+  // is added before publish() reads this flag, publish() sees the waiter. A waiter that is added
+  // later checks the state itself.
   private volatile boolean anyWaiters;
   // Written by the apply lane only; one volatile write publishes the state and all objects that it
   // refers to.
@@ -65,7 +68,8 @@ public final class StatePublisher {
   }
 
   /**
-   * Records that clients can see an effect of the entry at {@code index} before it is published.
+   * Records that an effect of the entry at {@code index} is visible to clients, although the
+   * entry's state has not been published yet.
    */
   public void expose(long index) {
     exposedIndex = index;
@@ -128,7 +132,8 @@ public final class StatePublisher {
   /**
    * Runs {@code action} with a state in which {@code index} is applied. If the index is already
    * applied, the action runs at once on this thread. Otherwise it runs later on the apply lane. The
-   * action must be short. If the caller gives up first, the action may be dropped without notice.
+   * action must be short. Once {@code ended} returns true, the action may be dropped without
+   * notice.
    */
   public void whenApplied(long index, BooleanSupplier ended, Consumer<State> action) {
     whenApplied(index, ended, action, () -> {});

@@ -85,9 +85,9 @@ public record Installed(
   }
 
   /**
-   * Returns the jar that contains a class, or null. The jar is found through a resource lookup, not
-   * through the code source. For a class from the ahead-of-time cache, the code source names the
-   * jar's location at build time.
+   * Returns the jar that contains a class, or null. This method looks the class up as a resource,
+   * because its {@code CodeSource} can be stale. For a class from the ahead-of-time cache, the
+   * {@code CodeSource} says where the jar was at build time.
    */
   static @Nullable Path jarOf(Class<?> type) {
     String url =

@@ -17,8 +17,8 @@ public final class JsseSettings {
     // Disable SNI, because the JDK refuses a server name with an underscore. A member has only one
     // certificate, so it does not need SNI to select a certificate.
     setUnlessSet("jdk.tls.server.disableExtensions", "server_name");
-    // By default the JDK refuses chains of more than 8 client or 10 server certificates. The limit
-    // of 32 KiB per handshake message still bounds memory use.
+    // By default the JDK refuses chains of more than 8 client or 10 server certificates. Allowing
+    // longer chains keeps memory use bounded, because a handshake message is limited to 32 KiB.
     setUnlessSet("jdk.tls.maxCertificateChainLength", "100");
   }
 

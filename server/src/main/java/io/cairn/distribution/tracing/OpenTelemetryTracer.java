@@ -61,7 +61,10 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
         }
       };
 
-  /** Makes the SDK send through {@link CollectorConnection}, whatever else is on the class path. */
+  /**
+   * Makes the SDK send spans through {@link CollectorConnection}, even if other senders are on the
+   * class path.
+   */
   private static final class Connections implements ComponentLoader {
     @Override
     public <T> Iterable<T> load(Class<T> part) {

@@ -191,8 +191,8 @@ final class OrderSearch {
   }
 
   /**
-   * Sorts the operations whose outcome is unknown. An operation sorts first if applying it lets a
-   * completed operation take effect next.
+   * Reorders the operations whose outcome is unknown, so that the useful ones are tried first. An
+   * operation is useful if a completed operation can take effect directly after it.
    */
   private void orderUnknownByUse(Frame frame) {
     List<Node> certain = frame.candidates.subList(0, frame.certain);

@@ -5,7 +5,10 @@ import io.cairn.spi.environment.OnLane;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Counts how often each rare situation occurred. A situation that never occurs is not tested. */
+/**
+ * Counts how often each rare situation occurred. The counts reveal which situations the simulation
+ * has failed to test.
+ */
 @OnLane("simulation")
 public final class CoverageCounters {
   private final Map<String, Long> counts = new TreeMap<>();

@@ -9,9 +9,9 @@ import io.cairn.spi.environment.OnLane;
 @FunctionalInterface
 public interface ConsensusPart {
   /**
-   * Returns the fixture that creates a member from its disk at each start. An engine may use {@code
-   * knobs} to provoke situations that are rare with its default sizes. The timing settings are also
-   * passed in each member's options.
+   * Returns the fixture that recreates a member from its disk whenever the member starts. The
+   * consensus engine may use {@code knobs} instead of its default sizes, to provoke situations that
+   * are otherwise rare. The timing settings are also passed in each member's options.
    */
   ConsensusFixture of(Knobs knobs);
 }

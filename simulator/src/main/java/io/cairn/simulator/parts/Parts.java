@@ -24,7 +24,8 @@ public record Parts(ConsensusPart consensus, List<Storage> storages) {
   }
 
   /**
-   * Returns Cairn's Raft on model engines that give only the guarantees of the storage contract.
+   * Returns the parts for Cairn's Raft with model storage engines. These engines guarantee no more
+   * than the storage contract requires.
    */
   public static Parts ofCairn() {
     return new Parts(SimulatedRaft::fixture, List.of(Storage.model()));

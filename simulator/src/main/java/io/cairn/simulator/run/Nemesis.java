@@ -29,7 +29,7 @@ final class Nemesis {
   private final SimulatedCluster cluster;
   private final CoverageCounters coverageCounters;
 
-  /** Maps the number of each added member in the plan to its member ID. */
+  /** Maps the plan's member numbers to member IDs, for the members that the plan has added. */
   private final Map<Long, Long> joined = new TreeMap<>();
 
   /** Members for which an alarm may have been raised. */
@@ -189,8 +189,8 @@ final class Nemesis {
       }
       case Fault.RollBack(long number) -> {
         SimulatedMember member = find(number);
-        // Skip this fault in plans that add members, because members added later cannot detect that
-        // the directory is an older copy.
+        // Skip this fault once the plan has tried to add a member. A newly added member cannot
+        // detect that the directory is an older copy.
         boolean again = member != null && member.isRolledBack() && !member.isUp();
         if (member != null && !grows && (again || mayBeDamaged(member)) && member.rollBack()) {
           coverageCounters.count("directories rolled back" + (again ? " again" : ""));
@@ -240,8 +240,8 @@ final class Nemesis {
   }
 
   /**
-   * Whether a member may lose its log. If automatic rejoining is enabled, damaged members recover,
-   * so further members may be damaged afterwards.
+   * Whether a member may lose its log. With automatic rejoining, a damaged member recovers, and
+   * another member may then be damaged.
    */
   private boolean mayLoseLog(SimulatedMember member) {
     return cluster.rejoins().isEnabled()
@@ -264,7 +264,10 @@ final class Nemesis {
     }
   }
 
-  /** Sends the change to some member, as an operator would, and starts the added member. */
+  /**
+   * Sends a membership change to the leader, as an operator would. If the change adds a member,
+   * that member is then started.
+   */
   private void change(Fault.Change.What kind, long number) {
     SimulatedMember asked = cluster.leader();
     boolean adds = kind == Fault.Change.What.ADD || kind == Fault.Change.What.LEARN;

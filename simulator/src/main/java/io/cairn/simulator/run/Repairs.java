@@ -41,8 +41,9 @@ final class Repairs {
   }
 
   /**
-   * The time from which the repaired members must make progress. A task is charged all its slow
-   * syncs when it begins, so a fault can outlast its repair.
+   * Returns the time from which the repaired members must make progress. This time can be later
+   * than the repair, because a task that has already begun still takes the full time of all its
+   * slow syncs.
    */
   long effectiveNanos() {
     return core.stream()
@@ -61,9 +62,9 @@ final class Repairs {
   }
 
   /**
-   * Keeps a member faulty: stopped, or disconnected in one or both directions. The member is never
-   * reachable from only part of the repaired majority. Otherwise this member could help a leader
-   * keep its quorum although the remaining members cannot hear that leader.
+   * Keeps a member faulty: stopped, or disconnected in one or both directions. The member's links
+   * to all repaired members are broken in the same way. Otherwise it could keep a leader's quorum
+   * alive while the other members cannot hear that leader.
    */
   private void stayBroken(SimulatedMember other) {
     cluster.outside().cutOff(other.id(), true);
@@ -93,9 +94,9 @@ final class Repairs {
   }
 
   /**
-   * Repairs more members until a majority exists again. A pending membership change may be applied
-   * after the first repair. Also, a member that has not applied a change needs a majority of the
-   * previous voters.
+   * Repairs more members until a majority exists again. The first repair may not be enough, because
+   * a pending membership change can alter the voters afterwards. Also, a member that has not
+   * applied a change still needs a majority of the previous voters.
    *
    * @return whether any member was repaired, in which case the timeout restarts
    */
@@ -133,9 +134,9 @@ final class Repairs {
   }
 
   /**
-   * Restarts a removed member whose vote is needed, as an etcd operator would. A member that has
-   * not learned of a removal still needs the vote of the removed member. The same applies to the
-   * remaining member of a cluster of two.
+   * Restarts a removed member if its vote is needed, as an etcd operator would. Until another
+   * member learns of the removal, it still counts the removed member as a voter. This also affects
+   * the member that remains of a two-member cluster.
    */
   private boolean bringBackIfNeeded() {
     for (SimulatedMember member : List.copyOf(core)) {
@@ -163,8 +164,9 @@ final class Repairs {
   }
 
   /**
-   * Whether a majority of the voters still have all their data. A voter that has not learned of the
-   * latest change needs a majority of the voters that it knows.
+   * Whether a majority of the voters still have all their data. If an undamaged voter has not
+   * learned of the latest membership change, the condition must also hold for that voter's older
+   * configuration.
    */
   boolean canProceed() {
     List<Long> voters = newestConfiguration().voters();
@@ -273,9 +275,9 @@ final class Repairs {
   }
 
   /**
-   * Stops removed members that would otherwise wait forever, as an operator would. Such a member
-   * was removed before it learned of the current members, so it cannot contact them and never
-   * learns of its removal.
+   * Stops removed members that would otherwise wait forever, as an operator would. If a removed
+   * member knows none of the current members, it cannot contact them, so it never learns of its
+   * removal.
    */
   private void stopUnreachableRemovedMembers(List<Long> belonging) {
     List<Long> current = undamaged(belonging);

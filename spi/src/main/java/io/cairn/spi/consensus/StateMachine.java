@@ -9,8 +9,9 @@ import java.util.List;
  * Applies committed entries in order (C1, C2, C9).
  *
  * <p><b>Threads.</b> The apply lane, unless a method's documentation names another lane.
- * <b>Blocking.</b> Applying may wait when unflushed state has reached its bound. <b>Failure.</b>
- * Applying must handle every entry: any exception terminates the process.
+ * <b>Blocking.</b> A call that applies entries may block while the unflushed state is at its size
+ * limit. <b>Failure.</b> The state machine must handle every entry: any exception terminates the
+ * process.
  */
 @OnLane("apply")
 public interface StateMachine {
@@ -23,8 +24,8 @@ public interface StateMachine {
   /**
    * Applies committed entries, publishes the outcome and then completes their proposals.
    *
-   * @param entries one or more entries, in index order without gaps; the list belongs to the engine
-   *     again when the call returns
+   * @param entries one or more entries, in index order without gaps; the engine may reuse the list
+   *     after the call returns
    */
   void apply(List<CommittedEntry> entries);
 

@@ -7,9 +7,9 @@ import java.util.List;
 /**
  * A member's directory tree (X5, X6). Paths are relative, with {@code /} between names.
  *
- * <p><b>Threads.</b> Any thread that is never interrupted. An interrupt closes a file for all its
- * users. <b>Blocking.</b> Every method may block. <b>Failure.</b> {@link IOException}, whose
- * message names the path.
+ * <p><b>Threads.</b> Any thread may call these methods, but it must never be interrupted: an
+ * interrupt closes the file for all threads. <b>Blocking.</b> Every method may block.
+ * <b>Failure.</b> {@link IOException}, whose message names the path.
  */
 @ThreadSafe
 public interface Disk {

@@ -34,7 +34,7 @@ public sealed interface WatchMessage {
    *
    * @param compactRevision the compact revision if a compaction removed revisions that the watcher
    *     still needed; otherwise 0
-   * @param reason the reason, unless a compaction or the client cancelled the watcher
+   * @param reason why the watcher was cancelled; null if a compaction or the client cancelled it
    */
   record Canceled(
       ResponseHeader header, long watchId, long compactRevision, @Nullable Reason reason)

@@ -39,9 +39,9 @@ public interface WatchStream extends AutoCloseable {
   @Nullable WatchMessage next();
 
   /**
-   * Rereads the events of the last message that {@link #next} returned. Under memory pressure, a
-   * transport drops these events before a slow client has received all of them. The transport does
-   * not call {@link #next} until the client has received the whole message.
+   * Rereads the events of the last message that {@link #next} returned. A transport needs this
+   * method if memory pressure has made it drop events that a slow client has yet to receive. The
+   * transport does not call {@link #next} until the client has received the whole message.
    *
    * @return a stage that completes on any thread with the same events. The stage fails if the
    *     events are no longer available or the store cannot read them again. After a failure, the

@@ -46,8 +46,8 @@ public final class JsonEventLog implements AdjustableLog {
   private final List<OutputStream> outputs;
   private final Form form;
 
-  // The minimum level, which operators can change. A thread that has read the old level may still
-  // apply it to one event.
+  // The minimum level, which operators can change. After a change, each thread may still filter one
+  // event by the old level.
   private volatile Level least;
 
   // Counts the occurrences of each message. The map is cleared every second, which bounds its size.

@@ -6,9 +6,9 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 
 /**
- * Stops reading from a socket after a few bytes, until this handler is removed from the pipeline.
- * While a slow step of a handshake is pending, Netty's TLS handler buffers all input without a
- * limit.
+ * Stops reading from a socket after {@link #BYTES_MAX} bytes, until this handler is removed from
+ * the pipeline. Otherwise Netty's TLS handler would buffer unlimited input while a slow step of a
+ * handshake is pending.
  */
 final class ReadLimit extends ChannelDuplexHandler {
   /**

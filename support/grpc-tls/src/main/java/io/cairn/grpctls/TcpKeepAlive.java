@@ -10,7 +10,8 @@ import jdk.net.ExtendedSocketOptions;
 
 /**
  * TCP keep-alive with etcd's timing. The probes detect a host that has vanished, and keep firewalls
- * and load balancers from dropping a quiet connection. The system's default idle time is two hours.
+ * and load balancers from dropping a quiet connection. By default, the operating system would wait
+ * two hours before the first probe.
  */
 public final class TcpKeepAlive {
   private static final int IDLE_SECONDS = 30;

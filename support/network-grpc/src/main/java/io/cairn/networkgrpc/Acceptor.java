@@ -80,10 +80,10 @@ final class Acceptor {
   }
 
   /**
-   * Limits the input buffered for unknown callers, because any client can pose as a member that is
-   * not in the member list. Together, such callers may buffer only as much as one stream can. If
-   * the limit is exceeded, the stream {@code grown} stays open and other streams are closed. This
-   * way, a caller that stalls in the middle of a batch cannot block a real member.
+   * Limits the input buffered for callers that are not in the member list, because any client can
+   * claim to be a member. All these callers share the buffer limit of a single stream. If the limit
+   * is exceeded, the stream {@code grown} stays open and other streams are closed. This way, a
+   * caller that stalls in the middle of a batch cannot block a real member.
    */
   private void limitUnknownCallers(Inbound grown) {
     if (!table.isUnknown(grown.peer())) {

@@ -193,7 +193,7 @@ final class Inbound implements BatchStream.Receiver {
     }
   }
 
-  /** Ends the stream; the member may open another. */
+  /** Closes the stream. The peer may open a new stream afterwards. */
   void close(String reason) {
     end(Status.UNAVAILABLE.withDescription(reason));
   }

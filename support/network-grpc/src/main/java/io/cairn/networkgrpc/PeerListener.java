@@ -45,8 +45,8 @@ final class PeerListener {
   private final @Nullable PeerHttpEndpoints pages;
   private final EventLog log;
 
-  // The listening sockets. This field and the next are guarded by this, so that a stop during
-  // startup leaves nothing bound.
+  // The listening sockets. This object's monitor guards both this field and the next, so that no
+  // socket stays bound if the listener is stopped during startup.
   private final ServerSockets sockets;
   private boolean isStopped;
 

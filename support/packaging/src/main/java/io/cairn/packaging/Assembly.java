@@ -24,7 +24,7 @@ final class Assembly {
   private static final String CHECKSUMS = "SHA256SUMS";
 
   /**
-   * The entries of the directory that belong to the distribution. Other files, such as a
+   * The top-level files and directories that make up the distribution. Other files, such as a
    * developer's data, are neither deleted nor archived.
    */
   private static final List<String> CONTENTS =

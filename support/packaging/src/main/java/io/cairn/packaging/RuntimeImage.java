@@ -31,9 +31,9 @@ record RuntimeImage(Path jdk, String vendor, String version, SortedSet<String> m
           "jdk.unsupported");
 
   /**
-   * The modules of the security providers that {@code java.security} lists. If a provider is
-   * missing, Java searches the class path for it. As a side effect, that search initializes
-   * BouncyCastle's provider.
+   * The modules of the security providers that {@code java.security} lists. Without these modules,
+   * Java would search the class path for the providers, and the search would initialize
+   * BouncyCastle's provider as a side effect.
    */
   private static final List<String> PROVIDERS =
       List.of("java.smartcardio", "java.xml.crypto", "jdk.crypto.cryptoki", "jdk.security.jgss");

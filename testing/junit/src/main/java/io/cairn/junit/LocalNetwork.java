@@ -34,7 +34,10 @@ final class LocalNetwork {
   private final Map<Long, Endpoint> endpoints = new TreeMap<>();
   private Set<Long> separated = Set.of();
 
-  /** Cuts the connections between these members and the others; replaces an earlier partition. */
+  /**
+   * Partitions the network between {@code members} and all other members. This partition replaces
+   * any earlier partition.
+   */
   synchronized void separate(Set<Long> members) {
     separated = Set.copyOf(members);
     for (Endpoint one : endpoints.values()) {

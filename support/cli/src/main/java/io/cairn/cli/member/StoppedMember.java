@@ -47,7 +47,7 @@ public final class StoppedMember {
   /** Runs {@code work} with the data directory locked, so that no member can open it. */
   <R> R locked(Work<R> work) throws ToolException {
     try {
-      // Check the identity first. Locking creates a file, which must happen only in a Cairn data
+      // Locking creates a file, so first read the identity to verify that this is a Cairn data
       // directory.
       var _ = identity();
       try (DirectoryLock _ = timeout.acquire(disk.resolve(MemberDirectory.MEMBER))) {
