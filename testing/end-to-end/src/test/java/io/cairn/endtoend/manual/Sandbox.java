@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.manual;
 
+import java.util.stream.Collectors;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.endtoend.Namespaces;
@@ -47,11 +50,9 @@ final class Sandbox {
 
   /** Substitutes this sandbox's addresses, ports and directories in {@code text}. */
   String translate(String text) {
-    String translated = text;
-    for (Map.Entry<String, String> place : places.entrySet()) {
-      translated = translated.replace(place.getKey(), place.getValue());
-    }
-    return translated;
+    // Replace in one pass, because a replacement such as ":23819" can contain another key.
+    return Pattern.compile(places.keySet().stream().map(Pattern::quote).collect(Collectors.joining("|")))
+      .matcher(text).replaceAll(key -> Matcher.quoteReplacement(places.get(key.group())));
   }
 
   /**
