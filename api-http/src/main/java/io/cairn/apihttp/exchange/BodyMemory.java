@@ -133,7 +133,8 @@ public final class BodyMemory {
 
   private void check() {
     if (size == sizeSeen && services.isMemoryAwaited()) {
-      refuse.accept(ApiError.TOO_MANY_REQUESTS);
+release();
+refuse.accept(ApiError.TOO_MANY_REQUESTS);
     } else {
       checkLater();
     }

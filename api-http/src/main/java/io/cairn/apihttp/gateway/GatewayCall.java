@@ -260,7 +260,8 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   public void close(Status status, Metadata trailers) {
     respond(() -> {
       closed = true;
-      if (status.isOk()) {
+releaseBody();
+if (status.isOk()) {
         output.end();
       } else {
         output.fail(ApiError.of(status));
@@ -269,6 +270,9 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   }
 
   private void respond(Runnable step) {
+    if (hasInputEnded()) {
+      bodyMemory.release(); // The client may never read the response.
+    }
     if (!closed && !response.isComplete()) {
       response.guard(step);
     }
@@ -287,8 +291,14 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     respond(() -> {
       closed = true;
       cancelled = true;
-      lastOutput.run();
+releaseBody();
+lastOutput.run();
     });
+  }
+
+  private void releaseBody() {
+    var _ = body.rest();
+    bodyMemory.release();
   }
 
   private void ready() {

@@ -46,8 +46,13 @@ final class KeyWrite implements Exchange {
     KeyConditions.check(request);
     this.bytesMax = services.messageBytesMax();
     this.memory =
-        new BodyMemory(services, request, response, bytesMax, error -> error.sendText(response));
-  }
+        new BodyMemory(services, request, response, bytesMax, this::refuse);
+}
+
+private void refuse(ApiError error) {
+  value.reset();
+  error.sendText(response);
+}
 
   @Override
   public void body(ByteBuf part, boolean last) {
@@ -59,7 +64,8 @@ final class KeyWrite implements Exchange {
     value.write(bytes, 0, bytes.length);
     if (last) {
       memory.complete();
-      response.when(write(), this::respond);
+      // Do not keep the reservation until the client has read the response, which it may never do.
+      response.when(write().whenComplete((_, _) -> memory.release()), this::respond);
     } else {
       memory.grow(value.size(), value.size() + value.size() / 2L); // The buffer grows by 50%.
     }
