@@ -186,20 +186,9 @@ public final class RangeReader {
   }
 
   private @Nullable RangeResult readSorted(ResponseHeader header, RecordSource source) {
-    boolean onlyFirst =
-        request.limit() > 0 && request.order() == SortOrder.NONE && !request.isFiltered();
-    long rowsMax = onlyFirst && limit < Long.MAX_VALUE ? limit + 1 : Long.MAX_VALUE;
-    List<Row> rows = new ArrayList<>();
-    IndexCursor cursor = index.scan(range, revision);
-    while (rows.size() < rowsMax && cursor.next()) {
-      if (passes(cursor)) {
-        Row row = Row.of(cursor, keysOnlyFromIndex());
-        rows.add(row);
-        int bytes = row.key().isEmpty() ? ROW_BYTES : ROW_BYTES + KEY_BYTES + row.key().length();
-        if (!gather(source, bytes)) {
-          return null;
-        }
-      }
+    List<Row> rows = candidates(source);
+    if (rows == null) {
+      return null;
     }
     if (request.target() == SortTarget.VALUE) {
       return readSortedByValue(header, source, rows);
@@ -217,6 +206,54 @@ public final class RangeReader {
       }
     }
     return out.flush() ? new RangeResult(header, out.kvs, more, count()) : null;
+  }
+
+  /**
+   * Collects the rows that may be in the sorted result. Unless the request sorts by value, the memory depends on the limit, not on the size of the range.
+   *
+   * @return null if {@code source} aborted the read
+   */
+  private @Nullable List<Row> candidates(RecordSource source) {
+    // One row beyond the limit shows that the range has more keys.
+    long needed = Math.min(limit, Integer.MAX_VALUE) + 1;
+    boolean onlyFirst = request.order() == SortOrder.NONE && !request.isFiltered();
+    List<Row> rows = new ArrayList<>();
+    long heldBytes = 0;
+    long reservedBytes = 0;
+    IndexCursor cursor = index.scan(range, revision);
+    while ((!onlyFirst || rows.size() < needed) && cursor.next()) {
+      if (!passes(cursor)) {
+        continue;
+      }
+      if (rows.size() == 2 * needed && request.target() != SortTarget.VALUE) {
+        heldBytes -= dropWorseHalf(rows);
+      }
+      Row row = Row.of(cursor, keysOnlyFromIndex());
+      rows.add(row);
+      heldBytes += row.bytes();
+      if (heldBytes > reservedBytes && !gather(source, heldBytes - reservedBytes)) {
+        return null;
+      }
+      reservedBytes = Math.max(reservedBytes, heldBytes);
+    }
+    return rows;
+  }
+
+  /** Removes the half of the rows that sorts last, and returns its size in bytes. Equal rows stay in key order. */
+  private long dropWorseHalf(List<Row> rows) {
+    List<Row> worse;
+    if (request.target() == SortTarget.KEY) {
+      worse = rows.subList(0, rows.size() / 2); // The requested order is descending.
+    } else {
+      rows.sort(directed(Comparator.comparingLong(this::column)));
+      worse = rows.subList(rows.size() / 2, rows.size());
+    }
+    long bytes = 0;
+    for (Row row : worse) {
+      bytes += row.bytes();
+    }
+    worse.clear();
+    return bytes;
   }
 
   private @Nullable RangeResult readSortedByValue(
@@ -305,6 +342,10 @@ public final class RangeReader {
           cursor.sub(),
           cursor.version(),
           withKey ? cursor.key() : Bytes.EMPTY);
+    }
+
+    int bytes() {
+      return key.isEmpty() ? ROW_BYTES : ROW_BYTES + KEY_BYTES + key.length();
     }
   }
 

@@ -194,12 +194,26 @@ final class RangePagesTest {
     assertThat(call.taken).isZero();
   }
 
+  /** Each contender for a lock makes such a request, and keeps its reservation while it waits. */
+  @Test
+  void sortedReadWithASmallLimitNeedsNoReservedMemory() {
+    put(2000, 1);
+    for (SortTarget target : List.of(SortTarget.KEY, SortTarget.CREATE, SortTarget.VERSION)) {
+      for (SortOrder order : List.of(SortOrder.ASCEND, SortOrder.DESCEND)) {
+        RangeResult whole = world.done(world.kernel().kv().range(new NarrowCall(MEGABYTE).caller(), keysOnly(order, target, 0)));
+        RangeResult first = world.done(world.kernel().kv().range(NarrowCall.withoutLine(0).caller(), keysOnly(order, target, 3)));
+
+        assertThat(first).isEqualTo(new RangeResult(whole.header(), whole.kvs().subList(0, 3), true, 2000));
+      }
+    }
+  }
+
   /** Collecting keys and rows takes memory even if the response is small. */
   @Test
   void keysAndRowsNeedRoomToo() {
     put(2000, 1);
     RangeRequest keysOnly = keysOnly(SortOrder.NONE, SortTarget.KEY, 0);
-    RangeRequest oldest = keysOnly(SortOrder.ASCEND, SortTarget.CREATE, 1);
+    RangeRequest oldest = keysOnly(SortOrder.ASCEND, SortTarget.CREATE, 1000);
     for (RangeRequest request : List.of(keysOnly, oldest)) {
       NarrowCall narrow = NarrowCall.withoutLine(60_000);
       NarrowCall wide = NarrowCall.withoutLine(MEGABYTE);

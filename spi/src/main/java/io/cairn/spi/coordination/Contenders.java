@@ -57,18 +57,18 @@ final class Contenders {
 
   /** Builds a request for the oldest key in a range. */
   static RangeRequest oldest(KeyRange keys) {
-    return byCreation(keys, SortOrder.ASCEND, 0);
+    return byCreation(keys, SortOrder.ASCEND, false, 0);
   }
 
   /** Builds a request for the contender directly ahead of {@code place} in the queue. */
   static RangeRequest predecessor(Place place) {
     return byCreation(
-        KeyRange.prefix(place.name()), SortOrder.DESCEND, place.own().createRevision() - 1);
+        KeyRange.prefix(place.name()), SortOrder.DESCEND, true, place.own().createRevision() - 1);
   }
 
-  private static RangeRequest byCreation(KeyRange keys, SortOrder order, long createdUpTo) {
+  private static RangeRequest byCreation(KeyRange keys, SortOrder order, boolean keysOnly, long createdUpTo) {
     return new RangeRequest(
-        keys, 1, 0, order, SortTarget.CREATE, false, false, false, 0, 0, 0, createdUpTo);
+        keys, 1, 0, order, SortTarget.CREATE, false, keysOnly, false, 0, 0, 0, createdUpTo);
   }
 
   /**
@@ -86,9 +86,11 @@ final class Contenders {
     Bytes key = joined(all.key(), Bytes.utf8(Long.toHexString(lease)));
     PutRequest put = new PutRequest(key, value, lease, false, false, false);
     RangeRequest own = RangeRequest.of(KeyRange.single(key));
-    TxnRequest entry =
+    // Omit the value, because the call would hold memory for it throughout the wait.
+RangeRequest first = byCreation(all, SortOrder.ASCEND, true, 0);
+TxnRequest entry =
         new TxnRequest(
-            List.of(createdAt(key, 0)), List.of(put, oldest(all)), List.of(own, oldest(all)));
+            List.of(createdAt(key, 0)), List.of(put, first), List.of(own, first));
     return departures
         .finishNow(key)
         .thenCompose(_ -> store.kv().txn(caller, entry))
