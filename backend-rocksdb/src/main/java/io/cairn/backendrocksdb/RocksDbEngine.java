@@ -270,7 +270,9 @@ final class RocksDbEngine implements StorageEngine {
         }
       } catch (RocksDBException e) {
         lifecycle.requireUsable(); // A merge cancelled by close is not a failure.
-        throw RocksDbFailures.of("reclaim space", directory, e);
+        if (!settings.merges.canceled()) {
+          throw RocksDbFailures.of("reclaim space", directory, e);
+        }
       } catch (IOException e) {
         throw new StorageException.Failed(
             "cannot determine the free space of '" + directory + "'", e);
@@ -296,6 +298,16 @@ final class RocksDbEngine implements StorageEngine {
               .formatted(directory, needed >> 20, usableBytes >> 20);
       throw new StorageException.Full(
           message, new FileSystemException(directory.toString(), null, "too little space"));
+    }
+  }
+
+  @Override
+  public void stopReclaiming() {
+    lifecycle.pin();
+    try {
+      settings.merges.setCanceled(true);
+    } finally {
+      lifecycle.unpin();
     }
   }
 

@@ -512,4 +512,20 @@ final class RocksDbEngineTest {
         "as it says",
         new Status(Status.Code.valueOf(code), Status.SubCode.valueOf(subCode), state));
   }
+
+@Test
+  void stoppedReclaimingMergesNothingAndLeavesTheEngineUsable() throws Exception {
+    Path directory = stored();
+    try (StorageEngine engine = open(directory)) {
+      engine.reclaim(); // The next call would rewrite every file.
+      List<Path> before = dataFiles(directory);
+
+      engine.stopReclaiming();
+      engine.reclaim();
+      engine.commit(List.of(new Mutation.Put(TABLE, key(RECORDS), value(RECORDS))));
+      engine.barrier();
+
+      assertThat(dataFiles(directory)).containsAll(before).hasSizeGreaterThan(before.size());
+    }
+  }
 }

@@ -37,6 +37,9 @@ final class SqliteEngine implements StorageEngine {
    */
   private boolean unsynced = true;
 
+// Any thread may set this flag. The reclaiming thread reads it between steps.
+private volatile boolean stopsReclaiming;
+
   /** Guarded by the write lock. */
   private long barriers;
 
@@ -183,7 +186,7 @@ final class SqliteEngine implements StorageEngine {
     try {
       long free = freePages();
       // Pages that are freed meanwhile are left for the next call, so the loop terminates.
-      for (long done = 0; done < free; done += PAGES_RECLAIMED_AT_ONCE) {
+      for (long done = 0; done < free && !stopsReclaiming; done += PAGES_RECLAIMED_AT_ONCE) {
         reclaimSome();
       }
       checkpoints.checkpoint();
@@ -200,7 +203,12 @@ final class SqliteEngine implements StorageEngine {
     }
   }
 
-  private long freePages() throws SQLException {
+  @Override
+public void stopReclaiming() {
+stopsReclaiming = true;
+}
+
+private long freePages() throws SQLException {
     lifecycle.lock();
     try {
       return writing.numbers("PRAGMA freelist_count", 1)[0];

@@ -403,4 +403,17 @@ final class SqliteEngineTest {
       return walk.filter(Files::isRegularFile).sorted().toList();
     }
   }
+
+@Test
+  void stoppedReclaimingMovesNoPages() throws IOException {
+    try (StorageEngine engine = open(stored())) {
+      engine.commit(List.of(new Mutation.Put(TABLE, key(RECORDS), noise(1, 1 << 20))));
+      engine.commit(List.of(new Mutation.DeleteRange(TABLE, key(RECORDS), Bytes.EMPTY)));
+
+      engine.stopReclaiming();
+      engine.reclaim();
+
+      assertThat(engine.size().allocatedBytes() - engine.size().inUseBytes()).isGreaterThan(900_000);
+    }
+  }
 }

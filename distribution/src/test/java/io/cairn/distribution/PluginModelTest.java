@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.storage.StorageOptions;
+import io.cairn.spi.storage.StorageEngine;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -294,5 +298,42 @@ final class PluginModelTest {
     AuthResult.Token token =
         (AuthResult.Token) call(auth, anonymous, new AuthRequest.Authenticate(name, password));
     return new Caller(token.token(), null, false, false, Caller.Call.ENDLESS);
+  }
+
+@Test
+  void stopCancelsADefragmentation() throws Exception {
+    EndlessReclaim backend = new EndlessReclaim();
+    CompletableFuture<Void> defragmented;
+    try (EmbeddedServer server = start(smallest().with(backend), "--backend=endless")) {
+      defragmented = server.store().maintenance().defragment(Caller.LOCAL).toCompletableFuture();
+      backend.begun.get();
+    }
+
+    assertThat(defragmented).isCompletedExceptionally();
+  }
+
+  /** A backend that reclaims space until it is told to stop. */
+  private static final class EndlessReclaim implements StorageBackend {
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+    @Override
+    public PluginDescriptor descriptor() {
+      return describe("endless", Kind.STORAGE);
+    }
+
+    @Override
+    public StorageEngine open(StorageOptions options) {
+      StorageEngine engine = new MemoryBackend().open(options);
+      return (StorageEngine) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {StorageEngine.class}, (_, method, arguments) -> {
+        if (method.getName().equals("reclaim")) {
+          begun.complete(null);
+          stopped.join();
+        } else if (method.getName().equals("stopReclaiming")) {
+          stopped.complete(null);
+        }
+        return method.invoke(engine, arguments);
+      });
+    }
   }
 }

@@ -94,7 +94,8 @@ public final class MaintenanceFacade implements MaintenanceService {
    * are closed. The background lane must keep running until then.
    */
   public CompletableFuture<Void> stop() {
-    return reads.stop();
+    spaceReclaimer.stop();
+return reads.stop();
   }
 
   /**

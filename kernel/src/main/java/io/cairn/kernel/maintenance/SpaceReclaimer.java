@@ -28,7 +28,10 @@ final class SpaceReclaimer {
   // The pending reclaim operation, which is waiting for the engine or the lane. Guarded by this.
   private @Nullable CompletableFuture<Void> waiting;
 
-  SpaceReclaimer(FlushedEngine flushed, Lane lane, Runnable whenDone, EventLog log) {
+  // The stopping thread sets this flag, and the lane reads it.
+private volatile boolean stopped;
+
+SpaceReclaimer(FlushedEngine flushed, Lane lane, Runnable whenDone, EventLog log) {
     this.flushed = flushed;
     this.lane = lane;
     this.whenDone = whenDone;
@@ -51,6 +54,16 @@ final class SpaceReclaimer {
     return mine;
   }
 
+  /** Cancels the reclaiming, so that it does not delay the member's stop. */
+  void stop() {
+    stopped = true;
+    try {
+      flushed.engine().stopReclaiming();
+    } catch (StorageException.Refused _) {
+      // A failed or closed engine also refuses to reclaim.
+    }
+  }
+
   private void run(CompletableFuture<Void> mine) {
     synchronized (this) {
       waiting = null;
@@ -59,6 +72,10 @@ final class SpaceReclaimer {
     try {
       log.info("starting defragment", field("current-db-size-bytes", size(engine)));
       engine.reclaim();
+      if (stopped) {
+        mine.completeExceptionally(new StoreException(new Reason.Stopped()));
+        return;
+      }
       log.info("finished defragment", field("current-db-size-bytes", size(engine)));
     } catch (StorageException e) {
       log.error("failed to defragment", field("error", e.toString()));

@@ -53,6 +53,11 @@ public final class PublishedEngine implements StorageEngine {
     }
   }
 
+  @Override
+  public void stopReclaiming() {
+    statePublisher.state().store().engine().stopReclaiming();
+  }
+
   private StateStore use() {
     while (true) {
       StateStore store = statePublisher.state().store();

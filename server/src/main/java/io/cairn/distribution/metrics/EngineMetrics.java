@@ -107,7 +107,12 @@ final class EngineMetrics implements MetricSource {
         reclaiming.decrement();
       }
       reclaims.record(time.nanos() - begun);
-    }
+}
+
+@Override
+public void stopReclaiming() {
+engine.stopReclaiming();
+}
 
     @Override
     public void close() {
