@@ -126,7 +126,8 @@ public final class WatchMemoryLimiter {
      */
     public @Nullable List<Bytes> runs() {
       synchronized (WatchMemoryLimiter.this) {
-        return runs;
+        // A message without events, such as a progress notification, cannot be read again.
+return bytes == 0 ? List.of() : runs;
       }
     }
 

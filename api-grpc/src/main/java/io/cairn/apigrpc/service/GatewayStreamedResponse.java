@@ -40,9 +40,15 @@ final class GatewayStreamedResponse {
   void send() {
     call.onEnd(range::close);
     if (slot != null) {
-      slot.sending(() -> call.loop.execute(() -> call.cutOff(client)));
+      slot.sending(() -> call.loop.execute(this::cutOff));
     }
     readNext();
+  }
+
+  private void cutOff() {
+    if (!call.ended()) { // Otherwise the connection may already serve another request.
+      call.cutOff(client);
+    }
   }
 
   private void readNext() {

@@ -125,4 +125,11 @@ final class WatchMemoryLimiterTest {
     assertThat(network.pieceBytes()).isLessThan(32 << 20);
     assertThat(network.nextPieceBytes()).isEqualTo(WatchMemoryLimiter.PIECE_BYTES_MIN);
   }
+
+@Test
+  void messageWithoutEventsIsNeverReadAgain() {
+    var _ = hold("large", events(150));
+
+    assertThat(hold("progress", List.of()).runs()).isEmpty();
+  }
 }
