@@ -19,6 +19,7 @@ final class ReadLimit extends ChannelDuplexHandler {
 
   private long bytes;
   private boolean hasStoppedAutoRead;
+private boolean hasDeferredRead;
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
@@ -38,13 +39,18 @@ final class ReadLimit extends ChannelDuplexHandler {
   public void read(ChannelHandlerContext context) {
     if (bytes < BYTES_MAX) {
       context.read();
-    }
+} else {
+hasDeferredRead = true;
+}
   }
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
     if (hasStoppedAutoRead) {
       var _ = context.channel().config().setAutoRead(true);
-    }
+}
+if (hasDeferredRead) {
+context.read();
+}
   }
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.grpctls;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -106,5 +109,26 @@ final class HandshakeStepsTest {
     public void log(Level level, String message, Field... fields) {
       throw new AssertionError(message);
     }
+  }
+
+@Test
+  void readThatWasRequestedDuringThePauseHappensAfterIt() {
+    var reads = new AtomicInteger();
+    var limit = new ReadLimit();
+    var connection = new EmbeddedChannel(limit);
+    connection.config().setAutoRead(false);
+    connection.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
+      @Override
+      public void read(ChannelHandlerContext context) {
+        reads.incrementAndGet();
+      }
+    });
+    connection.writeInbound(Unpooled.wrappedBuffer(new byte[ReadLimit.BYTES_MAX]));
+
+    connection.read();
+    assertThat(reads).hasValue(0);
+
+    connection.pipeline().remove(limit);
+    assertThat(reads).hasValue(1);
   }
 }
