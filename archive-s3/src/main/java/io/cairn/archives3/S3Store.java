@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.archives3;
 
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
@@ -32,7 +37,9 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  */
 @ThreadSafe
 final class S3Store implements ObjectStore {
-  private final S3Client client;
+  private static final ExecutorService UPLOADS = Executors.newVirtualThreadPerTaskExecutor();
+
+private final S3Client client;
   private final String bucket;
   private final String root;
 
@@ -55,12 +62,17 @@ final class S3Store implements ObjectStore {
             () -> new ByteArrayInputStream(content.array(), content.offset(), content.length()),
             content.length(),
             "application/octet-stream");
+    // A socket has no write timeout, and an interrupt ends a blocked write only on a virtual thread.
+    Future<?> upload = UPLOADS.submit(() -> client.putObject(
+              request -> request.bucket(bucket).key(root + name).contentMD5(md5(content)), body));
     try {
-      var _ =
-          client.putObject(
-              request -> request.bucket(bucket).key(root + name).contentMD5(md5(content)), body);
-    } catch (SdkException | UncheckedIOException e) {
-      throw failure("write", name, e);
+      var _ = upload.get();
+    } catch (ExecutionException e) {
+      throw failure("write", name, e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e));
+    } catch (InterruptedException e) {
+      upload.cancel(true);
+      Thread.currentThread().interrupt();
+      throw new IOException("the upload of '" + name + "' was interrupted", e);
     }
   }
 

@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Every method may block on the network or a disk. A
  * member calls the store from background threads, so no request waits for the store. The member
- * abandons a call that takes too long.
+ * abandons a call that takes too long, and interrupts its thread.
  *
  * <p><b>Ownership.</b> Content that is passed in belongs to the caller again when the call returns.
  * Returned content belongs to the caller.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
@@ -109,8 +110,9 @@ public final class TimedStore implements ObjectStore {
     if (!calls.tryAcquire()) {
       throw new IOException("the object store has not responded to earlier requests");
     }
-    FutureTask<T> task =
-        new FutureTask<>(() -> {
+    AtomicBoolean begun = new AtomicBoolean();
+FutureTask<T> task = new FutureTask<>(() -> {
+begun.set(true);
           try {
             return work.call();
           } finally {
@@ -132,6 +134,10 @@ public final class TimedStore implements ObjectStore {
       throw new IOException("the request to the object store was interrupted", e);
     } finally {
       waiting.remove(task);
+      // Interrupt an abandoned call. A call that has not begun must still run to release its permit.
+      if (begun.get()) {
+        task.cancel(true);
+      }
     }
   }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.concurrent.locks.LockSupport;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.virtualtime.VirtualObjectStore;
@@ -59,6 +61,25 @@ final class TimedStoreTest {
       assertThatThrownBy(() -> store.get("a/1"))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("a defect");
+    }
+  }
+
+@Test
+  void abandonedCallIsInterrupted() {
+    slow.inject((_, _) -> {
+      entered.complete(null);
+      while (!Thread.currentThread().isInterrupted()) {
+        LockSupport.park();
+      }
+      released.complete(null);
+    });
+    try (TimedStore store = new TimedStore(slow, Duration.ofDays(1))) {
+      var _ = entered.thenRun(Thread.currentThread()::interrupt);
+
+      assertThatThrownBy(() -> store.get("a/1")).isInstanceOf(IOException.class);
+
+      assertThat(Thread.interrupted()).isTrue();
+      assertThat(released).succeedsWithin(Duration.ofSeconds(30));
     }
   }
 }
