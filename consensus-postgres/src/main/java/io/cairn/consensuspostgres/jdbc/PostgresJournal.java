@@ -100,9 +100,7 @@ public final class PostgresJournal implements Journal {
   public CompletionStage<Response> exchange(Request request) {
     Request.Sender sender = request.sender();
     Request.Append append = Objects.requireNonNullElse(request.append(), NO_APPEND);
-    return onPrimary(connection -> {
-      try {
-        return query(
+    return onPrimary(connection -> queryOrUnblock(
             connection,
             exchangeQuery,
             PostgresJournal::response,
@@ -119,14 +117,7 @@ public final class PostgresJournal implements Journal {
             append.ifEmpty(),
             append.ifTerm(),
             append.leader(),
-            append.data());
-      } catch (SQLException e) {
-        if (SqlErrors.LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
-          var _ = query(connection, call("end_stalled_sessions", 0), ResultSet::next);
-        }
-        throw e;
-      }
-    });
+            append.data()));
   }
 
   private <T> CompletionStage<T> onPrimary(Session.Work<T> work) {
@@ -214,8 +205,20 @@ public final class PostgresJournal implements Journal {
   private CompletionStage<Void> perform(String function, Object... arguments) {
     String query = call(function, arguments.length);
     return housekeeping
-        .call(connection -> query(connection, query, ResultSet::next, arguments))
+        .call(connection -> queryOrUnblock(connection, query, ResultSet::next, arguments))
         .thenRun(() -> {});
+  }
+
+  /** Runs a statement. If a lock times out, this method ends stalled sessions, so that the next attempt can succeed. */
+  private <T> T queryOrUnblock(Connection connection, String query, Reader<T> reader, Object... arguments) throws SQLException {
+    try {
+      return query(connection, query, reader, arguments);
+    } catch (SQLException e) {
+      if (SqlErrors.LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
+        var _ = query(connection, call("end_stalled_sessions", 0), ResultSet::next);
+      }
+      throw e;
+    }
   }
 
   private String call(String function, int arguments) {

@@ -274,11 +274,13 @@ BEGIN
 END $$;
 
 -- The server sends a response before it commits. A member that is paused or cut off at that moment would hold its locks
--- until TCP gives up, so the members that wait end its session.
+-- until TCP gives up, so the members that wait end its session. A reader is ended only if it has the same application
+-- name, which spares pg_dump.
 CREATE FUNCTION end_stalled_sessions() RETURNS void LANGUAGE sql SET search_path FROM CURRENT AS $$
     SELECT pg_terminate_backend(a.pid) FROM pg_stat_activity a
         WHERE a.usename = current_user AND a.datname = current_database()
             AND a.wait_event IN ('ClientRead', 'ClientWrite') AND a.xact_start < now() - interval '2 seconds'
-            AND a.pid IN (SELECT l.pid FROM pg_locks l WHERE l.granted AND l.mode = 'RowExclusiveLock'
-                              AND l.relation IN ('head'::regclass, 'members'::regclass));
+            AND a.pid IN (SELECT l.pid FROM pg_locks l
+                              WHERE l.granted AND l.relation = ANY ('{head,members,log,snapshots}'::regclass[])
+                                  AND (l.mode = 'RowExclusiveLock' OR a.application_name = current_setting('application_name')));
 $$;

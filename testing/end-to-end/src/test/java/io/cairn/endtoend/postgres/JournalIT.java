@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.postgres;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -215,6 +217,25 @@ final class JournalIT {
       failure(client.send(append("blocked"))).hasMessageContaining("holds a lock");
 
       assertThat(get(client.send(append("free"))).head().index()).isEqualTo(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cairn", "pg_dump"})
+  void stalledReaderIsEndedOnlyIfItIsAMember(String application) throws Exception {
+    Journal journal = client(1).journal;
+    String url = "jdbc:postgresql://" + server.address() + "/store?ApplicationName=" + application;
+    try (Connection stalled = DriverManager.getConnection(url, "cairn", PostgresServer.PASSWORD);
+        Statement statement = stalled.createStatement()) {
+      statement.execute("BEGIN; SELECT FROM " + schema + ".snapshots");
+
+      failure(journal.beginSnapshot(1)).hasMessageContaining("holds a lock");
+
+      if (application.equals("cairn")) {
+        get(journal.beginSnapshot(2));
+      } else {
+        failure(journal.beginSnapshot(2)).hasMessageContaining("holds a lock");
+      }
     }
   }
 
