@@ -45,19 +45,26 @@ final class FairQueue<V> {
    *
    * @param id the deduplication key, which is equal for jobs that have the same result; its memory
    *     is charged once for all such jobs
+   * @param version the version of the data that {@code work} reads; only jobs with the same version share an execution
    * @param user the name that the client claims, or an empty string
    * @param bytes further memory that the client holds while it waits
    * @param work computes the result; an exception counts as a failed attempt
    */
-  record Job<V>(String id, String user, long bytes, Supplier<V> work) {}
+  record Job<V>(String id, long version, String user, long bytes, Supplier<V> work) {
+    Job(String id, String user, long bytes, Supplier<V> work) {
+      this(id, 0, user, bytes, work);
+    }
+  }
 
   private static final class Run<V> {
     private final String id;
+private final long version;
     private final Supplier<V> work;
     private int waiters;
 
     private Run(Job<V> job) {
       this.id = job.id;
+this.version = job.version;
       this.work = job.work;
     }
   }
@@ -97,7 +104,11 @@ final class FairQueue<V> {
       // Periodically remove the waiters of cancelled calls. After a cancellation, the request's
       // memory is not charged to the call, but the waiter still holds the memory.
       ended = time.nanos() - sweptNanos >= SWEEP_NANOS ? sweep() : List.of();
-      Run<V> run = runs.computeIfAbsent(job.id, _ -> new Run<>(job));
+      Run<V> run = runs.get(job.id);
+if (run == null || run.version != job.version) {
+run = new Run<>(job);
+runs.put(job.id, run);
+}
       Waiter<V> waiter = new Waiter<>(run, caller.call(), client, WAITER_BYTES + job.bytes, result);
       bytes += waiter.bytes + (run.waiters++ == 0 ? run.id.length() : 0);
       waiters.add(waiter);
@@ -219,7 +230,7 @@ final class FairQueue<V> {
     bytes -= waiter.bytes;
     if (--waiter.run.waiters == 0) {
       bytes -= waiter.run.id.length();
-      runs.remove(waiter.run.id);
+      runs.remove(waiter.run.id, waiter.run);
     }
   }
 

@@ -149,7 +149,7 @@ final class IssuerTokens {
 
   private CompletableFuture<Verified> verifyOnLane(
       Caller caller, String token, AccessDirectory users) {
-    return verifier.verify(caller, token, "", 0, () -> verify(token, users).entry());
+    return verifier.verify(caller, token, keys.latest().generation(), "", 0, () -> verify(token, users).entry());
   }
 
   private Verified verify(String token, AccessDirectory users) {

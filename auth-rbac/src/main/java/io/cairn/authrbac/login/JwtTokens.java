@@ -114,7 +114,7 @@ final class JwtTokens implements Tokens {
     return known != null
         ? unlessRevoked(known, users)
         : verifier
-            .verify(caller, token, "", 0, () -> verify(token))
+            .verify(caller, token, 0, "", 0, () -> verify(token))
             .thenCompose(identity -> unlessRevoked(identity, users));
   }
 

@@ -108,9 +108,7 @@ final class Passwords {
     return known != null
         ? CompletableFuture.completedFuture(known)
         : verifier.verify(
-            caller,
-            id,
-            name,
+            caller, id, 0, name,
             2L * (name.length() + password.length()),
             () -> verify(stored, password));
   }

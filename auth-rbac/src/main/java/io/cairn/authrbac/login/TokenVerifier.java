@@ -45,15 +45,16 @@ final class TokenVerifier<V> {
   /**
    * Verifies a credential on the lane, and caches the result.
    *
+   * @param version the version of the keys that verify the credential, or 0
    * @param user the name that the client claims, or an empty string
    * @param bytes the memory that the client holds while it waits, apart from {@code credential}
    * @param verification throws an exception if the credential is not valid
    */
   CompletableFuture<V> verify(
-      Caller caller, String credential, String user, long bytes, Supplier<Entry<V>> verification) {
+      Caller caller, String credential, long version, String user, long bytes, Supplier<Entry<V>> verification) {
     return queue.submit(
         caller,
-        new FairQueue.Job<>(credential, user, bytes, () -> put(credential, verification.get())));
+        new FairQueue.Job<>(credential, version, user, bytes, () -> put(credential, verification.get())));
   }
 
   /**

@@ -144,4 +144,18 @@ final class FairQueueTest {
   private static Reason reasonOf(CompletableFuture<?> result) {
     return ((StoreException) result.exceptionNow()).reason();
   }
+
+@Test
+  void jobDoesNotShareTheResultOfAnotherVersion() {
+    var before = queue.submit(from("10.0.0.1:1"), new Job<>("token", 1, "", 0, this::fail));
+    var after = queue.submit(from("10.0.0.1:1"), new Job<>("token", 2, "", 0, () -> "ann"));
+
+    while (!surroundings.held.isEmpty()) {
+      surroundings.held.remove().run();
+    }
+
+    assertThat(before).isCompletedExceptionally();
+    assertThat(after).isCompletedWithValue("ann");
+    assertThat(queue.bytes()).isZero();
+  }
 }
