@@ -74,7 +74,11 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
   public void close() {
     timer.shutdownNow();
     lanes.forEach(ThreadLane::stop);
-    lanes.forEach(ThreadLane::awaitEnd);
+    // The last tasks may create further lanes, which an iterator would not see.
+    for (int i = 0; i < lanes.size(); i++) {
+      lanes.get(i).stop();
+      lanes.get(i).awaitEnd();
+    }
   }
 
   /** A task that can be cancelled until it begins. */

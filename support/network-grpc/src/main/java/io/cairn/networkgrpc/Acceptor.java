@@ -59,6 +59,10 @@ final class Acceptor {
     }
     Peer known = table.find(handshake.from());
     Peer peer = known == null ? table.meet(handshake.from(), environment) : known;
+    if (peer == null) {
+      // The member was removed after its handshake was checked. A second check rejects it.
+      return accept(channel, stream, headers, address);
+    }
     refused.remove(caller);
     if (known != null) {
       known.setAdvertisedUrls(handshake.urls());

@@ -60,16 +60,18 @@ final class PeerTable {
   /**
    * Returns the peer for a member that has just connected, and adds the peer if it is new. If there
    * are then too many unknown members, the oldest is disconnected. Must be called on the loop.
+   *
+   * @return null if the member has been removed
    */
-  Peer meet(long id, PeerEnvironment environment) {
+@Nullable Peer meet(long id, PeerEnvironment environment) {
     Peer met;
     Peer oldest;
     synchronized (this) {
       Peer known = find(id);
-      if (known != null) {
-        return known;
-      }
-      met = add(id, environment);
+      if (known != null || isForgotten(id)) {
+return known;
+}
+met = add(id, environment);
       unknown.put(id, met);
       oldest = unknown.size() > UNKNOWN_MAX ? unknown.firstEntry().getValue() : null;
     }
