@@ -151,7 +151,7 @@ final class DataDirectory implements AutoCloseable {
         identity = directory.boot(found.get(), backend);
         prepareLog(logDirectory, founding.known(disk));
       } else {
-        log.info("Initialize and start etcd server", field("data-dir", shown));
+        log.info("initializing a new data directory", field("data-dir", shown));
         Bootstrap begun = founding.begin(disk);
         if (rejoin.isEnabled() && !begun.contacts().isEmpty()) {
           logDirectory.requireUnused(config.walDir());
@@ -257,8 +257,7 @@ final class DataDirectory implements AutoCloseable {
     }
     if (marks().isRemoved()) {
       log.info(
-          "this member was removed from its cluster; it discards its data and joins as a new"
-              + " member",
+          "this member was removed from its cluster; discarding its data and joining as a new member",
           field("data-dir", config.dataDir().toString()));
       return true;
     }

@@ -142,7 +142,7 @@ final class ParsedCertificate {
     if (parsed != null
         && parsed.getPathLenConstraint() != null
         && parsed.getPathLenConstraint().signum() < 0) {
-      throw new IOException("negative path length");
+      throw new IOException("the path length constraint is negative");
     }
     return parsed;
   }

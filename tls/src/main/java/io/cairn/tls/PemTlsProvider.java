@@ -121,7 +121,7 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
       return;
     }
     log.warn(
-        "automatically generate certificates",
+        "using an automatically generated, self-signed certificate",
         field("certificate-file", wanted.certificate().toString()));
     // Use owner-only permissions, because this call may also create the data directory.
     Files.createDirectories(

@@ -109,7 +109,7 @@ public record Protocols(List<String> versions, List<String> suites) {
         && !versions.contains("TLSv1.3")
         && Collections.disjoint(suites, available)) {
       throw new IOException(
-          "the Java runtime has disabled all of --cipher-suites="
+          "the Java runtime has disabled every suite in --cipher-suites="
               + String.join(",", suites)
               + "; choose from "
               + KNOWN.stream()

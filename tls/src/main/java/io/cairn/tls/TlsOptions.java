@@ -64,7 +64,7 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
       hostNames = List.copyOf(hostNames);
       if (!commonNames.isEmpty() && !hostNames.isEmpty()) {
         throw new IllegalArgumentException(
-            "AllowedCNs and AllowedHostnames are mutually exclusive (cns="
+            "allow either common names or host names, not both (cns="
                 + commonNames
                 + ", hostnames="
                 + hostNames

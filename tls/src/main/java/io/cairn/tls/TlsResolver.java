@@ -168,12 +168,7 @@ final class TlsResolver {
     Optional<Path> key = values.path(keyOption);
     if (certificate.isPresent() != key.isPresent()) {
       throw new IllegalArgumentException(
-          "KeyFile and CertFile must both be present[key: %s, cert: %s]; look at --%s and --%s"
-              .formatted(
-                  values.text(keyOption),
-                  values.text(certificateOption),
-                  keyOption,
-                  certificateOption));
+          "--%s and --%s must be set together".formatted(keyOption, certificateOption));
     }
     return certificate.map(
         file -> new Credentials.Files(file, key.orElseThrow(), values.path(passwordOption)));
@@ -201,7 +196,7 @@ final class TlsResolver {
       }
       if (!isTls && hasCertificate) {
         values.warn(
-            "scheme is http while key and cert files are present; ignoring key and cert files",
+            "this URL does not use TLS, so the certificate and key are ignored for it",
             option,
             url);
       }

@@ -103,7 +103,7 @@ final class JsonConnection implements Connection {
       return; // The selector reports when more data arrives.
     }
     if (end != in.position() || !waiting) {
-      throw new IOException("the server sent more than the response");
+      throw new IOException("the server sent extra bytes after the response");
     }
     boolean succeeded = new String(in.array(), STATUS_AT, 3, ISO_8859_1).equals("200");
     if (!succeeded) {

@@ -25,7 +25,7 @@ public interface AccessFixture {
     /** Rejects the user {@code root}, which the kit cannot delete. */
     public Credentials {
       if (user.equals("root")) {
-        throw new IllegalArgumentException("the kit deletes this user, so it cannot be 'root'");
+        throw new IllegalArgumentException("the kit deletes the test user, so that user cannot be 'root'");
       }
     }
   }

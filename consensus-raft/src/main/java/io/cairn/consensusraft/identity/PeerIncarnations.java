@@ -383,8 +383,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   private void reportLoss(Sender sender, Seen known) {
     if (!sender.equals(runsWithLoss.put(sender.id(), sender))) {
       events.error(
-          "a member has lost entries that it had acknowledged and is ignored;"
-              + " remove it, then add it again",
+          "ignoring a member that has lost acknowledged entries; remove the member, then add it again",
           field("remote-peer-id", Long.toHexString(sender.id())),
           field("last-index", sender.recoveredIndex()),
           field("acknowledged-index", known.acknowledged));

@@ -156,7 +156,7 @@ public final class LogOpening {
       throw ConsensusException.logLost(
           ("the log ends at entry %d, but entry %d was committed before this start, "
                   + "so the end of the log is missing; restore the whole data directory, or "
-                  + "remove this member and add it again, which --auto-rejoin does")
+                  + "remove this member and add it again (--auto-rejoin does this automatically)")
               .formatted(log.lastIndex(), committed),
           null);
     }
@@ -234,8 +234,7 @@ public final class LogOpening {
     return ConsensusException.logLost(
         "the log does not match the storage: "
             + found
-            + "; restore both from the same point in time, or remove this member and add it again,"
-            + " which --auto-rejoin does",
+            + "; restore both from the same point in time, or remove this member and add it again (--auto-rejoin does this automatically)",
         null);
   }
 

@@ -385,7 +385,7 @@ public final class Wal implements AutoCloseable {
   public List<Entry> read(long from, long bytesMax) throws IOException {
     if (from <= cutIndex || from > lastIndex()) {
       throw new IllegalArgumentException(
-          "the log holds (" + cutIndex + ", " + lastIndex() + "], not " + from);
+          "cannot read entry %d: the log holds entries %d to %d".formatted(from, cutIndex + 1, lastIndex()));
     }
     write();
     return new WalReader(segments).read(runs.from(from), from, bytesMax);

@@ -55,15 +55,14 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--auto-compaction-mode=revision --auto-compaction-retention=1k",
               1,
-              "error parsing CompactionRetention: --auto-compaction-retention: time: invalid"
+              "invalid --auto-compaction-retention: time: invalid"
                   + " duration \"1k\""),
           new Mistake(
               "--trusted-ca-file=ca --election-timeout=60000 --cert-file=crt"
                   + " --listen-metrics-urls=https://127.0.0.1:1",
               1,
-              "--election-timeout[60000ms] is too long, and should be set less than 50000ms;"
-                  + " KeyFile and CertFile must both be present[key: , cert: crt]; look at"
-                  + " --key-file and --cert-file"),
+              "--election-timeout[60000ms] must be at most 50000ms;"
+                  + " --key-file and --cert-file must be set together"),
           new Mistake("--name", 2, "flag needs an argument: -name"),
           new Mistake(
               "--max-txn-ops=x", 2, "invalid value \"x\" for flag -max-txn-ops: parse error"),
@@ -102,12 +101,12 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--election-timeout=400",
               1,
-              "--election-timeout[400ms] should be at least as 5 times as"
+              "--election-timeout[400ms] must be at least 5 times"
                   + " --heartbeat-interval[100ms]"),
           new Mistake(
               "--election-timeout=60000",
               1,
-              "--election-timeout[60000ms] is too long, and should be set less than 50000ms"),
+              "--election-timeout[60000ms] must be at most 50000ms"),
           new Mistake(
               "--initial-cluster=a",
               1,
@@ -135,8 +134,7 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--cert-file=a.crt --listen-metrics-urls=https://127.0.0.1:1",
               1,
-              "KeyFile and CertFile must both be present[key: , cert: a.crt]; look at --key-file"
-                  + " and --cert-file"),
+              "--key-file and --cert-file must be set together"),
           new Mistake(
               "--tls-min-version=TLS1.3 --tls-max-version=TLS1.2",
               1,
@@ -145,13 +143,12 @@ final class ConfigurationMistakesTest {
               "--peer-cert-allowed-cn=a --peer-cert-allowed-hostname=b --peer-cert-file=c"
                   + " --peer-key-file=k",
               1,
-              "AllowedCNs and AllowedHostnames are mutually exclusive (cns=[a], hostnames=[b])"),
+              "allow either common names or host names, not both (cns=[a], hostnames=[b])"),
           new Mistake("--cipher-suites=X", 1, "unexpected TLS cipher suite \"X\""),
           new Mistake(
               "--listen-peer-urls=unix://",
               2,
-              "invalid value \"unix://\" for flag -listen-peer-urls: URL names no file for its"
-                  + " socket: unix://"),
+              "invalid value \"unix://\" for flag -listen-peer-urls: the URL lacks the path of the Unix socket: unix://"),
           new Mistake(
               "--initial-cluster=a=http://a:1 --discovery-srv=x",
               1,
@@ -164,7 +161,7 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--enable-log-rotation",
               1,
-              "--log-outputs requires a single file path when --log-rotate-config-json is defined"),
+              "log rotation requires exactly one file in --log-outputs"),
           new Mistake(
               "--compact-hash-check-time=0s",
               1,
@@ -172,8 +169,7 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--enable-distributed-tracing --distributed-tracing-sampling-rate=1000001",
               1,
-              "distributed tracing configuration is not valid: (tracing sampling rate must be less"
-                  + " than 1000000)"),
+              "--distributed-tracing-sampling-rate must be from 0 to 1000000, not 1000001"),
           new Mistake(
               "--listen-peer-urls=http://example.com:1",
               1,

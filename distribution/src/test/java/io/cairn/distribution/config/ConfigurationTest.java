@@ -112,7 +112,7 @@ final class ConfigurationTest {
   @Test
   void flagAndVariableExcludeEachOther() {
     assertThatThrownBy(() -> Configuration.read(List.of("--name", "m1"), Map.of("ETCD_NAME", "m1")))
-        .hasMessageContaining("\"ETCD_NAME\" is shadowed by corresponding command-line flag");
+        .hasMessageContaining("ETCD_NAME and --name are both set");
   }
 
   @Test

@@ -33,7 +33,7 @@ final class ToleratedOptionsTest {
   void invalidTlsOptionsAreRefusedOnlyWhereTlsIsUsed(String invalid, String use) {
     assertThat(warnings(invalid)).anyMatch(warning -> warning.endsWith("URL uses TLS"));
     assertThatThrownBy(() -> read(invalid + " " + use).resolve())
-        .hasMessageFindingMatch("must both be present|mutually exclusive");
+        .hasMessageFindingMatch("must be set together|not both");
   }
 
   @ParameterizedTest

@@ -48,7 +48,7 @@ final class AuthLog {
       }
       case AuthRequest.RoleRevokePermission(String role, KeyRange range) ->
           log.info(
-              "revoked a permission on range",
+              "revoked a permission from a role",
               role(role),
               field("key", range.key().toString()),
               field("range-end", range.end().toString()));

@@ -133,7 +133,7 @@ final class BaseUpload implements AutoCloseable {
       part = snapshot.next();
     } catch (IllegalStateException replaced) {
       broken = true;
-      throw new IOException("the member installed a snapshot while it uploaded a base", replaced);
+      throw new IOException("a snapshot replaced the store during an upload to the archive", replaced);
     }
 
     Bytes present = Objects.requireNonNull(part);

@@ -184,9 +184,7 @@ final class RecordFeed implements AutoCloseable {
 
   private StorageException missingRecord() {
     return new StorageException.Damaged(
-        "a record of revision "
-            + firstMissing()
-            + " or the next one is missing in table 'revisions'");
+        "table 'revisions' lacks a record of revision %d or %d".formatted(firstMissing(), firstMissing() + 1));
   }
 
   /** Returns the first revision that may not have been copied completely. */

@@ -53,7 +53,7 @@ record JoinRequest(long clusterId, long id, long replaces, List<String> peerUrls
     }
     Optional<List<String>> parsed = PeerUrls.parse(urls);
     if (id == 0 || parsed.isEmpty()) {
-      throw new IllegalArgumentException("a request to join needs an id and valid peer URLs");
+      throw new IllegalArgumentException("a join request must have an ID and valid peer URLs");
     }
     return new JoinRequest(clusterId, id, replaces, parsed.get().stream().sorted().toList());
   }

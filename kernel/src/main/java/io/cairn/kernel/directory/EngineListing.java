@@ -181,7 +181,7 @@ final class EngineListing {
   private static IllegalStateException damaged(String what) {
     return new MemberDirectory.IdentityLost(
         ("the file '%s' is damaged: %s. Restore the directory from a backup, or remove the member"
-                + " and add it again, which --auto-rejoin does")
+                + " and add it again (--auto-rejoin does this automatically)")
             .formatted(CURRENT, what));
   }
 }

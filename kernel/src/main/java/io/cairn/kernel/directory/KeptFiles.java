@@ -61,8 +61,7 @@ final class KeptFiles {
       String oldest = directory(kept.removeFirst());
       new EngineListing(disk).remove(oldest);
       log.info(
-          "removed the files that a repair had set aside; such files are kept only for"
-              + " the last two repairs, and only if the disk has space",
+          "removed the files saved by an earlier repair, because the disk is nearly full or two newer repairs exist",
           field("path", oldest));
     }
   }

@@ -338,7 +338,7 @@ public final class MemberDirectory {
   private IllegalStateException damaged(String file, String what) {
     return new IdentityLost(
         ("the file '%s' of data directory '%s' is damaged: %s. Restore the directory from a backup,"
-                + " or remove the member and add it again, which --auto-rejoin does")
+                + " or remove the member and add it again (--auto-rejoin does this automatically)")
             .formatted(file, shownPath, what));
   }
 

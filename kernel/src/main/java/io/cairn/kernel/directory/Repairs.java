@@ -134,7 +134,7 @@ public final class Repairs implements MetricSource {
     Repair repair = new Repair(last + 1, time.wallMillis(), kind, Repair.State.BEGUN, cause);
     record(repair);
     log.warn(
-        "this member repairs itself",
+        "this member is repairing itself",
         field("repair", repair.number()),
         field("kind", kind.label()),
         field("cause", cause));

@@ -55,7 +55,7 @@ record ImageHeader(
     if (file.read(0, in) < BYTES
         || in.flip().getLong() != MAGIC
         || in.getInt() != LeafEncoder.VERSION) {
-      throw new IOException("the file does not have the format of this release");
+      throw new IOException("this release does not support the format of the file");
     }
     ImageHeader header =
         new ImageHeader(

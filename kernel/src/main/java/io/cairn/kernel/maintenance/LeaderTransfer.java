@@ -47,7 +47,7 @@ final class LeaderTransfer {
       return CompletableFuture.completedFuture(null);
     }
     if (status.configuration().voters().size() == 1) {
-      log.info("skipped leadership transfer for single voting member cluster");
+      log.info("skipped leadership transfer because this member is the only voter");
       return CompletableFuture.completedFuture(null);
     }
     Long successor =

@@ -281,7 +281,7 @@ final class IncomingSnapshot implements SnapshotSink {
         if (!found) {
           remains = NextEngine.Remains.DISCARDED;
           throw new IllegalArgumentException(
-              "the sender lists record " + key + ", which was not received");
+              "the sender lists record " + key + ", but this member did not receive it");
         }
         compared = OutgoingSnapshot.keyAfter(key);
       }
@@ -344,7 +344,7 @@ final class IncomingSnapshot implements SnapshotSink {
       StoredNumbers numbers = StoredNumbers.of(view);
       if (!numbers.equals(sent)) {
         throw new IllegalStateException(
-            "the received snapshot is at " + numbers + ", but the sent one is at " + sent);
+            "the received snapshot has the metadata " + numbers + ", but the sender reported " + sent);
       }
     }
   }

@@ -48,7 +48,7 @@ final class CompactionOptions {
         }
         yield revisions == 0 ? new Compaction.Off() : new Compaction.Revisions(revisions);
       }
-      case "" -> throw ConfigException.invalid("undefined auto-compaction-mode");
+      case "" -> throw ConfigException.invalid("--auto-compaction-mode must be 'periodic' or 'revision'");
       default -> throw ConfigException.invalid("unknown auto-compaction-mode \"" + mode + "\"");
     };
   }
@@ -75,7 +75,7 @@ final class CompactionOptions {
       return value;
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw ConfigException.invalid(
-          "error parsing CompactionRetention: --" + RETENTION + ": " + e.getMessage());
+          "invalid --" + RETENTION + ": " + e.getMessage());
     }
   }
 }

@@ -125,8 +125,8 @@ final class ConfigResolver {
     long samples = values.number("distributed-tracing-sampling-rate");
     if (samples < 0 || samples > SAMPLES_MAX) {
       throw ConfigException.invalid(
-          "distributed tracing configuration is not valid: (tracing sampling rate must be %s)"
-              .formatted(samples < 0 ? "positive" : "less than 1000000"));
+          "--distributed-tracing-sampling-rate must be from 0 to 1000000, not %d"
+              .formatted(samples));
     }
     return Optional.of(
         new ServerConfig.Tracing(
@@ -275,7 +275,7 @@ final class ConfigResolver {
       case "existing" -> true;
       default ->
           throw values.isFromFile()
-              ? ConfigException.invalid("unexpected clusterState \"" + state + "\"")
+              ? ConfigException.invalid("initial-cluster-state must be \"new\" or \"existing\", not \"" + state + "\"")
               : ConfigException.syntax(
                   "invalid value \""
                       + state
@@ -294,12 +294,12 @@ final class ConfigResolver {
     }
     if (heartbeat > election / 5) {
       throw ConfigException.invalid(
-          "--election-timeout[%dms] should be at least as 5 times as --heartbeat-interval[%dms]"
+          "--election-timeout[%dms] must be at least 5 times --heartbeat-interval[%dms]"
               .formatted(election, heartbeat));
     }
     if (election > ELECTION_MILLIS_MAX) {
       throw ConfigException.invalid(
-          "--election-timeout[%dms] is too long, and should be set less than 50000ms"
+          "--election-timeout[%dms] must be at most 50000ms"
               .formatted(election));
     }
   }

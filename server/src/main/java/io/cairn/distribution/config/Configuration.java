@@ -165,10 +165,7 @@ public final class Configuration implements Settings {
       if (flags.containsKey(option.name())) {
         errors.add(
             ConfigException.invalid(
-                "conflicting environment variable \""
-                    + option.variable()
-                    + "\" is shadowed by corresponding command-line flag (either unset environment"
-                    + " variable or disable flag))"));
+                "%s and --%s are both set; remove one of them".formatted(option.variable(), option.name())));
         continue;
       }
       if (value.isEmpty()) {

@@ -80,12 +80,12 @@ final class FeatureGates {
         throw ConfigException.invalid("unrecognized feature gate: " + name);
       }
       if (equals < 0) {
-        throw ConfigException.invalid("missing bool value for " + name);
+        throw ConfigException.invalid("the feature gate " + name + " has no value; append =true or =false");
       }
       Boolean value = FlagParser.truth(gate.substring(equals + 1).strip());
       if (value == null) {
         throw ConfigException.invalid(
-            "invalid value of " + gate + ", err: it must be true or false");
+            "invalid feature gate " + gate + ": the value must be true or false");
       }
       given.put(name, value);
     }

@@ -60,7 +60,7 @@ final class LogOptions {
     // An output that is listed twice still gets each line once.
     List<String> outputs = values.words("log-outputs").stream().distinct().toList();
     if (outputs.contains("default") && outputs.size() > 1) {
-      throw ConfigException.invalid("multi logoutput for \"default\" is not supported yet");
+      throw ConfigException.invalid("--log-outputs cannot combine 'default' with other outputs");
     }
     if (outputs.contains("/dev/null")) {
       return List.of();
@@ -74,7 +74,7 @@ final class LogOptions {
     }
     if (outputs.stream().filter(Log::isFile).count() != 1) {
       throw ConfigException.invalid(
-          "--log-outputs requires a single file path when --log-rotate-config-json is defined");
+          "log rotation requires exactly one file in --log-outputs");
     }
     String json = values.text("log-rotation-config-json");
     Object content;

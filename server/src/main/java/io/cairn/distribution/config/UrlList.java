@@ -134,7 +134,7 @@ final class UrlList {
       case "unix", "unixs" -> {
         String path = socket(url).toString();
         if (path.isEmpty()) {
-          throw new IllegalArgumentException("URL names no file for its socket: " + url);
+          throw new IllegalArgumentException("the URL lacks the path of the Unix socket: " + url);
         }
         if (path.getBytes(UTF_8).length > SOCKET_BYTES_MAX) {
           throw new IllegalArgumentException(

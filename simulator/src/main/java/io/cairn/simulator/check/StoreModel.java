@@ -288,7 +288,7 @@ public final class StoreModel {
               case Mutation.Put put -> accessRows.put(put.key(), put.value());
               case Mutation.Delete delete -> accessRows.remove(delete.key());
               case Mutation.DeleteRange _ ->
-                  throw new InvariantViolation("expected no range deletion in the table of users");
+                  throw new InvariantViolation("the table of users does not support range deletions");
             }
           }
           rights = rights.after(request);

@@ -149,7 +149,7 @@ final class SnapshotTest {
         .isEqualTo(new ToolRun(4, "", "Error: unsupported output format\n"));
     assertThat(run("snapshot", "restore", file, "--bump-revision", "10"))
         .isEqualTo(
-            new ToolRun(128, "", "Error: --mark-compacted required if --revision-bump > 0\n"));
+            new ToolRun(128, "", "Error: --bump-revision requires --mark-compacted\n"));
     assertThat(run("snapshot", "restore", file, "--bump-revision=-1", "--mark-compacted").err())
         .startsWith("Error: invalid argument \"-1\" for \"--bump-revision\" flag");
     assertThat(run("snapshot", "restore", file, "--mark-compacted").exitCode()).isEqualTo(128);

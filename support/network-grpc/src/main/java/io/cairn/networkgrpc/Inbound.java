@@ -101,7 +101,7 @@ final class Inbound implements BatchStream.Receiver {
       environment
           .log()
           .warn(
-              "rejected stream from remote peer because it cannot be read",
+              "rejected an unreadable stream from a remote peer",
               environment.between(
                   peer.id(), field("channel", channel.name()), field("error", e.reason())));
       end(Status.INVALID_ARGUMENT.withDescription(e.reason()));

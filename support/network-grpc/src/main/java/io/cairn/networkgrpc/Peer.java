@@ -298,7 +298,7 @@ final class Peer {
     environment
         .log()
         .warn(
-            "request sent was ignored by remote peer",
+            "the remote peer refused the connection",
             environment.between(
                 id, field("refusal", why.refusal().name()), field("error", why.text())));
     if (before == null || before.refusal() != why.refusal()) {

@@ -96,7 +96,7 @@ final class HostilePeerTest {
       call.sendMessage(new byte[] {0, 0, 0, 2, 99, 1});
 
       client.events.awaitPart("closed INVALID_ARGUMENT unknown frame type 99");
-      one.events.awaitPart("rejected stream from remote peer because it cannot be read");
+      one.events.awaitPart("rejected an unreadable stream from a remote peer");
       two.send(one, Channel.CONSENSUS, "still here");
       one.events.await("CONSENSUS 2 still here");
     }

@@ -158,7 +158,7 @@ public final class SnapshotRestoreCommand implements Command {
     boolean marked = arguments.matchedOptionValue(MARK_COMPACTED, false);
     if (bump > 0 && !marked) {
       throw new ToolException(
-          "--mark-compacted required if --revision-bump > 0", ToolException.ARGUMENTS);
+          "--bump-revision requires --mark-compacted", ToolException.ARGUMENTS);
     }
     if (bump == 0 && marked) {
       throw new ToolException(
