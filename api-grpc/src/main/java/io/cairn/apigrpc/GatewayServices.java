@@ -158,8 +158,8 @@ public final class GatewayServices {
    * Begins a call on the event loop of its connection. The listener receives the request messages
    * that {@code call} asks for, and then the half-close. Finally, the listener receives {@code
    * onComplete} when the response has been written, or {@code onCancel} if the connection was
-   * closed first. If {@code call} implements {@code ResponseClient}, the call is aborted when its
-   * client stops reading a large response while other calls need that memory.
+   * closed first. If the client stops reading a large response, the call can be aborted to free
+   * memory for other calls. This requires {@code call} to implement {@code ResponseClient}.
    */
   public static ServerCall.Listener<Bytes> begin(
       ServerMethodDefinition<Bytes, Reply> method,
@@ -194,7 +194,8 @@ public final class GatewayServices {
   }
 
   /**
-   * How long a client may stall while sending a large body before it loses its memory reservation.
+   * How long a client may stall while sending a large body. After that time, the client loses its
+   * memory reservation.
    */
   public long stalledMillis() {
     return requests.stalledMillis();

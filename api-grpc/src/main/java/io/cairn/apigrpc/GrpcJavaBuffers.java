@@ -22,8 +22,8 @@ final class GrpcJavaBuffers {
   private GrpcJavaBuffers() {}
 
   /**
-   * Holds incomplete frames and header blocks, and charges them to the connection. If Netty's
-   * decoder held them, their memory could not be counted.
+   * Buffers incomplete frames and header blocks, and charges their memory to the connection.
+   * Netty's decoder would otherwise buffer them internally, where the memory cannot be counted.
    */
   @OnLane("event loop of the connection")
   static final class Input extends ByteToMessageDecoder {
@@ -91,7 +91,10 @@ final class GrpcJavaBuffers {
     }
   }
 
-  /** Charges the connection for the frames that the operating system has not accepted yet. */
+  /**
+   * Charges outgoing frames to the connection's memory account until they have been written to the
+   * socket.
+   */
   @OnLane("event loop of the connection")
   static final class Output extends ChannelOutboundHandlerAdapter {
     /** The memory overhead of one write: its buffer object, promise and queue entry. */

@@ -37,8 +37,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection that grpc-java serves. This class sees each frame before grpc-java does, and charges
- * the connection's memory account for the streams and for the requests that grpc-java buffers.
+ * A connection that grpc-java serves. This class sees each frame before grpc-java does. It charges
+ * open streams and buffered requests to the connection's memory account.
  *
  * <p>The server has a direct executor, so grpc-java starts a call while it reads the headers of the
  * stream. A new call therefore belongs to the stream whose headers are being read.
@@ -231,8 +231,8 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
     }
 
     /**
-     * Charges the connection for a frame. Returns false if the call has ended and the frame is not
-     * needed.
+     * Charges a frame to the connection's memory account. Returns false if the call has ended and
+     * the frame is not needed.
      */
     boolean admits(ByteBuf data) {
       EventLoopCall service = call == null ? null : call.service();
@@ -276,8 +276,8 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
           service.close(StatusMapping.inflatedMessageTooLarge(environment.messageBytesMax()));
         }
         if (stream.state() != Http2Stream.State.CLOSED) {
-          // Reduce the memory charge to the bytes that grpc-java has not consumed yet. The consumed
-          // bytes belong to this request or to earlier requests.
+          // Charge only for the bytes that grpc-java has not consumed yet. The bytes that it has
+          // consumed were part of this request or of earlier requests.
           bufferedBytes = http2.decoder().flowController().unconsumedBytes(stream);
           bufferedFrames = Math.min(bufferedFrames, bufferedBytes);
           charge.set(heldBytes());
@@ -289,9 +289,7 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
         return grantedBytes - http2.encoder().flowController().windowSize(stream);
       }
 
-      /**
-       * Resets the stream. That fails the queued writes, after which grpc-java cancels the call.
-       */
+      /** Resets the stream. The queued writes then fail, and grpc-java cancels the call. */
       @Override
       public void cutOff() {
         ChannelHandlerContext context = channel.pipeline().context(http2);

@@ -47,9 +47,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a grpc-java server on each client address.
  *
- * <p>The connection limit, TLS and the detection of HTTP/1.1 are shared with the built-in server.
- * They handle each connection before grpc-java does, and are attached through grpc-java's internal
- * {@code ProtocolNegotiator} interface.
+ * <p>This class reuses the built-in server's handlers for the connection limit, TLS and HTTP/1.1
+ * detection. These handlers see each connection before grpc-java does. They are attached through
+ * grpc-java's internal {@code ProtocolNegotiator} interface.
  */
 final class GrpcJavaListener {
   /**
@@ -133,7 +133,7 @@ final class GrpcJavaListener {
 
   private NettyServerBuilder builder(
       ListenAddress address, SocketAddress local, ServerChannel socket) {
-    // etcd limits the rate of pings only on addresses without TLS, and clients rely on that.
+    // On TLS addresses, etcd does not limit the rate of pings, and clients rely on this behaviour.
     long pingMillisMin = address.security().offersTls() ? 0 : options.keepAliveMinMillis();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(local)
@@ -151,8 +151,9 @@ final class GrpcJavaListener {
             .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
             .flowControlWindow(WINDOW_BYTES)
             .maxInboundMetadataSize(HEADER_BYTES_MAX)
-            // Set grpc-java's size limit to twice the server's limit. A message whose size lies
-            // between the two limits then gets etcd's error instead of a stream reset.
+            // Give grpc-java twice the server's size limit, because grpc-java resets the stream
+            // when a message is too large. A moderately oversized message then reaches the server,
+            // which returns etcd's error.
             .maxInboundMessageSize(
                 Math.clamp(2L * environment.messageBytesMax(), 1, Integer.MAX_VALUE))
             .maxConcurrentCallsPerConnection(
@@ -197,7 +198,10 @@ final class GrpcJavaListener {
     }
   }
 
-  /** Looks up each method at call time, because the server starts before the store. */
+  /**
+   * Looks up each gRPC method when it is called. The methods cannot be registered in advance,
+   * because the server starts before the store is available.
+   */
   private final class Methods extends HandlerRegistry {
     @Override
     public ServerMethodDefinition<?, ?> lookupMethod(String name, @Nullable String authority) {

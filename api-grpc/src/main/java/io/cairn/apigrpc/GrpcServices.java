@@ -127,8 +127,8 @@ public final class GrpcServices implements AutoCloseable {
   }
 
   /**
-   * Starts a call with its own memory account, because grpc-java does not reveal which connection
-   * the call belongs to.
+   * Starts a call. Memory is accounted per call rather than per connection, because grpc-java does
+   * not reveal which connection a call belongs to.
    */
   private synchronized ServerCall.Listener<Bytes> start(
       ServerCallHandler<Bytes, Reply> handler, ServerCall<Bytes, Reply> call, Metadata headers) {

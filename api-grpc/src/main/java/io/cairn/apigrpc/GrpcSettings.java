@@ -17,9 +17,9 @@ import io.netty.util.concurrent.Ticker;
  * @param eventLoops how many threads serve connections, at least one
  * @param responseBytesMax the memory limit for large responses in flight, at least one byte. Each
  *     response takes heap memory and buffers outside the heap. A single response may take twice the
- *     limit. Responses that are sent in parts are not counted; their number is limited so that two
- *     parts of each response fit into this memory. Watch streams may take the same amount in
- *     addition: half on the heap and half in buffers outside the heap
+ *     limit. A multi-part response instead occupies one streaming slot, which is large enough for
+ *     two parts. The number of slots is the limit divided by the slot size. Watch streams have a
+ *     separate budget of the same size: half on the heap and half in buffers outside the heap
  * @param requestBytesMax the memory limit for large requests in flight, at least one byte; flow
  *     control holds further requests back. A single request may exceed the limit
  * @param stalledMillis the timeout for a client that stops reading its response. The call is
@@ -31,8 +31,8 @@ public record GrpcSettings(
     int eventLoops, long responseBytesMax, long requestBytesMax, long stalledMillis) {
 
   /**
-   * The upper limit on the memory for requests. A higher limit would not improve throughput, and
-   * the leader may have to hold the requests of all members at once.
+   * The cap on the memory for requests in flight. More memory would not improve throughput. The cap
+   * also protects the leader, which may have to hold the requests of all members at once.
    */
   private static final long REQUEST_BYTES_MAX = 16L << 20;
 

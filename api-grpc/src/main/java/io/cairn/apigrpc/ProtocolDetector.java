@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * server must not send anything before the protocol is known. The HTTP/2 handler sends its settings
  * as soon as it is added, so it is added only after detection.
  *
- * <p>While the member is starting, the settings are also delayed until the first request. gRPC
- * clients wait for the settings before they send a request. They use other members meanwhile, as
- * they do with etcd. Probes and scrapers send their request at once.
+ * <p>While the member is starting, the settings are delayed further, until the client sends a
+ * request. Health probes and metrics scrapers send their requests at once, so they are served. A
+ * gRPC client waits for the settings first, and uses other members in the meantime, as it does with
+ * etcd.
  */
 @OnLane("event loop of the connection")
 final class ProtocolDetector extends ChannelInboundHandlerAdapter {
@@ -49,8 +50,8 @@ final class ProtocolDetector extends ChannelInboundHandlerAdapter {
   private @Nullable Future<?> timeout;
 
   /**
-   * The action that cancels this connection's wait for member startup; null if the connection is
-   * not waiting.
+   * While the connection is waiting for the member to start, this action cancels the wait.
+   * Otherwise it is null.
    */
   private @Nullable Runnable stopWaiting;
 

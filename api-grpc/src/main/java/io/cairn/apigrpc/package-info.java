@@ -10,9 +10,9 @@
  * <p>This package must never depend on a kernel, a storage engine or a consensus engine. Only
  * {@link io.cairn.apigrpc.call.StatusMapping} knows error messages and codes.
  *
- * <p>This package has the listeners and connections. {@code call} has the lifecycle of one call,
- * {@code service} the methods of the API, {@code wire} their encoding, {@code memory} the limits,
- * and {@code metrics} the counters.
+ * <p>This package has the listeners and connections. Its subpackages are {@code call} (the
+ * lifecycle of one call), {@code service} (the API methods), {@code wire} (message encoding),
+ * {@code memory} (limits), and {@code metrics} (counters).
  *
  * <p>Start reading at {@link io.cairn.apigrpc.GrpcTransport}, then {@link
  * io.cairn.apigrpc.GrpcConnection} and {@link io.cairn.apigrpc.service.UnaryCall} for the path of

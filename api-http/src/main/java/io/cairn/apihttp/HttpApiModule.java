@@ -27,8 +27,8 @@ public interface HttpApiModule {
   HttpFrontend bind(HttpApi api);
 
   /**
-   * Declares optional settings, which a Dagger component may provide if it runs without a full
-   * server.
+   * Declares an optional binding for the settings. A Dagger component that runs without a full
+   * server can use it to supply its own settings.
    */
   @BindsOptionalOf
   HttpSettings settings();

@@ -8,8 +8,8 @@ import java.util.Set;
 /**
  * The operator's settings for HTTP.
  *
- * @param origins the other origins whose pages may use the store (CORS); {@code *} allows all
- *     origins, unless {@code hosts} is restricted
+ * @param origins the origins from which web pages may send cross-origin requests (CORS); {@code *}
+ *     allows all origins, unless {@code hosts} is restricted
  * @param hosts the accepted values of the {@code Host} header, or {@code *} for all hosts; with a
  *     restricted list, a page on another site cannot reach the store by DNS rebinding
  * @param gateway whether the JSON gateway below {@code /v3/} is served

@@ -420,11 +420,12 @@ final class LargeMessagesTest {
     return bytes;
   }
 
-@Test
+  @Test
   void unreadResponseKeepsNoReservationForItsRequest() throws Exception {
     start(500_000, 60_000);
     String range = "{\"key\":\"" + "AAAA".repeat(LARGE / 4) + "\"}";
-    Socket unread = beginLarge("POST /v3/kv/range HTTP/1.1\r\nContent-Length: " + range.length(), range);
+    Socket unread =
+        beginLarge("POST /v3/kv/range HTTP/1.1\r\nContent-Length: " + range.length(), range);
     assertThat(statusLine(unread)).startsWith("HTTP/1.1 200 ");
 
     assertLargeValueIsTaken();

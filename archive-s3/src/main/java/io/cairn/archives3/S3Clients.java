@@ -56,7 +56,8 @@ final class S3Clients {
             .httpClientBuilder(http)
             .region(region(settings.text(S3ArchivePlugin.REGION), !endpoint.isEmpty()))
             .credentialsProvider(credentials(settings))
-            // Many compatible servers reject the SDK's trailing checksums and chunked bodies.
+            // Turn off trailing checksums and chunked bodies, because many S3-compatible servers
+            // reject them.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .serviceConfiguration(
@@ -86,8 +87,8 @@ final class S3Clients {
           .getRegion();
     } catch (SdkException e) {
       if (hasEndpoint) {
-        // Default to us-east-1, which S3-compatible servers without regions expect in request
-        // signatures.
+        // Default to us-east-1. S3-compatible servers that have no regions expect requests to be
+        // signed for that region.
         return Region.US_EAST_1;
       }
       throw new IllegalArgumentException(

@@ -1,11 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.archives3;
 
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
@@ -18,6 +13,11 @@ import java.security.cert.CertificateException;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import software.amazon.awssdk.core.exception.SdkClientException;
@@ -39,7 +39,7 @@ import software.amazon.awssdk.services.s3.model.S3Object;
 final class S3Store implements ObjectStore {
   private static final ExecutorService UPLOADS = Executors.newVirtualThreadPerTaskExecutor();
 
-private final S3Client client;
+  private final S3Client client;
   private final String bucket;
   private final String root;
 
@@ -62,13 +62,19 @@ private final S3Client client;
             () -> new ByteArrayInputStream(content.array(), content.offset(), content.length()),
             content.length(),
             "application/octet-stream");
-    // A socket has no write timeout, and an interrupt ends a blocked write only on a virtual thread.
-    Future<?> upload = UPLOADS.submit(() -> client.putObject(
-              request -> request.bucket(bucket).key(root + name).contentMD5(md5(content)), body));
+    // A socket has no write timeout, and an interrupt ends a blocked write only on a virtual
+    // thread.
+    Future<?> upload =
+        UPLOADS.submit(() ->
+            client.putObject(
+                request -> request.bucket(bucket).key(root + name).contentMD5(md5(content)), body));
     try {
       var _ = upload.get();
     } catch (ExecutionException e) {
-      throw failure("write", name, e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e));
+      throw failure(
+          "write",
+          name,
+          e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e));
     } catch (InterruptedException e) {
       upload.cancel(true);
       Thread.currentThread().interrupt();
@@ -79,7 +85,7 @@ private final S3Client client;
   @Override
   public Optional<Bytes> get(String name) throws IOException {
     try {
-      // The SDK repeats the request if the transformer fails with an IOException.
+      // If S3Store::read throws an IOException, the SDK retries the request.
       return Optional.of(
           client.getObject(request -> request.bucket(bucket).key(root + name), S3Store::read));
     } catch (NoSuchKeyException e) {

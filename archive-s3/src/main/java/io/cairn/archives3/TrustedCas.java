@@ -27,7 +27,10 @@ final class TrustedCas {
 
   private TrustedCas() {}
 
-  /** Returns a verifier that trusts the CAs in {@code file}, or else the system's CAs. */
+  /**
+   * Returns a verifier that trusts the CAs in {@code file}. If no file is given, the verifier
+   * trusts the system's CAs.
+   */
   static TrustManager verifier(Optional<Path> file, TlsProvider tls) {
     try {
       return tls.trustManager(file.map(TrustedCas::read).orElse(List.of()));

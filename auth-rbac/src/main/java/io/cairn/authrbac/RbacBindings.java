@@ -16,7 +16,10 @@ import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.tls.TlsProvider;
 import jakarta.inject.Singleton;
 
-/** Wires access control for a component that provides {@link LoginOptions} and the environment. */
+/**
+ * The Dagger module for access control. A Dagger component that includes this module must provide
+ * {@link LoginOptions} and the environment.
+ */
 @Module
 public interface RbacBindings {
   /**

@@ -83,8 +83,8 @@ final class FreePages {
   }
 
   /**
-   * Counts the pages in a free list that lie within the requested page range. A free list consists
-   * of its length followed by page numbers.
+   * Counts how many pages of a free list lie in the requested range. The list is stored as a count
+   * followed by the page numbers.
    */
   private long countInList(ByteBuffer list) {
     long found = 0;

@@ -13,8 +13,8 @@ import org.lmdbjava.LmdbNativeException;
 /**
  * A cursor over LMDB. For each entry, LMDB returns an address in its memory map.
  *
- * <p>Keys and values are copied into heap chunks that are never reused, so an entry costs a copy
- * but no allocation.
+ * <p>Keys and values are copied into chunks on the heap. Many entries share a chunk, which avoids
+ * allocating an array for each entry. Chunks are never reused.
  */
 final class LmdbCursor implements Cursor {
   private static final int FIRST_CHUNK_BYTES = 1 << 10;

@@ -31,10 +31,10 @@ import org.lmdbjava.TxnFlags;
  * An open data file with its tables.
  *
  * <p>LMDB maps its file into memory, and the file cannot outgrow the map. The map therefore has its
- * final size from the beginning. The map takes only address space, of which a process has 128 TiB.
- * The map takes neither memory nor disk space, since the file is only as large as the data. So no
- * reader ever waits for the map to be enlarged. Where address space is limited ({@code ulimit -v}),
- * the largest possible map is used; the map can become full only in that case.
+ * final size from the beginning. As a result, no reader ever waits for the map to be enlarged. A
+ * large map costs only address space, and a process has 128 TiB of address space. It costs no
+ * memory, and the file is only as large as the data. Where address space is limited ({@code ulimit
+ * -v}), the largest possible map is used; the map can become full only in that case.
  */
 final class LmdbEnvironment implements AutoCloseable {
   static final String DATA = "data.mdb";
@@ -62,8 +62,8 @@ final class LmdbEnvironment implements AutoCloseable {
   private final Path directory;
 
   /**
-   * The directory lock. LMDB lets several processes share a file, but it breaks when one process
-   * opens the file twice.
+   * Locks the directory, so that the file is opened only once. LMDB lets several processes share a
+   * file, but it breaks if the same process opens the file twice.
    */
   private final DirectoryLock lock;
 
@@ -122,8 +122,8 @@ final class LmdbEnvironment implements AutoCloseable {
 
   /**
    * Creates the file under a temporary name, and renames it when it is complete and durable. A file
-   * with the final name is therefore always complete, and is never removed, even if the marker of
-   * {@link DirectoryLock} has been lost.
+   * with the final name is therefore always complete. Such a file is never removed, even if the
+   * {@link DirectoryLock} marker is missing.
    */
   private static void create(Path directory, int tables) throws IOException {
     Path creating = directory.resolve(CREATING);
@@ -138,9 +138,10 @@ final class LmdbEnvironment implements AutoCloseable {
   }
 
   /**
-   * Preallocates LMDB's reader table by writing zeros, which LMDB accepts as a new table. No other
-   * process has the table open. LMDB itself would create a sparse file and write to it through a
-   * memory map. On a full disk, such a write kills the process with SIGBUS and no message.
+   * Preallocates LMDB's reader table. Otherwise LMDB would create a sparse file and write to it
+   * through a memory map. On a full disk, such a write kills the process with SIGBUS and no
+   * message. Filling the file with zeros is safe: LMDB treats it as a new table, and no other
+   * process has it open.
    */
   private static void makeReaders(Path directory) throws IOException {
     Files.write(directory.resolve(READERS), new byte[READERS_BYTES]);
@@ -178,9 +179,9 @@ final class LmdbEnvironment implements AutoCloseable {
   }
 
   /**
-   * Throws if pages in use lie beyond the end of the file, because reading such a page would crash
-   * the process. Free pages may lie beyond the end, because LMDB never writes a page that is
-   * allocated and freed within one commit.
+   * Throws if the file is too short to hold all pages in use, because reading past its end would
+   * crash the process. A short file is valid if only free pages are missing. That happens when a
+   * page is allocated and freed within one commit, because LMDB never writes such a page.
    */
   private void checkLength(Path data) throws IOException {
     int pageBytes = env.stat().pageSize;

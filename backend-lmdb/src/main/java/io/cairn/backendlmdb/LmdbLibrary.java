@@ -110,8 +110,8 @@ final class LmdbLibrary {
   }
 
   /**
-   * Whether musl is the C library of this process. The presence of musl's loader does not prove
-   * this, because musl can be installed alongside another C library, to build programs for musl.
+   * Whether this process uses musl as its C library. Finding musl's loader on disk is not enough,
+   * because a system with another C library may have musl installed just for building programs.
    *
    * @param maps the files that the process has mapped
    */
@@ -139,7 +139,8 @@ final class LmdbLibrary {
     if (system.startsWith("mac")) {
       return arch + "-macos-none.so";
     }
-    // On other systems LMDB makes the file as large as the map, which is 1 TiB.
+    // Other systems are not supported, because LMDB would create a file as large as its memory map,
+    // which is 1 TiB.
     throw new IOException("the LMDB backend runs on Linux and macOS, not on '" + system + "'");
   }
 }

@@ -16,10 +16,12 @@ import org.lmdbjava.Txn;
 import org.lmdbjava.TxnFlags;
 
 /**
- * A read transaction, which prevents the reuse of the pages that it sees.
+ * A view backed by an LMDB read transaction. While the transaction is open, LMDB cannot reuse the
+ * pages that are visible to it.
  *
- * <p>Reads do not modify the transaction, so any number of threads may read. The exception is
- * opening a cursor, because the first use of a table modifies the transaction.
+ * <p>Reads do not modify the transaction, so any number of threads may read concurrently. However,
+ * only one thread at a time may open a cursor, because the first use of a table does modify the
+ * transaction.
  */
 final class LmdbView implements StorageView {
   private final LmdbEngine engine;

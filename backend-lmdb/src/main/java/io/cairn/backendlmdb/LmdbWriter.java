@@ -74,7 +74,8 @@ final class LmdbWriter {
             : cursor.get(SegmentProxy.of(range.from()), GetOp.MDB_SET_RANGE);
     while (found && (range.to().isEmpty() || SegmentProxy.compare(cursor.key(), to) < 0)) {
       cursor.delete();
-      // After a deletion the cursor is positioned before the next entry.
+      // This does not skip an entry, because a deletion leaves the cursor just before the next
+      // entry.
       found = cursor.next();
     }
   }

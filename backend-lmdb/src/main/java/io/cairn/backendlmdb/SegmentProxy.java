@@ -14,9 +14,9 @@ import org.lmdbjava.BufferProxy;
 /**
  * Passes keys and values between lmdbjava and the backend as memory segments.
  *
- * <p>lmdbjava's built-in proxies either require JDK packages to be opened to them, or allocate
- * native memory for every key and copy every value that a cursor visits. A segment that this proxy
- * returns points into LMDB's map, and is valid only while its transaction is open.
+ * <p>lmdbjava's built-in proxies are unsuitable. Some need access to JDK internals. The others
+ * allocate native memory for every key, and copy every value that a cursor visits. A segment that
+ * this proxy returns points into LMDB's map, and is valid only while its transaction is open.
  */
 final class SegmentProxy extends BufferProxy<MemorySegment> {
   static final SegmentProxy INSTANCE = new SegmentProxy();
@@ -40,7 +40,7 @@ final class SegmentProxy extends BufferProxy<MemorySegment> {
     return MemorySegment.ofArray(bytes.array()).asSlice(bytes.offset(), bytes.length());
   }
 
-  /** Compares keys as unsigned bytes. A key sorts before any longer key of which it is a prefix. */
+  /** Compares keys as unsigned bytes. A prefix sorts first: "a" comes before "ab". */
   static int compare(MemorySegment one, MemorySegment other) {
     long at = one.mismatch(other);
     if (at < 0 || at == one.byteSize() || at == other.byteSize()) {

@@ -9,8 +9,8 @@
  * MAPASYNC, WRITEMAP) give up this guarantee and must never be used here.
  *
  * <p>The library is called through lmdbjava. {@link io.cairn.backendlmdb.SegmentProxy} presents
- * keys and values as segments of the map, which are valid only while their transaction is open. So
- * native objects are freed after their last use, not when they are closed: see {@link
+ * keys and values as segments of the map, which are valid only while their transaction is open.
+ * Closing a native object therefore does not free it until its last user has finished: see {@link
  * io.cairn.spi.storage.Pins}.
  *
  * <p>The package does not interpret the stored data. Start reading at {@link

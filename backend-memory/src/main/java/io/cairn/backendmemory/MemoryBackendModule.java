@@ -9,7 +9,7 @@ import dagger.multibindings.StringKey;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.storage.StorageBackend;
 
-/** Offers the heap backend to a distribution. */
+/** Adds the in-memory backend to a distribution. */
 @Module
 public interface MemoryBackendModule {
   /** Adds the plugin to the distribution's set of plugins. */

@@ -28,9 +28,9 @@ final class MemoryEngine implements StorageEngine {
   private final Map<Table, Integer> positions = new LinkedHashMap<>();
 
   /**
-   * The roots of all tables after the last commit; neither the array nor a tree in it ever changes.
-   * Written by commits under the monitor, read by any thread that opens a view or asks for the
-   * size. A commit replaces this single reference, so readers see each commit atomically.
+   * The root of each table's tree as of the last commit. The array and its trees are immutable. A
+   * commit replaces the whole array while holding the monitor, so readers see each commit
+   * atomically. Any thread may read this field to open a view or to get the size.
    */
   private volatile Tree[] published;
 
@@ -133,9 +133,9 @@ final class MemoryEngine implements StorageEngine {
   }
 
   /**
-   * Returns the published trees, or throws if the engine is not open. Closing marks the engine as
-   * closed and then drops the trees. This method reads in the opposite order, so the trees are
-   * valid if the check passes.
+   * Returns the published trees, or throws if the engine is not open. {@link #close} first marks
+   * the engine as closed and then drops the trees. This method first reads the trees and then
+   * checks the mark. So if the engine is still open, the trees that were read are valid.
    */
   private Tree[] openTrees() {
     Tree[] trees = published;

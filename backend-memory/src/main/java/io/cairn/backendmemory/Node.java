@@ -171,8 +171,8 @@ abstract sealed class Node {
       return copy;
     }
 
-    // The two methods below ignore the first key, which can even be greater than the second key.
-    // This happens if smaller keys were added to the first child and that child was then split.
+    // The two methods below skip keys[0], because it may be out of order. If smaller keys are added
+    // to the first child and that child then splits, keys[1] can be less than keys[0].
 
     /** Returns the index of the child whose range contains {@code key}. */
     int childFor(Bytes key) {

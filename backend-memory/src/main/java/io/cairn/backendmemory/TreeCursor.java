@@ -7,8 +7,9 @@ import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over one version of a tree. The cursor keeps no stack: it holds one leaf, and finds the
- * next leaf by searching from the root, once per {@link Node#FANOUT} entries.
+ * Iterates over one version of a tree. The cursor remembers only its current leaf, not the path to
+ * it. To find the next leaf, it searches from the root again. Such a search is needed once every
+ * {@link Node#FANOUT} entries.
  */
 abstract sealed class TreeCursor implements Cursor {
   private final MemoryView view;

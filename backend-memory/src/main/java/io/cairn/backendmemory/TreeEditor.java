@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An edit copies a node on the first write, and changes the copy in place from then on. A large
  * batch of ascending keys therefore copies one path and then only fills new leaves. If a key is
- * appended to a full leaf, the leaf is not split in half; the key starts a new leaf. That keeps the
- * leaves of a table of ascending keys full.
+ * appended to a full leaf, the leaf is not split in half; the key starts a new leaf. So the leaves
+ * stay full when keys are inserted in ascending order.
  */
 final class TreeEditor {
   private final Node.Edit edit = new Node.Edit();
@@ -63,8 +63,9 @@ final class TreeEditor {
   }
 
   /**
-   * Inserts an entry into the subtree at {@code node}. This edit must own the node. Returns the new
-   * right sibling if the node had to be split.
+   * Inserts an entry into the subtree at {@code node}. The node is modified in place, so it must
+   * belong to the current edit (see {@link #own}). Returns the new right sibling if the node had to
+   * be split.
    */
   private @Nullable Node put(Node node, Bytes key, Bytes value) {
     return switch (node) {
@@ -104,8 +105,8 @@ final class TreeEditor {
   }
 
   /**
-   * Removes a key range from the subtree at {@code node}. This edit must own the node. The node may
-   * be empty afterwards.
+   * Removes a key range from the subtree at {@code node}. The node is modified in place, so it must
+   * belong to the current edit (see {@link #own}). The node may be empty afterwards.
    */
   private void remove(Node node, Bytes from, Bytes to) {
     switch (node) {
@@ -120,7 +121,7 @@ final class TreeEditor {
       case Node.Branch branch -> {
         int first = branch.childFor(from);
         int last = to.isEmpty() ? branch.size - 1 : branch.childBelow(to);
-        // Children that lie entirely within the range are removed without being visited.
+        // Children that lie entirely within the range are removed as whole subtrees.
         for (int i = first + 1; i < last; i++) {
           forget(branch.children[i]);
         }
@@ -143,7 +144,8 @@ final class TreeEditor {
   }
 
   /**
-   * Merges two neighbours if the result is at most half full, so that nearly empty nodes disappear.
+   * Merges two adjacent children if the merged node would be at most half full. This keeps nearly
+   * empty nodes from accumulating.
    */
   private void joinThin(Node.Branch branch, int index) {
     if (index < 0 || index + 1 >= branch.size) {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>RocksDB's binding passes paths in JNI's modified UTF-8. That encoding differs from the file
  * system's encoding for characters above U+FFFF, and for all non-ASCII characters if the locale is
  * not UTF-8. If a path has such characters, this class keeps the directory open and uses the path
- * of its descriptor in {@code /proc} instead. A symbolic link is not used, because a container may
- * have no writable directory with a safe path to hold the link.
+ * of its descriptor in {@code /proc} instead. A symbolic link is not used, because it would have to
+ * be created in a writable directory with a safe path. A container may have no such directory.
  */
 final class NativeDirectoryName implements AutoCloseable {
   private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
@@ -42,8 +42,8 @@ final class NativeDirectoryName implements AutoCloseable {
   }
 
   /**
-   * Returns the name of an existing {@code directory}. The name is valid until the returned object
-   * is closed.
+   * Returns a path through which RocksDB can access {@code directory}. The directory must exist.
+   * The path is valid until the returned object is closed.
    */
   static NativeDirectoryName open(Path directory) {
     String path = directory.toString();

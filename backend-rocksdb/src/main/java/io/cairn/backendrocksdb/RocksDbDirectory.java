@@ -24,7 +24,8 @@ final class RocksDbDirectory {
    */
   static void check(Path directory, NativeDirectoryName name, List<Table> tables) {
     if (!Files.exists(directory.resolve("CURRENT"))) {
-      // Without data files, the directory is new or its creation was interrupted.
+      // The CURRENT file is missing. This is harmless only if there are no data files either: the
+      // directory is then new, or its creation was interrupted.
       try (DirectoryStream<Path> data = Files.newDirectoryStream(directory, "*.sst")) {
         if (data.iterator().hasNext()) {
           throw new StorageException.Damaged(

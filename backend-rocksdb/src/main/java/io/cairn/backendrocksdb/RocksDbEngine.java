@@ -58,8 +58,8 @@ final class RocksDbEngine implements StorageEngine {
   private final Path directory;
 
   /**
-   * The directory lock. RocksDB's own lock does not stop one process from opening the same
-   * directory through two different paths.
+   * Locks the directory. RocksDB's own lock is not enough: it lets a process open the same
+   * directory twice by using two different paths.
    */
   private final DirectoryLock lock;
 
@@ -165,9 +165,9 @@ final class RocksDbEngine implements StorageEngine {
   }
 
   /**
-   * Writes the batch. If the write would stall, the rate limit on background writes is lifted until
-   * the next barrier. Otherwise that limit would also throttle a snapshot installation or a
-   * restore.
+   * Writes the batch. RocksDB's background writes are normally rate-limited. If RocksDB would stall
+   * this batch, the limit is turned off until the next barrier. Otherwise the limit would slow down
+   * a snapshot installation or a restore.
    */
   private void write() throws RocksDBException {
     try {
@@ -183,8 +183,8 @@ final class RocksDbEngine implements StorageEngine {
 
   /**
    * Adds a mutation to the write batch. RocksDB copies keys and values, and accepts only whole
-   * arrays. Encoding the batch in Java would save only 5% of the 0.4 us that a put takes, which
-   * does not justify a dependency on RocksDB's format.
+   * arrays. Encoding the batch in Java instead would tie this code to RocksDB's batch format. It
+   * would also gain little: a put takes 0.4 microseconds, and only 5% of that would be saved.
    */
   private void add(Mutation mutation) throws RocksDBException {
     ColumnFamilyHandle family = family(mutation.table());

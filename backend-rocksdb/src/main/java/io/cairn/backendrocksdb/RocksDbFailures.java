@@ -43,7 +43,8 @@ final class RocksDbFailures {
 
   /**
    * Whether the error was caused by a lack of disk space. This method checks the message, because
-   * the status code does not reveal an exceeded quota, or a full disk during an open.
+   * the status code misses two cases: a quota is exceeded, or the disk fills up while the database
+   * is being opened.
    */
   private static boolean isOutOfSpace(RocksDBException e) {
     String text = String.valueOf(e.getMessage());

@@ -57,8 +57,8 @@ final class RocksDbLibrary {
     if (packed == null) {
       throw new IOException("RocksDB has no library '" + packedName + "' for this platform");
     }
-    // When RocksDB loads the library from a directory, it expects a file name that differs from the
-    // name in its jar.
+    // Rename the library when unpacking it. When RocksDB loads the library from a directory, it
+    // looks for a file name that differs from the name in the jar.
     String name = Environment.getJniLibraryFileName("rocksdbjni");
     return NativeLibrary.unpacked(packed, nativeDirectory, "rocksdb", name);
   }

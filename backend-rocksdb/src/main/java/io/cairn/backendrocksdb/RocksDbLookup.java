@@ -18,8 +18,8 @@ import org.rocksdb.RocksIterator;
  * compared with 1.8 us for a point lookup. On a cache miss, stepping saves even more. This class
  * therefore first tries to step. If the keys are far apart, the class makes some point lookups and
  * then tries to step again. It starts with only a few point lookups, because the gaps may soon
- * shrink. When many clients write a range concurrently, its keys lie far apart at both ends but
- * close together in the middle.
+ * shrink. For example, if many clients wrote a range concurrently, the gaps are wide at the start
+ * and end of the range but narrow in the middle.
  *
  * <p>RocksDB's multi-get is not used. If a block is damaged, the Java binding of multi-get reports
  * the block's keys as absent. Multi-get is also hardly faster than point lookups.
@@ -37,8 +37,9 @@ final class RocksDbLookup {
   private static final int JUMPS_IN_A_ROW_MAX = 3;
 
   /**
-   * The initial number of point lookups to make before trying the iterator again. The number
-   * doubles each time the iterator fails to step to a key, up to {@link #SINGLE_KEYS_MAX}.
+   * The initial number of point lookups to fall back on when keys are too far apart for the
+   * iterator. Afterwards the iterator is tried again. Each time it fails, the number doubles, up to
+   * {@link #SINGLE_KEYS_MAX}.
    */
   private static final int FIRST_SINGLE_KEYS = 4;
 

@@ -41,8 +41,8 @@ final class RocksDbSettings implements AutoCloseable {
   private static final double CACHE_SHARE_FOR_INDEXES_MAX = 0.75;
 
   /**
-   * The block size is a compromise. With blocks of 4, 8 and 16 KiB, a random key costs 5.0, 5.9 and
-   * 7.7 us of CPU, and a million keys in order cost 0.51, 0.42 and 0.35 s.
+   * The block size is a compromise. With blocks of 4, 8 and 16 KiB, reading a random key takes 5.0,
+   * 5.9 and 7.7 us of CPU, and scanning a million keys takes 0.51, 0.42 and 0.35 s.
    */
   private static final int BLOCK_BYTES = 8 << 10;
 
@@ -53,15 +53,12 @@ final class RocksDbSettings implements AutoCloseable {
   private static final long BYTES_PER_SYNC = 1 << 20;
 
   /**
-   * The rate limit for background writes. At this rate, the disk is free for the consensus log for
-   * most of each 100 ms period.
+   * The rate limit for background writes. It keeps the disk free for the consensus log most of the
+   * time.
    */
   private static final long BACKGROUND_BYTES_PER_SECOND = 128 << 20;
 
-  /**
-   * The background write rate that applies while rate limiting is lifted. It is effectively
-   * unlimited.
-   */
+  /** A rate so high that it effectively turns off the limit on background writes. */
   private static final long UNLIMITED_BYTES_PER_SECOND = 16L << 30;
 
   private static final long REFILL_MICROS = 10_000;
@@ -69,13 +66,13 @@ final class RocksDbSettings implements AutoCloseable {
 
   /**
    * The target size of level 1, into which flushed files are merged. When RocksDB decides whether
-   * to merge, it counts deletions at twice the size of the data that they delete. A flush therefore
-   * triggers a merge once the deleted data reaches half of this size. With the default of 256 MiB,
-   * 128 MiB of deleted records could stay for ever, which matters in small stores. Ascending
-   * records move between levels without being rewritten, so their cost does not change. With this
-   * size, a workload that keeps a million records and deletes two million wrote 4048 MB instead of
-   * 3793 MB. A workload that keeps 50 000 of four million records wrote 2108 MB instead of 2003 MB.
-   * CPU time differed by at most 6 %.
+   * to merge, it counts each deleted byte twice. A flush therefore triggers a merge once the
+   * deleted data reaches half the target size. With the default of 256 MiB, 128 MiB of deleted
+   * records could stay for ever, which matters in small stores. The smaller target costs little,
+   * because records with ascending keys move between levels without being rewritten. With 64 MiB, a
+   * workload that keeps a million records and deletes two million wrote 4048 MB instead of 3793 MB.
+   * A workload that keeps 50 000 of four million records wrote 2108 MB instead of 2003 MB. CPU time
+   * differed by at most 6 %.
    */
   private static final long FIRST_LEVEL_BYTES_MAX = 64 << 20;
 
@@ -85,16 +82,16 @@ final class RocksDbSettings implements AutoCloseable {
   private static final int LOGS_KEPT = 2;
 
   /**
-   * The number of file descriptors that RocksDB reserves for files other than data files. RocksDB
-   * subtracts this number from its open file limit.
+   * The number of file descriptors that RocksDB reserves for its non-data files. RocksDB subtracts
+   * this number from its open file limit.
    */
   private static final int OTHER_FILES = 10;
 
   /**
-   * Options that RocksDB's Java interface supports only by name. They set a practically infinite
-   * delay for compactions of the last level. Otherwise RocksDB would rewrite a file of that level
-   * whenever a newer view is closed, only to remove a few sequence numbers and deletions. That
-   * cleanup is left to later compactions and to {@link RocksDbEngine#reclaim}.
+   * Options that have no setter in RocksDB's Java API, and must be passed as strings. They set a
+   * practically infinite delay for compactions of the last level. Otherwise RocksDB would rewrite a
+   * file of that level whenever a newer view is closed, only to remove a few sequence numbers and
+   * deletions. That cleanup is left to later compactions and to {@link RocksDbEngine#reclaim}.
    */
   private static final Map<String, String> BY_NAME =
       Map.of("bottommost_file_compaction_delay", Long.toString(0xFFFF_FFFFL));
@@ -116,9 +113,9 @@ final class RocksDbSettings implements AutoCloseable {
   final FlushOptions flushes;
 
   /**
-   * The options for {@link RocksDbEngine#reclaim}. Closing the engine cancels a running compaction
-   * through a flag in these options. The options must stay allocated until the engine is closed,
-   * because RocksDB reads the flag during the compaction, and the engine may be closed at any time.
+   * The options for {@link RocksDbEngine#reclaim}. They contain a cancellation flag, which RocksDB
+   * reads during a compaction. The engine sets the flag when it is closed, which can happen at any
+   * time. The options must therefore live as long as the engine.
    */
   final CompactRangeOptions merges;
 
@@ -143,8 +140,8 @@ final class RocksDbSettings implements AutoCloseable {
         own(new DBOptions())
             .setCreateIfMissing(true)
             .setCreateMissingColumnFamilies(true)
-            // Atomic flush ensures that a crash leaves a prefix of the commits across all tables
-            // (storage rule S4).
+            // Flush all tables atomically, so that after a crash they all recover to the same
+            // commit (storage rule S4).
             .setAtomicFlush(true)
             .setParanoidChecks(true)
             .setMaxBackgroundJobs(2)
@@ -199,8 +196,9 @@ final class RocksDbSettings implements AutoCloseable {
         .setTableFormatConfig(blocks)
         .setMaxBytesForLevelBase(FIRST_LEVEL_BYTES_MAX)
         .setMaxWriteBufferNumber(2)
-        // Tables with few, frequently changed keys get a smaller buffer: such tables fill the
-        // buffer slowly, and RocksDB allocates an eighth of the buffer size at a time.
+        // RocksDB allocates a write buffer's memory in blocks, each one eighth of the buffer's
+        // size, so a smaller buffer saves memory even when nearly empty. Use a smaller buffer for
+        // tables with only a few, frequently changed keys, because they fill it slowly.
         .setWriteBufferSize(
             table.keys() == KeyOrder.ASCENDING
                 ? writeBufferBytes

@@ -5,8 +5,8 @@ import io.cairn.spi.store.Bytes;
 import org.rocksdb.RocksIterator;
 
 /**
- * Copies keys and values from an iterator into chunks on the heap that are never reused. An entry
- * costs one copy but no allocation.
+ * Copies keys and values from an iterator into heap arrays called chunks. Entries share a chunk, so
+ * they need no allocation of their own. Chunks are never reused.
  *
  * <p><b>Threads.</b> Only one thread may use an instance at a time.
  */

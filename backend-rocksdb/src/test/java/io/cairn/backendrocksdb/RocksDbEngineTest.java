@@ -513,7 +513,7 @@ final class RocksDbEngineTest {
         new Status(Status.Code.valueOf(code), Status.SubCode.valueOf(subCode), state));
   }
 
-@Test
+  @Test
   void stoppedReclaimingMergesNothingAndLeavesTheEngineUsable() throws Exception {
     Path directory = stored();
     try (StorageEngine engine = open(directory)) {

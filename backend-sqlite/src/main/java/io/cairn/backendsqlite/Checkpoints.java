@@ -15,19 +15,22 @@ import org.jspecify.annotations.Nullable;
  * <p>SQLite reuses the log from its beginning only after a checkpoint has reached the end of the
  * log and no view needs the log. The next commit then restarts the log. Under constant commits, a
  * concurrent checkpoint may never reach the end. So when the log has become long, the writer runs a
- * checkpoint itself, without concurrent commits; most of the log is in the file by then. The log
- * can then keep growing only while an open view predates the end of the log.
+ * checkpoint itself, without concurrent commits; most of the log is in the file by then. After
+ * that, the log keeps growing only if an older view is still open.
  */
 final class Checkpoints implements AutoCloseable {
-  /** The amount of uncheckpointed log at which the background thread starts a checkpoint. */
+  /**
+   * The background thread starts a checkpoint when this many bytes of the log have not been
+   * checkpointed.
+   */
   private static final long EAGER_BYTES = 8 << 20;
 
   /** The length of the log at which the writer runs a checkpoint itself. */
   private static final long LOG_BYTES_MAX = 48 << 20;
 
   /**
-   * How much the log must grow before the writer retries a checkpoint that was blocked by an open
-   * view.
+   * If an open view blocks a checkpoint, the writer retries after the log has grown by this many
+   * bytes.
    */
   private static final long BETWEEN_ATTEMPTS_BYTES = 16 << 20;
 
@@ -56,7 +59,7 @@ final class Checkpoints implements AutoCloseable {
    */
   private volatile @Nullable StorageException failure;
 
-  /** Set by close, read under {@link #running}. */
+  /** {@link #close} sets this flag. A checkpoint tests the flag while holding {@link #running}. */
   private volatile boolean closed;
 
   Checkpoints(Session session, Path directory) throws SQLException {
@@ -66,7 +69,7 @@ final class Checkpoints implements AutoCloseable {
     Thread.ofPlatform().daemon().name("sqlite-checkpoint").start(this::work);
   }
 
-  /** Throws the failure that made checkpoints impossible, if any. */
+  /** If the checkpoint thread has failed, rethrows its exception. */
   void requireWorking() {
     StorageException failed = failure;
     if (failed != null) {

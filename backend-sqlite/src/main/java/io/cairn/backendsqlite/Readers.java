@@ -29,7 +29,8 @@ final class Readers implements AutoCloseable {
     boolean begun = false;
     try {
       session.run("BEGIN");
-      // SQLite takes the snapshot of a transaction at its first read.
+      // Run a dummy query to take the snapshot at once. SQLite does not take it until the
+      // transaction's first read.
       session.run("SELECT 1 FROM sqlite_schema LIMIT 1");
       begun = true;
       return session;
@@ -67,7 +68,8 @@ final class Readers implements AutoCloseable {
   void end(Session session) throws SQLException {
     boolean keep = false;
     try {
-      // COMMIT would fail if the transaction has read a damaged page.
+      // End the transaction with ROLLBACK, because COMMIT fails if the transaction has read a
+      // damaged page.
       session.run("ROLLBACK");
       synchronized (idle) {
         keep = idle.size() < KEPT_MAX;

@@ -28,8 +28,8 @@ final class Session implements AutoCloseable {
   private final Connection connection;
 
   /**
-   * The idle statements for each SQL string. The map's own monitor guards it, and is never held
-   * during a call into SQLite.
+   * The idle statements for each SQL string. Synchronize on the map to access it, and never call
+   * SQLite while holding the lock.
    */
   private final Map<String, Deque<PreparedStatement>> idle = new LinkedHashMap<>();
 
@@ -78,9 +78,9 @@ final class Session implements AutoCloseable {
   }
 
   /**
-   * Runs a statement without preparing or caching it. Some statements work row by row but return no
-   * columns. Use this method for them, because the driver would stop after the first row if they
-   * were prepared.
+   * Runs a statement without preparing or caching it. Use this method for a statement that works
+   * row by row but returns no columns. If such a statement is prepared, the driver stops it after
+   * the first row.
    */
   void runOnce(String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {

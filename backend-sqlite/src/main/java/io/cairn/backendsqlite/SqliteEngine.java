@@ -37,8 +37,8 @@ final class SqliteEngine implements StorageEngine {
    */
   private boolean unsynced = true;
 
-// Any thread may set this flag. The reclaiming thread reads it between steps.
-private volatile boolean stopsReclaiming;
+  // Any thread may set this flag. The reclaiming thread reads it between steps.
+  private volatile boolean stopsReclaiming;
 
   /** Guarded by the write lock. */
   private long barriers;
@@ -123,7 +123,7 @@ private volatile boolean stopsReclaiming;
     try {
       writing.run("ROLLBACK");
     } catch (SQLException e) {
-      // There is no transaction any more: the failure has rolled it back.
+      // The original failure has already rolled the transaction back.
       return;
     }
   }
@@ -177,16 +177,19 @@ private volatile boolean stopsReclaiming;
   }
 
   /**
-   * Moves the last pages of the file into free pages and truncates the file, a few pages at a time.
-   * Then empties the log.
+   * Shrinks the file a few pages at a time: moves the last pages into free space, and truncates the
+   * file. Finally, this method empties SQLite's write-ahead log.
    */
   @Override
   public void reclaim() {
     lifecycle.pin();
     try {
       long free = freePages();
-      // Pages that are freed meanwhile are left for the next call, so the loop terminates.
+
+      // Reclaim only as many pages as were free at the start. Otherwise concurrent commits could
+      // keep freeing pages, and the loop might never finish.
       for (long done = 0; done < free && !stopsReclaiming; done += PAGES_RECLAIMED_AT_ONCE) {
+
         reclaimSome();
       }
       checkpoints.checkpoint();
@@ -204,11 +207,11 @@ private volatile boolean stopsReclaiming;
   }
 
   @Override
-public void stopReclaiming() {
-stopsReclaiming = true;
-}
+  public void stopReclaiming() {
+    stopsReclaiming = true;
+  }
 
-private long freePages() throws SQLException {
+  private long freePages() throws SQLException {
     lifecycle.lock();
     try {
       return writing.numbers("PRAGMA freelist_count", 1)[0];

@@ -17,8 +17,9 @@ import org.sqlite.JDBC;
 /**
  * The data file of an engine. This class defines its format and opens it.
  *
- * <p>A record of 300 bytes takes 1.7 us of CPU with pages of 8 KiB, and 2.4 us with pages of 4 KiB.
- * Support for releasing free pages ({@code auto_vacuum=INCREMENTAL}) has no measurable cost.
+ * <p>The file uses 8 KiB pages. A 300-byte record then costs 1.7 microseconds of CPU time, compared
+ * with 2.4 for 4 KiB pages. Support for releasing free pages ({@code auto_vacuum=INCREMENTAL}) has
+ * no measurable cost.
  */
 final class SqliteFile implements AutoCloseable {
   static final String DATA = "data.sqlite";
@@ -39,7 +40,10 @@ final class SqliteFile implements AutoCloseable {
   private final Path directory;
   private final long memoryBytesMax;
 
-  /** The directory lock. SQLite itself would let any number of engines share the file. */
+  /**
+   * The lock that keeps other engines out of the directory. SQLite alone would let several engines
+   * open the same file.
+   */
   private final DirectoryLock lock;
 
   private SqliteFile(Path directory, long memoryBytesMax, DirectoryLock lock) {

@@ -404,7 +404,7 @@ final class SqliteEngineTest {
     }
   }
 
-@Test
+  @Test
   void stoppedReclaimingMovesNoPages() throws IOException {
     try (StorageEngine engine = open(stored())) {
       engine.commit(List.of(new Mutation.Put(TABLE, key(RECORDS), noise(1, 1 << 20))));
@@ -413,7 +413,8 @@ final class SqliteEngineTest {
       engine.stopReclaiming();
       engine.reclaim();
 
-      assertThat(engine.size().allocatedBytes() - engine.size().inUseBytes()).isGreaterThan(900_000);
+      assertThat(engine.size().allocatedBytes() - engine.size().inUseBytes())
+          .isGreaterThan(900_000);
     }
   }
 }

@@ -17,8 +17,8 @@ final class BackendResults {
   private final Map<Row, Map<String, List<Sample>>> rows = new LinkedHashMap<>();
 
   /**
-   * Creates an empty result set. Each server is compared with the two servers named by {@code
-   * reference} and {@code etcd}.
+   * Creates an empty result set. {@code reference} and {@code etcd} name the two servers that act
+   * as baselines in the report.
    */
   BackendResults(String reference, String etcd) {
     this.reference = reference;

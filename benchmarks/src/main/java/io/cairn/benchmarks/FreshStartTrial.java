@@ -19,8 +19,8 @@ final class FreshStartTrial implements Trial {
       EnumSet.of(Kind.FIRST, Kind.SECOND, Kind.GETSECOND, Kind.STOP);
 
   /**
-   * The number of keys for the read benchmarks. It is small, because the keys are written before
-   * each measured start.
+   * The number of keys for the read benchmarks. It is small, because all keys must be written again
+   * for each measurement.
    */
   private static final int GET_KEYS = 10_000;
 

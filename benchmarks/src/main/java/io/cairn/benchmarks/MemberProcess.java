@@ -38,7 +38,7 @@ final class MemberProcess {
    * Prepares a member without starting it.
    *
    * @param syncDelay the time that is added to every sync of a file
-   * @param roundTrip the time that is added to a round trip from another member
+   * @param roundTrip the extra round-trip latency on connections from other members
    */
   MemberProcess(
       Contender contender, String name, Path parent, Duration syncDelay, Duration roundTrip)

@@ -46,8 +46,8 @@ record PostgresLog(String url) {
   }
 
   /**
-   * Measures the rate of single-row commits, which is the upper bound for any design that commits
-   * once per write.
+   * Measures how many single-row commits the database completes per second. A design that commits
+   * each write separately cannot exceed this rate.
    */
   String singleRowCommits() throws IOException {
     String schema = "comparison_" + ProcessHandle.current().pid();

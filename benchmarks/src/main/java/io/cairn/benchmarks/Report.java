@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * The output of a comparison.
+ * The report of a benchmark that compares Cairn with etcd.
  *
  * @param circumstances the conditions of the measurement, in order
  */
@@ -16,7 +16,10 @@ record Report(Map<String, String> circumstances, Results results) {
       "\n| row | what | n | etcd | Cairn | ratio | p99 ratio | CPU us/request etcd / Cairn"
           + " | CPU ratio | generator |\n|---|---|--:|--:|--:|--:|--:|--:|--:|--:|\n";
 
-  /** Formats the report as Markdown: the conditions as a list, the figures as a table. */
+  /**
+   * Formats the report as Markdown. It has a list of the benchmark conditions and a table of the
+   * results.
+   */
   String markdown() {
     StringBuilder text = new StringBuilder(heading());
     text.append(TABLE);
@@ -26,7 +29,7 @@ record Report(Map<String, String> circumstances, Results results) {
     return text.toString();
   }
 
-  /** Formats the conditions as a list. */
+  /** Formats the conditions under which the benchmark ran, as a Markdown list. */
   String heading() {
     StringBuilder text = new StringBuilder();
     circumstances.forEach(

@@ -18,8 +18,8 @@ final class Results {
   /**
    * One row in the table of results.
    *
-   * @param ratio the median ratio of Cairn to etcd, over pairs of samples that were taken back to
-   *     back
+   * @param ratio the median of the Cairn/etcd ratios; each ratio compares two samples that were
+   *     taken back to back
    * @param p99Ratio the median ratio of the p99 latencies
    * @param cpuRatio the median ratio of the CPU time per request
    */
@@ -44,7 +44,10 @@ final class Results {
     (cairn ? pair.cairn() : pair.etcd()).add(sample);
   }
 
-  /** The rows for which both servers have a sample, in the order of their first samples. */
+  /**
+   * Returns the rows that have samples from both servers. The rows are in the order in which they
+   * were first measured.
+   */
   List<Line> lines() {
     List<Line> lines = new ArrayList<>();
     pairs.forEach((row, pair) -> {

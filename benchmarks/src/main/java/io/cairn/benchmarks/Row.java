@@ -91,7 +91,10 @@ record Row(Kind kind, int size, int inFlight) {
       return meaning;
     }
 
-    /** Whether this kind is measured together with another kind, and cannot be requested alone. */
+    /**
+     * Whether this kind of row is a by-product of another measurement. Such a row cannot be
+     * requested on its own.
+     */
     private boolean isByproduct() {
       return this == COMPACTINGTAIL || this == JOINTIME || this == SYNCS;
     }
@@ -167,7 +170,9 @@ record Row(Kind kind, int size, int inFlight) {
     return new Row(Kind.JOINTIME, size, 0);
   }
 
-  /** The companion row that reports this row's median latency, counted in disk syncs. */
+  /**
+   * The companion row that reports this row's median latency as a multiple of the disk's sync time.
+   */
   Row syncs() {
     return new Row(Kind.SYNCS, 0, inFlight);
   }

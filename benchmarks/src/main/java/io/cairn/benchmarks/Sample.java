@@ -8,9 +8,9 @@ import io.cairn.benchmarks.load.LoadResult;
  * row are NaN.
  *
  * @param value the measured value, in the unit of the row
- * @param p99Micros the latency that 99 % of the requests do not exceed
+ * @param p99Micros the 99th percentile of the request latency
  * @param cpuMicros server CPU per request
- * @param generatorShare the load generator's share of a core
+ * @param generatorShare the load generator's CPU use, as a fraction of one core
  */
 record Sample(double value, double p99Micros, double cpuMicros, double generatorShare) {
   /** Creates a sample whose value is the number of requests per second. */

@@ -143,8 +143,8 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /**
-   * Runs a load against the leader. After {@code warmSeconds}, starts an event and measures until
-   * the event completes.
+   * Runs a load against the leader. After a warm-up of {@code warmSeconds}, this method starts the
+   * operation {@code event}, and measures the load until that operation completes.
    */
   LoadResult loadConcurrently(
       Workload workload, double warmSeconds, double secondsMax, Supplier<? extends Future<?>> event)
@@ -191,7 +191,10 @@ final class ServerProcess implements AutoCloseable {
     }
   }
 
-  /** Enables authentication. Later loads run as the user that {@link #addUser} created for them. */
+  /**
+   * Enables authentication. From then on, the load generator sends requests as its own user; see
+   * {@link #addUser}.
+   */
   void turnUsersOn() throws IOException {
     ask("AuthEnable", new byte[0]);
     byte[] login = concatenated(Fields.of(1, Operation.USER), Fields.of(2, Operation.USER));

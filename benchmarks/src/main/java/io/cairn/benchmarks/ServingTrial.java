@@ -56,8 +56,8 @@ final class ServingTrial implements Trial {
       if (!reads.isEmpty()) {
         server.stop();
         server.start();
-        // In a cluster, linearizable reads cost more than serializable ones, because they involve
-        // the other members.
+        // Warm up a cluster with linearizable reads. They do more work than serializable reads,
+        // because they involve the other members.
         Operation read = settings.members() > 1 ? Operation.GET : Operation.SGET;
         // If any benchmark reads from the followers, warm up the followers too.
         if (reads.stream().anyMatch(row -> row.kind() == Kind.ALLGET)) {

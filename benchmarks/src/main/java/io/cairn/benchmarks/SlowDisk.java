@@ -10,11 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /**
- * Makes every sync of one process take longer. Syncs of different threads overlap, as they do on a
- * cloud volume.
+ * Slows down all disk syncs made by one process. Syncs from different threads can still overlap, as
+ * they do on a cloud volume.
  */
 final class SlowDisk {
-  /** The longest time that the delaying thread takes to notice that the process has exited. */
+  /** The background thread checks at least this often whether the process has exited. */
   private static final long IDLE_NANOS = 100_000_000;
 
   private record Sync(long id, long dueNanos) {}
@@ -31,7 +31,10 @@ final class SlowDisk {
     delay = changed;
   }
 
-  /** Starts a process on this disk. A thread delays the process's syncs until the process exits. */
+  /**
+   * Starts a process that uses this slow disk. For as long as the process runs, a background thread
+   * delays each of its syncs.
+   */
   Process start(ProcessBuilder builder) throws IOException {
     CompletableFuture<Process> started = new CompletableFuture<>();
     Thread.ofPlatform()

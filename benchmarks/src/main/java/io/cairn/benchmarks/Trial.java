@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * A group of report rows that need the same preparation, and are therefore measured in one run of a
- * server.
+ * A group of measurements that need the same setup and therefore share one run of a server. Each
+ * measurement is a row in the report.
  */
 interface Trial {
   /**

@@ -49,8 +49,9 @@ final class UsersTrial implements Trial {
   }
 
   /**
-   * Measures the load with authentication enabled. A server gets faster over time, so the baseline
-   * is the mean of two runs without authentication, one before and one after.
+   * Measures throughput with authentication, relative to a baseline without it. A server gets
+   * faster as it runs, so the baseline is measured both before and after, and the two results are
+   * averaged.
    */
   private static Sample withUsers(
       Contender contender, ServerProcess server, Row row, Workload load, Settings settings)

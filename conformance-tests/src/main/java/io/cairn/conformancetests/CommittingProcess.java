@@ -16,9 +16,9 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /**
- * A process that commits until it is killed. Alternatively, the process exits right after a given
- * durability barrier, while the engine may still have work in progress. After each barrier, the
- * process appends the number of the last durable batch to a report file.
+ * A process that commits batches until it is killed. It can also be told to exit after a given
+ * number of durability barriers, without waiting for the engine's pending work. After each barrier,
+ * the process appends the number of the last durable batch to a report file.
  */
 final class CommittingProcess {
   /**
@@ -30,7 +30,7 @@ final class CommittingProcess {
   /** The code with which the process exits after the requested number of durability barriers. */
   static final int HALTED = 42;
 
-  /** The exit code if the directory is open in another engine. */
+  /** The code with which the process exits if another engine is using the directory. */
   static final int IN_USE = 43;
 
   private CommittingProcess() {}

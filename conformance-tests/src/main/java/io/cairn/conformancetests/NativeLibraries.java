@@ -4,8 +4,8 @@ package io.cairn.conformancetests;
 import java.nio.file.Path;
 
 /**
- * The JVM's single directory for native libraries. A library stays loaded until the JVM exits, so
- * it cannot be stored in the directory of a single test.
+ * The directory for native libraries, shared by all tests in this JVM. A library stays loaded until
+ * the JVM exits, so its file must outlive any single test's directory.
  */
 public final class NativeLibraries {
   private static final Path DIRECTORY = TemporaryFolders.create("cairn-natives");

@@ -21,7 +21,7 @@ public final class PlantedFlaws {
    * Returns the flaws to plant in this test run.
    *
    * @param flaws all flaws
-   * @param drawn the number of flaws that a run tries by default
+   * @param drawn how many flaws to pick at random if {@code cairn.flaws} is not set
    */
   public static <F extends Enum<F>> Stream<F> ofThisRun(Class<F> flaws, int drawn) {
     String asked = System.getProperty("cairn.flaws");

@@ -21,7 +21,10 @@ final class RandomHistory {
   private final Supplier<StorageEngine> opens;
   private StorageEngine engine;
 
-  /** The state after each batch, starting with the last batch that is guaranteed to survive. */
+  /**
+   * The expected state after each batch. The list starts with the last batch that is guaranteed to
+   * be durable.
+   */
   private final List<StoredTables> states = new ArrayList<>();
 
   private final List<Kept> kept = new ArrayList<>();
@@ -69,8 +72,8 @@ final class RandomHistory {
       engine.barrier();
       forgetBefore(states.size() - 1);
     } else if (die < 94) {
-      // Reclaim space only rarely. This test keeps views open, and an engine may wait briefly for
-      // them to close each time.
+      // Reclaim space only rarely, because it can be slow here: the engine may wait briefly for
+      // open views to close, and this test keeps its views open.
       engine.reclaim();
     } else if (die < 96) {
       reopen();
@@ -94,8 +97,8 @@ final class RandomHistory {
   }
 
   /**
-   * Closes the engine without a barrier and reopens it. A durable engine must keep a prefix of the
-   * batches. Any other engine must be empty.
+   * Closes the engine without a barrier and reopens it. A durable engine must still have all
+   * batches up to some point. A non-durable engine must be empty.
    */
   private void reopen() {
     kept.forEach(each -> each.view().close());

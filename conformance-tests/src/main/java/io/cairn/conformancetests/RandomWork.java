@@ -18,9 +18,9 @@ import java.util.SplittableRandom;
 /**
  * Generates random batches, and performs random reads whose results are compared with a model.
  *
- * <p>Every batch writes its number to the table {@code meta}. After a reopen, that number therefore
- * shows which prefix of the batches survived. All other content must equal the model's state after
- * exactly that prefix.
+ * <p>Every batch writes its number to the table {@code meta}. If the table holds n after the engine
+ * is reopened, then batches 1 to n have survived. All other content must equal the model's state
+ * after batch n.
  */
 final class RandomWork {
   private static final Table META = new Table("meta", KeyOrder.ANY);
@@ -78,14 +78,14 @@ final class RandomWork {
     return batch;
   }
 
-  /** Reads at random from a view and compares the result with the expected state. */
+  /** Performs a random read on {@code view}, and compares the result with the expected state. */
   void read(StorageView view, StoredTables state) {
     read(List.of(view), state);
   }
 
   /**
-   * Reads at random from several views of the same state, and compares the results with {@code
-   * state}.
+   * Performs a random read on views that all show the same state, and compares the results with
+   * {@code state}.
    */
   void read(List<StorageView> views, StoredTables state) {
     Table table = TABLES.get(random.nextInt(TABLES.size()));

@@ -33,9 +33,9 @@ final class ReclaimProbe {
   private static final Duration WAIT_MIN = Duration.ofMillis(20);
 
   /**
-   * The shortest stall that counts as blocking if the thread did not wait for a JVM lock. This
-   * threshold is higher than {@link #WAIT_MIN}, because such a stall may be caused by either a
-   * native lock or a busy machine.
+   * The shortest stall that counts as blocking if the thread did not wait for a JVM lock. Such a
+   * stall may come from a native lock, but the machine may also just be busy. The threshold is
+   * therefore higher than {@link #WAIT_MIN}.
    */
   private static final Duration STALL_MIN = Duration.ofMillis(500);
 

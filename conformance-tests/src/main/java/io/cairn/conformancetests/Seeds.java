@@ -8,8 +8,8 @@ import java.util.stream.Stream;
 /**
  * The seeds of randomized tests.
  *
- * <p>Every run draws fresh seeds, to try new cases. The name of a failed test contains the option
- * {@code -Dcairn.seed=...} that replays only its seed. {@code -Dcairn.seeds=n} sets the number of
+ * <p>Every run draws fresh seeds, to try new cases. To replay a failed test, pass the option {@code
+ * -Dcairn.seed=...} that appears in the test's name. {@code -Dcairn.seeds=n} sets the number of
  * seeds (the default is higher with {@code -Dcairn.level=full}). {@code -Dcairn.run=text} derives
  * the seeds from a string, such as a commit and a run number, so that a whole run can be repeated.
  */

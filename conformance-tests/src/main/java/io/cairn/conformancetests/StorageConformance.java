@@ -299,8 +299,8 @@ public abstract class StorageConformance extends StorageContentRules {
         allocated[round] = engine.size().allocatedBytes();
       }
 
-      // The test wrote 32 MiB. An engine that reuses space stays well below 12 MiB, the amount that
-      // three rounds write.
+      // The test wrote 32 MiB in total. An engine that reuses space stays well below 12 MiB, which
+      // is three rounds' worth of data.
       assertThat(allocated[allocated.length - 1]).isLessThan(12L << 20);
       assertThat(engine.size().inUseBytes()).isLessThanOrEqualTo(engine.size().allocatedBytes());
     }
@@ -330,8 +330,8 @@ public abstract class StorageConformance extends StorageContentRules {
       for (int i = 0; i < 2000; i++) {
         commit(engine, new Mutation.Put(ASCENDING, numbered(i), text("v" + i)));
       }
-      // End the range between two keys. Another rule covers whether the end key is deleted, so this
-      // test must not depend on that.
+      // End the range between two stored keys, so that it does not matter whether the end is
+      // inclusive. Another rule tests that.
       commit(engine, new Mutation.DeleteRange(ASCENDING, Bytes.EMPTY, text("00000999x")));
       engine.barrier();
 
@@ -418,7 +418,9 @@ public abstract class StorageConformance extends StorageContentRules {
       try {
         engine.commit(batch);
       } catch (StorageException.Refused e) {
-        // This failure is legal for an engine that reads the batch before it begins the commit.
+        // The test calls close() while the engine is reading the batch. An engine may read the
+        // batch before it begins the commit. In that case close() can win the race, and the engine
+        // correctly refuses the commit.
         committed = false;
       }
       closer.join();
@@ -583,9 +585,9 @@ public abstract class StorageConformance extends StorageContentRules {
   }
 
   /**
-   * Polls a thread and returns whether it terminates by itself. If 100 consecutive polls find the
-   * thread waiting, the test is assumed to be blocking it. Shorter waits, such as for class
-   * loading, are ignored.
+   * Waits for {@code thread}, and returns true if it terminates. Returns false if the thread
+   * appears to be blocked by the test, that is, if 100 consecutive polls find it waiting. Shorter
+   * waits, such as for class loading, are ignored.
    */
   private static boolean ends(Thread thread) {
     try {

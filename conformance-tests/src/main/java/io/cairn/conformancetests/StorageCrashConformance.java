@@ -74,8 +74,8 @@ public abstract class StorageCrashConformance extends StorageSuite {
   @DisplayName("S9 only one engine at a time can open a directory, across processes")
   class Exclusion {
     /**
-     * POSIX locks belong to a process. The process loses them when it closes any descriptor of the
-     * file.
+     * A process loses its POSIX lock on a file when it closes any descriptor of that file. This
+     * test checks that a failed second open in the same process does not release the lock.
      */
     @Test
     void anotherProcessIsRefusedAlsoAfterThisOneWas() throws Exception {
@@ -109,7 +109,10 @@ public abstract class StorageCrashConformance extends StorageSuite {
     }
   }
 
-  /** Starts a committing process and kills it at an arbitrary point. */
+  /**
+   * Starts a child process that keeps committing, and kills the process some time after it has
+   * reported the given number of barriers.
+   */
   private void killAfter(int barriers, Path report, long seed) throws Exception {
     long reported = Files.size(report) / Long.BYTES;
     Process process = start(report, seed, 0);

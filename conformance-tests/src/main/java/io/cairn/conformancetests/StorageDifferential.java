@@ -16,8 +16,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * step. The work includes batches, scans and look-ups in views of any age, failed commits,
  * barriers, reclaims, reopening without a barrier, and copying one engine into another.
  *
- * <p>{@code StorageConformance} compares one backend with the model. This suite also compares
- * backends with each other where the model defines no result, such as the kind of an error.
+ * <p>{@code StorageConformance} compares one backend with the model. The model leaves some results
+ * undefined, such as which kind of error is thrown. For those results, this suite compares the
+ * backends with each other.
  */
 public abstract class StorageDifferential {
   private static final int STEPS = 150;

@@ -5,15 +5,16 @@
  * <p>A plugin's tests extend a suite and implement one method, which creates an instance; they
  * override nothing else. Each rule of a contract is a nested class with the rule's number and text.
  * The suites depend on the SPI, but not on any plugin. The suites themselves are tested with
- * engines that break one rule each.
+ * deliberately faulty engines, each of which breaks one rule.
  *
  * <h2>Storage</h2>
  *
  * <p>{@link io.cairn.conformancetests.StorageConformance} tests S1 to S13, compares random
  * histories with a naive model, and checks the descriptor. {@link
- * io.cairn.conformancetests.StorageCrashConformance} kills processes; durable backends extend it
- * too. {@link io.cairn.conformancetests.StorageDifferential} runs the same work on several backends
- * and compares them. If a backend declines a capability, the suite tests the behaviour that the
+ * io.cairn.conformancetests.StorageCrashConformance} tests recovery after a process is killed; the
+ * tests of a durable backend extend this suite too. {@link
+ * io.cairn.conformancetests.StorageDifferential} runs the same work on several backends and
+ * compares them. If a backend declines a capability, the suite tests the behaviour that the
  * contract defines for that case, and publishes a test report entry {@code declined}.
  *
  * <p>{@code StorageRules} lists the rules. It also records which parts of a rule a black-box test

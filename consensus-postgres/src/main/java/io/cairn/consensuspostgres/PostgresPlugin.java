@@ -61,8 +61,8 @@ public final class PostgresPlugin implements SharedLogPlugin {
     if (settings.text("consensus").equals(NAME)) {
       var _ = database(settings, TlsProvider.NONE);
     } else if (!settings.text(URL).isEmpty()) {
-      // Reject this combination. Otherwise the URL would be ignored, and the member would not keep
-      // its log in the database.
+      // Other consensus engines would silently ignore the URL, and the member would not keep its
+      // log in the database. Report an error instead.
       throw new IllegalArgumentException("--postgres-url needs --consensus postgres");
     }
   }

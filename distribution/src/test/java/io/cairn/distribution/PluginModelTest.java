@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
-import io.cairn.spi.storage.StorageBackend;
-import io.cairn.spi.storage.StorageOptions;
-import io.cairn.spi.storage.StorageEngine;
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +23,9 @@ import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
 import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.plugin.Settings;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthResult;
 import io.cairn.spi.store.AuthService;
@@ -48,6 +47,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -300,7 +300,7 @@ final class PluginModelTest {
     return new Caller(token.token(), null, false, false, Caller.Call.ENDLESS);
   }
 
-@Test
+  @Test
   void stopCancelsADefragmentation() throws Exception {
     EndlessReclaim backend = new EndlessReclaim();
     CompletableFuture<Void> defragmented;
@@ -325,15 +325,19 @@ final class PluginModelTest {
     @Override
     public StorageEngine open(StorageOptions options) {
       StorageEngine engine = new MemoryBackend().open(options);
-      return (StorageEngine) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {StorageEngine.class}, (_, method, arguments) -> {
-        if (method.getName().equals("reclaim")) {
-          begun.complete(null);
-          stopped.join();
-        } else if (method.getName().equals("stopReclaiming")) {
-          stopped.complete(null);
-        }
-        return method.invoke(engine, arguments);
-      });
+      return (StorageEngine)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {StorageEngine.class},
+              (_, method, arguments) -> {
+                if (method.getName().equals("reclaim")) {
+                  begun.complete(null);
+                  stopped.join();
+                } else if (method.getName().equals("stopReclaiming")) {
+                  stopped.complete(null);
+                }
+                return method.invoke(engine, arguments);
+              });
     }
   }
 }

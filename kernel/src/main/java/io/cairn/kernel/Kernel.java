@@ -435,8 +435,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     consensus.stop();
     watch.close();
     lease.close();
-    // Long-running reads close their engine views on the background lane. That lane stops before
-    // close() is called, so the reads are cancelled here.
+    // Cancel long-running reads here rather than in close(). They need the background lane to close
+    // their engine views, and that lane stops before close() is called.
     var _ = maintenance.stop();
     replica.stop();
   }

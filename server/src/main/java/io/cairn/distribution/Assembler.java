@@ -16,7 +16,8 @@ import java.util.function.Function;
 /**
  * Reads the options of a member, and builds the member from those options.
  *
- * @param plugins returns the plugins whose options are accepted, given the directory of drop-ins
+ * @param plugins takes the drop-in directory and returns the available plugins. The assembler
+ *     accepts the options of these plugins
  */
 record Assembler(Function<Optional<Path>, Plugins> plugins, Main.Assembly assembly) {
   static Assembler of(Distribution distribution) {

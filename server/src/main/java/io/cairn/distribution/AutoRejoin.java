@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Implements {@code --auto-rejoin} in the server. If the member finds at startup that its log is
- * lost, startup is aborted, and the next {@link Server} of the process is told of the loss. That
- * server obtains a new id from the cluster. Only then does it set the old files aside. The loss is
- * not recorded on disk. A new process detects the loss again, unless an operator has restored the
- * files.
+ * lost, the process aborts the startup and tries again with a new {@link Server}. This second
+ * attempt obtains a new member ID from the cluster, and only then moves the old files aside. The
+ * loss of the log is remembered only in memory. A restarted process detects the loss again, unless
+ * an operator has restored the files.
  */
 @Singleton
 final class AutoRejoin {
@@ -45,7 +45,10 @@ final class AutoRejoin {
   private final EventLog log;
   private final Repairs repairs;
 
-  /** The lost-log error from this process's previous startup attempt; null if there was none. */
+  /**
+   * The "log is lost" error that aborted this process's previous startup attempt, or null if there
+   * was no such error.
+   */
   private @Nullable StartException loss;
 
   /**
@@ -71,8 +74,8 @@ final class AutoRejoin {
   }
 
   /**
-   * Whether {@code --auto-rejoin} is in effect. A member that forces a new cluster has no cluster
-   * to rejoin.
+   * Whether {@code --auto-rejoin} is in effect. The option is ignored with {@code
+   * --force-new-cluster}, because there is then no cluster to rejoin.
    */
   boolean isEnabled() {
     return config.values().isTrue("auto-rejoin") && !config.cluster().forceNew();
@@ -138,8 +141,9 @@ final class AutoRejoin {
             Optional.empty(),
             false,
             !hasAskedToReplace(formerId));
-    // Do not record the repair until the first join request is made. After a restart, the record
-    // shows whether this member requested its own removal or an operator removed it.
+    // Do not record the repair until the first join request is made. A restarted member uses the
+    // record to tell why its ID was removed. If the record exists, the member itself asked to be
+    // replaced. If not, an operator removed the member.
     Bootstrap.Outcome ids = await(candidate, _ -> record(formerId, why.finding()), network, stop);
     record(formerId, why.finding());
     return ids;
@@ -212,9 +216,10 @@ final class AutoRejoin {
   }
 
   /**
-   * Whether to replace a data directory whose member ID has been removed from the cluster. This is
-   * true if the member is about to rejoin, or if the directory is an old copy from before a rejoin.
-   * A member that an operator has removed stays removed.
+   * Decides whether to replace the data directory after its member ID has been removed from the
+   * cluster. Returns true in two cases: this member asked for the removal in order to rejoin, or it
+   * has already rejoined and the directory is an old copy. Returns false if an operator removed the
+   * member.
    */
   boolean replacesRemoved(long removed, Bootstrap bootstrap, MemberNetwork network) {
     long timeoutNanos =

@@ -34,8 +34,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the {@linkplain EngineRebuild rebuild of a damaged engine} when a server starts, and
- * requests a rebuild when damage makes a server fail.
+ * Repairs a damaged engine across a restart. When the damage makes the server fail, this class
+ * requests a {@linkplain EngineRebuild rebuild}. It runs the rebuild at the next start.
  */
 @ThreadSafe
 @Singleton
@@ -57,8 +57,9 @@ final class AutoRepair {
   private final EventLog log;
   private final EngineRebuild rebuild;
 
-  // Tells whether another copy of the data may exist; null if engine rebuilds are disabled. This
-  // field is written during startup. A lane reads it when handling a failure.
+  // Tells whether another copy of the data may exist, which a rebuild requires. The field is null
+  // if rebuilds are disabled. It is written during startup, and read by the lane that handles a
+  // failure.
   private volatile @Nullable Source source;
 
   // Used only by the thread that starts the member.
@@ -87,8 +88,8 @@ final class AutoRepair {
    */
   boolean isDue(EngineDirectories engines, Consensus consensus, StoppedMember stopped)
       throws IOException {
-    // Do not repair with --force-new-cluster: the restart would repeat that option, and remove the
-    // members that have joined in the meantime.
+    // Disable repairs under --force-new-cluster. A repair restarts the server with the same
+    // options, which would remove any members that have joined since the last start.
     if (config.values().isTrue("auto-repair")
         && !config.cluster().forceNew()
         && EngineRebuild.isPossibleWith(consensus)) {
@@ -148,7 +149,7 @@ final class AutoRepair {
     }
   }
 
-  /** Marks a pending rebuild as over. Call this method once the member is up to date. */
+  /** Marks a pending rebuild as finished. Call this method once the member is up to date. */
   void finish(Kernel kernel) throws IOException {
     if (config.cluster().forceNew()) {
       rebuild.cancel();
@@ -161,8 +162,8 @@ final class AutoRepair {
    * failure} or an earlier failure was caused by engine damage.
    */
   synchronized boolean repairsAtNextStart(Throwable failure) {
-    // Request the rebuild again, because a snapshot may have replaced the engine that was marked as
-    // damaged.
+    // Request a rebuild even if one was requested before. The earlier request marked an engine as
+    // damaged, but a snapshot may have replaced that engine since then.
     isRequested |= request(failure);
     return isRequested;
   }

@@ -113,9 +113,9 @@ final class Bootstrap {
   }
 
   /**
-   * Returns the join candidate that {@code --auto-rejoin} uses for a member without a data
-   * directory. The member may create a cluster only if it is configured as an initial member of a
-   * new cluster.
+   * Describes this member to the {@link Joiner}. This is used with {@code --auto-rejoin} when the
+   * member has no data directory. The member may create a cluster only if it is configured as an
+   * initial member of a new cluster.
    */
   Joiner.Candidate candidate() throws StartException {
     if (origin.joins() || !origin.initial().containsKey(name)) {
@@ -244,8 +244,9 @@ final class Bootstrap {
   }
 
   /**
-   * Joins a running cluster. Some members may not have learned of the new member yet, so each
-   * member's response is tried until one succeeds.
+   * Joins a running cluster. Some members may not have learned of the new member yet, so their
+   * description of the cluster may be outdated. The descriptions are tried in turn until the join
+   * succeeds.
    */
   private Outcome join(List<String> own) throws StartException {
     StartException refusal = null;
@@ -384,7 +385,9 @@ final class Bootstrap {
     return new StartException(message, hints());
   }
 
-  /** Hints about options that appear to be missing, and about a wrong member name. */
+  /**
+   * Returns hints for the operator if an option appears to be missing or the member name is wrong.
+   */
   private List<String> hints() {
     List<String> hints = new ArrayList<>();
     Map<String, List<String>> initial = origin.initial();

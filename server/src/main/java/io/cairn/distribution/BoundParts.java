@@ -28,12 +28,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Collects the plugins from a Dagger component that builds the server. Such a component may also
- * bind a backend, transport or other part directly. This class wraps each of those parts in a
+ * Collects the plugins from the server's Dagger component. The component may also provide a
+ * backend, a transport or another part without a plugin. This class wraps each such part in a
  * plugin.
  */
 final class BoundParts {
-  /** A transport that is bound under this name serves the client URLs. */
+  /** The binding name of the transport that serves the client URLs. */
   private static final String CLIENT_TRANSPORT = "grpc";
 
   private final Provider<Set<Plugin>> listed;
@@ -66,8 +66,9 @@ final class BoundParts {
   }
 
   /**
-   * Returns the plugins that the component lists. Each directly bound part is added as a plugin,
-   * unless a listed plugin already creates that part.
+   * Returns all plugins of the Dagger component. The component may also bind a part, such as a
+   * backend, directly. Such a part is wrapped in a plugin and included, unless another plugin
+   * already provides it.
    */
   Plugins plugins() {
     // Remove duplicates, because HttpModule and HttpApiModule list the same plugin.

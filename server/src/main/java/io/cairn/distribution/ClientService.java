@@ -65,8 +65,8 @@ final class ClientService {
 
   /**
    * Checks early that the files needed for client connections are usable. Otherwise an unusable
-   * file would not be reported until {@link #serve}, when a new member has already created its data
-   * directory and waited for its peers.
+   * file would not be reported until {@link #serve}. By then, a new member has already created its
+   * data directory and waited for its peers.
    */
   void checkFiles(TlsProvider tls) throws StartException {
     if (config.listen().clientAddresses().stream()
@@ -88,7 +88,7 @@ final class ClientService {
 
   /**
    * Creates the transports and registers their listeners in {@code started}. If a transport can
-   * serve probes and metrics before the store is open, its addresses are bound now.
+   * serve probes and metrics before the store is open, this method also binds its addresses.
    */
   void listen(int connectionsMax, StartedParts started) throws StartException {
     Map<Installed, List<ListenAddress>> others = new LinkedHashMap<>();
@@ -99,7 +99,8 @@ final class ClientService {
         others.put(each, addresses);
       }
     }
-    // Additional transports share a quarter of the client connection limit.
+    // If there are additional transports, a quarter of the client connection limit is divided
+    // equally among them.
     int share = others.isEmpty() ? 0 : Math.max(1, connectionsMax / 4 / others.size());
     add(
         parts.chosen(Choice.TRANSPORT),

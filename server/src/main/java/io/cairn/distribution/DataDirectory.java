@@ -82,8 +82,7 @@ final class DataDirectory implements AutoCloseable {
    * @param founding determines the member's ids if the directory has no identity yet
    * @param backend the name of the storage backend
    * @param durable whether the storage backend keeps its data across restarts
-   * @param context the context for a consensus engine with a shared log; such an engine knows the
-   *     cluster's id
+   * @param context used to ask the consensus plugin for the cluster's id if the log is shared
    * @throws StartException naming the directory and what is wrong with it
    */
   void open(
@@ -168,7 +167,10 @@ final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Reads the member's identity. A lost identity is tolerated if the member is being replaced. */
+  /**
+   * Reads the member's identity. If the member is being replaced and its identity has been lost,
+   * this method returns an empty result instead of failing.
+   */
   private Optional<MemberIdentity> read(MemberDirectory directory) throws IOException {
     try {
       return rejoin.replacesMember() ? directory.readFormat() : directory.read();
@@ -210,8 +212,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Records that the member was removed from a cluster with a shared log, so that the member can
-   * join again at its next start.
+   * Records that the member was removed from its cluster, so that it can join again at its next
+   * start. This applies to clusters with a shared log.
    */
   void recordRemoval() throws IOException {
     marks().recordRemoval();
@@ -257,7 +259,8 @@ final class DataDirectory implements AutoCloseable {
     }
     if (marks().isRemoved()) {
       log.info(
-          "this member was removed from its cluster; discarding its data and joining as a new member",
+          "this member was removed from its cluster; discarding its data and joining as a new"
+              + " member",
           field("data-dir", config.dataDir().toString()));
       return true;
     }
@@ -272,10 +275,10 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Whether a member with a non-durable backend may delete its remaining files. The log cannot
-   * replace the lost state: a replay would restore only part of it, or nothing after log
-   * compaction. Even so, a member with peers must keep its log, because the log holds votes and
-   * acknowledged entries.
+   * Whether a member with a non-durable backend may delete its files and start from scratch. Such a
+   * member loses its state when it stops. Its log is of little use, because a replay would restore
+   * only part of the state, or nothing once the log has been compacted. However, a member that has
+   * peers must keep its log, which holds its votes and the entries that it has acknowledged.
    */
   private boolean isForgotten(MemberIdentity found, String backend, StoppedMember stoppedMember)
       throws IOException {
@@ -285,8 +288,8 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * The cluster's members, as reported to this member when it joined. The list is available only at
-   * this member's first start.
+   * The member list that this member received when it joined the cluster. The list is available
+   * only at the first start.
    */
   List<Member> joinedMembers() {
     return joinedMembers;

@@ -21,8 +21,8 @@ public interface Distribution {
   Set<Plugin> plugins();
 
   /**
-   * Returns the first distribution on the class path. If there is none, the result has all plugins
-   * on the class path.
+   * Returns the first distribution on the class path. If there is none, returns a distribution made
+   * of all the plugins found on the class path.
    */
   static Distribution installed() {
     ClassLoader classes = Distribution.class.getClassLoader();

@@ -88,13 +88,14 @@ public interface EnvironmentModule {
   @BindsOptionalOf
   AccessControl access();
 
-  /** The authenticator that is used together with the bound access control. */
+  /** The authenticator that accompanies {@link #access}. */
   @BindsOptionalOf
   Authenticator authenticator();
 
   /**
-   * An optional binding that inspects a stopped member's files. Without this binding, the server
-   * always assumes that other members rely on the stopped member.
+   * An optional component that inspects the files of a stopped member. The files show whether the
+   * rest of the cluster relies on that member. Without this component, the server assumes that the
+   * member is needed.
    */
   @BindsOptionalOf
   StoppedMember stoppedMember();

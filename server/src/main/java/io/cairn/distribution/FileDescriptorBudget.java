@@ -6,8 +6,8 @@ import io.cairn.spi.storage.StorageOptions;
 
 /**
  * Divides the file descriptors of the process among their uses. A member that runs out of
- * descriptors exits, because it cannot write its files. So clients get only the descriptors that
- * the rest of the server never needs.
+ * descriptors exits, because it cannot write its files. The server therefore reserves all
+ * descriptors that it may need, and clients get the remainder.
  *
  * @param clients how many connections clients may have
  * @param peers how many connections other members may open to this member
@@ -15,17 +15,22 @@ import io.cairn.spi.storage.StorageOptions;
  */
 record FileDescriptorBudget(int clients, int peers, int engineFiles) {
   /**
-   * Descriptors for the JVM, its libraries, event loops and the event log; about 90 after startup.
+   * The file descriptors reserved for the JVM, its libraries, event loops and the event log. About
+   * 90 are in use after startup.
    */
   private static final int PROCESS = 128;
 
   /**
-   * Descriptors for log segments: enough for 512 MiB of log while a snapshot is sent, plus
-   * preallocated segments and the descriptors of overlapping syncs.
+   * The file descriptors reserved for the log. While a snapshot is being sent, 512 MiB of log
+   * segments may accumulate. The reserve is enough for these segments, plus preallocated segments
+   * and concurrent syncs.
    */
   private static final int LOG = 48;
 
-  /** The number of engines that may be open: one serves while the next is built from a snapshot. */
+  /**
+   * The maximum number of open engines. One engine serves requests while its replacement is built
+   * from a snapshot.
+   */
   private static final int ENGINES = 2;
 
   /**
@@ -40,7 +45,8 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
   private static final int DIALED = 32;
 
   /**
-   * The minimum for peer connections: three per peer in a cluster of five, doubled for reconnects.
+   * The minimum number of descriptors for peer connections. A cluster of five needs three
+   * connections for each of four peers, and that number is doubled to allow for reconnects.
    */
   private static final int PEERS_MIN = 24;
 
@@ -50,12 +56,17 @@ record FileDescriptorBudget(int clients, int peers, int engineFiles) {
   /** Engine files and peer connections each get 1/SHARE of the descriptors. */
   private static final int SHARE = 16;
 
-  /** Returns the descriptor budget, assuming that the server is the only user of this process. */
+  /**
+   * Returns the budget for this process. It assumes that the process runs nothing but the server.
+   */
   static FileDescriptorBudget ofThisProcess() {
     return of(ProcessLimits.openFiles());
   }
 
-  /** Divides {@code openFilesMax} descriptors. If there are too few, clients get none. */
+  /**
+   * Divides {@code openFilesMax} file descriptors among their uses. If there are too few, no
+   * descriptors are left for clients.
+   */
   static FileDescriptorBudget of(long openFilesMax) {
     int engineFiles =
         Math.clamp(openFilesMax / SHARE, StorageOptions.OPEN_FILES_MIN, ENGINE_FILES_MAX);

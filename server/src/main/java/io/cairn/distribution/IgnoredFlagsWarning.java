@@ -27,12 +27,11 @@ final class IgnoredFlagsWarning {
   private IgnoredFlagsWarning() {}
 
   /**
-   * Warns if the configuration names peer URLs that no member has.
+   * Warns if a configured peer URL does not belong to any member.
    *
    * @param self this member's id
    * @param members the members of its cluster; none at the first start
-   * @param match compares addresses, since a member may advertise a different host name for the
-   *     same address
+   * @param match compares URLs by address, because two host names may refer to the same address
    */
   static void warn(
       String name,

@@ -32,7 +32,10 @@ record InitialClusterResolver(
     CompletableFuture<?> stopRequested,
     EventLog log) {
 
-  /** Bootstraps a member without an identity. This may block until the other founders appear. */
+  /**
+   * Bootstraps a member that has no identity yet. The call may block until the other founding
+   * members have been discovered.
+   */
   Bootstrap begin(Disk disk) throws StartException, IOException {
     DiscoveredOrigin found;
     try {

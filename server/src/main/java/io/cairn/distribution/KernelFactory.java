@@ -101,7 +101,8 @@ final class KernelFactory {
   }
 
   /**
-   * The components that the member needs when it fetches a snapshot instead of opening a kernel.
+   * Returns the components for rebuilding the engine from a fetched snapshot. A rebuild runs
+   * without a kernel.
    */
   EngineRebuild.Parts rebuildParts(EngineDirectories engines) {
     return new EngineRebuild.Parts(
@@ -144,8 +145,8 @@ final class KernelFactory {
                   tracer,
                   config.limits().warnings(),
                   time,
-                  // If a memory budget is configured, it covers the whole process, so there is no
-                  // spare memory to borrow.
+                  // The kernel may borrow spare system memory only if no memory budget is
+                  // configured. A configured budget limits the whole process.
                   config.memoryBytes() == 0
                       ? borrowed -> MemoryPlan.spareBytes(SystemMemory.read(), borrowed)
                       : SpareMemory.NONE));

@@ -26,7 +26,8 @@ final class LogDirectory {
   }
 
   /**
-   * Creates the link for a new member, or checks the link of an existing member.
+   * Creates the symbolic link to a new member's log directory. For an existing member, checks the
+   * link instead.
    *
    * @param wanted the directory that the operator has named, if any
    * @throws StartException if the log is elsewhere, or its directory is gone or in use

@@ -52,9 +52,9 @@ public final class Main {
   }
 
   /**
-   * Runs the server that a Dagger component provides. Prefer {@link #run(List, Distribution)}: with
-   * this overload, a plugin can have options only if it is listed in {@code META-INF/services} on
-   * the class path.
+   * Runs the server that a Dagger component provides. This method recognizes a plugin's options
+   * only if the plugin is listed in {@code META-INF/services} on the class path, so prefer {@link
+   * #run(List, Distribution)}.
    */
   public static void run(List<String> arguments, Assembly assembly) {
     run(arguments, Assembler.of(assembly));
@@ -96,7 +96,8 @@ public final class Main {
       return e.exitCode();
     } catch (PluginException e) {
       if (Configuration.namesVersionFlag(arguments)) {
-        // Installers need the version even if a drop-in is broken.
+        // Print the version even if a drop-in plugin is broken, because installers need the
+        // version.
         write(
             FileDescriptor.out,
             Help.version(Plugins.of(List.of())) + "Plugins: " + e.getMessage() + "\n");

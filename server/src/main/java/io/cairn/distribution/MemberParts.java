@@ -250,8 +250,8 @@ final class MemberParts implements PluginContext {
       created.put(kind, null);
       created.put(kind, creation.get());
     }
-    // A plugin may ask for the components of its own kind while they are still being created. The
-    // plugin then gets an empty list.
+    // If a plugin calls back here while the components of its kind are still being created, return
+    // an empty list.
     return (List<T>) Objects.requireNonNullElse(created.get(kind), List.of());
   }
 
@@ -303,7 +303,10 @@ final class MemberParts implements PluginContext {
     }
   }
 
-  /** Logs which plugins are running, and which were not chosen or not enabled by their options. */
+  /**
+   * Logs the running plugins and the unused plugins. A plugin is unused if the configuration does
+   * not select or enable it.
+   */
   void logRunning() {
     List<PluginRegistry.Entry> running = registry.running();
     Map<Boolean, List<String>> names =

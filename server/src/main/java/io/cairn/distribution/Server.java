@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Server {
   /**
-   * The number of threads for lanes, event loops and native engines, including those that start
-   * later.
+   * The number of threads that the process must be able to create. It covers lanes, event loops and
+   * native engines, including threads that are created after startup.
    */
   private static final int THREADS = 32;
 
@@ -149,7 +149,8 @@ public final class Server {
       var _ = started.stop();
       throw e;
     }
-    // Log first, because stopping may also fail and terminate the process.
+    // Log the failure before stopping the started parts, because an error during the stop could
+    // terminate the process.
     if (repair.isFetched()) {
       log.info(failure.getMessage());
     } else if (repair.repairsAtNextStart(failure)) {
@@ -169,8 +170,8 @@ public final class Server {
   }
 
   /**
-   * Whether a new {@code Server} instance can repair the problem that kept this server from
-   * starting.
+   * Whether to retry a failed startup with a new {@code Server} instance. Returns true if the retry
+   * can repair the cause of the failure.
    */
   boolean startsAgainAfter(StartException failure) {
     return repair.isFetched()
@@ -181,7 +182,8 @@ public final class Server {
   }
 
   /**
-   * Tells this server why the previous server failed to start. Call it before starting this server.
+   * Passes on the failure of the previous startup attempt, which used another {@code Server}
+   * instance. Call this method before starting this server.
    */
   void continueAfter(StartException failure) {
     if (failure.isLogLost()) {
@@ -354,8 +356,8 @@ public final class Server {
   }
 
   /**
-   * Starts a member of a cluster whose membership comes from the configuration and is changed only
-   * by an operator.
+   * Starts a member of an operator-managed cluster. The initial membership of such a cluster comes
+   * from the configuration.
    */
   private CompletionStage<Void> resume(Kernel kernel) {
     IgnoredFlagsWarning.warn(

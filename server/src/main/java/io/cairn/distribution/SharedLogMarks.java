@@ -19,8 +19,8 @@ record SharedLogMarks(Disk disk, String shownPath) {
   private static final String REMOVED = MemberDirectory.MEMBER + "/REMOVED";
 
   /**
-   * Refuses a directory that another consensus engine has used. A forced start may switch the
-   * directory to a shared log.
+   * Refuses a directory that another consensus engine has used. As an exception, {@code
+   * --force-new-cluster} allows switching to an engine with a shared log.
    *
    * @param shared the name of the chosen engine, if its log is shared
    */

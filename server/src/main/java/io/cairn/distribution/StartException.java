@@ -44,8 +44,8 @@ public final class StartException extends Exception {
   }
 
   /**
-   * Returns the message without its advice to the operator, because an automatic repair needs no
-   * advice.
+   * Returns the part of the message that describes the problem. The advice to the operator is left
+   * out, because it does not apply to an automatic repair.
    */
   String finding() {
     return String.valueOf(getMessage()).split("; |[.?] (?=[A-Z])", 2)[0];

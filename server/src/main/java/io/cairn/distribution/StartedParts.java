@@ -40,9 +40,9 @@ final class StartedParts {
   }
 
   /**
-   * Stops all parts in reverse order, and returns how long each took. An interrupt is deferred
-   * until the end. Otherwise the interrupt could cut short a part's wait for its threads, and the
-   * part would free resources that the threads still use.
+   * Stops all parts in reverse order, and returns how long each took. A pending interrupt is
+   * cleared first and restored at the end. Otherwise a part might not wait for its threads to exit,
+   * and would free resources that they still use.
    */
   List<String> stop() {
     boolean interrupted = Thread.interrupted();

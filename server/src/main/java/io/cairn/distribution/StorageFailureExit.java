@@ -18,9 +18,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Terminates the process after a failure, normally at once. If the storage engine failed, the log
- * is still intact, so a leader first transfers leadership to spare clients the wait for an
- * election. If the engine is damaged and can be rebuilt, the process then restarts itself.
+ * Terminates the process after a failure, normally at once. A storage engine failure is an
+ * exception, because the log still works. In that case a leader first transfers its leadership, so
+ * that clients need not wait for an election. If the engine is damaged and can be rebuilt, the
+ * process then restarts itself.
  */
 @ThreadSafe
 @Singleton
@@ -78,8 +79,8 @@ final class StorageFailureExit implements ProcessExit {
     if (first != null) {
       first.run();
     }
-    // Check again. In the meantime, another lane may have reported the damage that caused this
-    // failure.
+    // Check again whether a restart can repair the failure. Another lane may have reported the
+    // underlying damage in the meantime.
     if (repairsAtNextStart.test(failure)) {
       restartIfAllowed("restarting the process to rebuild the storage engine");
     }

@@ -48,8 +48,9 @@ final class ToolParts implements BackendSource {
   }
 
   /**
-   * Reads the server's flags. Only archive and plugin options are read from environment variables,
-   * because a tool often inherits the environment of a differently configured server.
+   * Reads the server's flags. Only archive and plugin options are also read from the environment.
+   * Other variables are ignored, because a tool often inherits variables that were meant for a
+   * differently configured server.
    */
   Configuration configure(List<String> flags, Optional<Path> pluginsDir) throws ToolException {
     try {

@@ -55,7 +55,7 @@ public final class CertificateAuthority {
 
   /** The purpose of a certificate. */
   public enum Purpose {
-    /** A certificate for a member, which both accepts and opens connections. */
+    /** A certificate for a member. It is valid for both server and client authentication. */
     MEMBER,
     /** A certificate for a client. */
     CLIENT;

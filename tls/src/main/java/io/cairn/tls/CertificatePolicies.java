@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A member accepts any policy, so validation fails in only one case: the chain requires an
  * explicit policy, but its certificates have no policy in common. The outcome depends only on the
  * lowest level of the RFC's policy tree, so only that level is stored, as a set. The last three
- * parameters are counters: each restriction takes effect after that many further certificates.
+ * parameters are countdowns. For example, 2 means that the restriction takes effect after two more
+ * certificates in the chain.
  *
  * @param asserted the policies of the certificate
  * @param mappings the policy mappings that apply below this CA
@@ -39,8 +40,8 @@ record CertificatePolicies(
   private static final long NEVER = Long.MAX_VALUE;
 
   /**
-   * A policy mapping: in certificates below the CA, {@code to} stands for the issuer's policy
-   * {@code from}.
+   * Declares two policies equivalent: the issuer's policy {@code from} is called {@code to} in the
+   * certificates below this CA.
    */
   record Mapping(String from, String to) {}
 

@@ -74,8 +74,8 @@ final class CertificatePool {
   }
 
   /**
-   * Returns the parse error if an issuer of {@code child} was left out of the pool as malformed.
-   * Otherwise returns null.
+   * If the issuer of {@code child} was left out of the pool because its certificate is malformed,
+   * returns the parse error. Otherwise returns null.
    */
   @Nullable CertificateException findMalformedIssuer(ParsedCertificate child) {
     String reason = malformed.get(child.issuer());

@@ -27,8 +27,8 @@ final class ChainVerifier {
   static final int CANDIDATES_MAX = 100;
 
   /**
-   * The maximum number of comparisons (names times name constraints), summed over all chains of one
-   * search.
+   * The maximum number of times that one search may compare a name with a name constraint, across
+   * all chains.
    */
   static final long COMPARISONS_MAX = 1_000_000;
 
@@ -50,7 +50,8 @@ final class ChainVerifier {
   }
 
   /**
-   * How far the verification of a failed path got. The error reports the path that got furthest.
+   * The stage at which a candidate chain failed verification. If all candidates fail, the error
+   * describes the one that reached the latest stage.
    */
   private enum Progress {
     NO_ISSUER,
@@ -143,7 +144,10 @@ final class ChainVerifier {
     return false;
   }
 
-  /** Appends {@code issuer} if it has validly signed the last certificate of {@link #chain}. */
+  /**
+   * Appends {@code issuer} to {@link #chain}, if the chain's last certificate has a valid signature
+   * from that issuer.
+   */
   private boolean append(ParsedCertificate issuer, boolean isRoot) throws CertificateException {
     if (++candidates > CANDIDATES_MAX) {
       throw Refusals.of(
@@ -187,8 +191,8 @@ final class ChainVerifier {
   }
 
   private void checkIssuer(ParsedCertificate issuer, boolean isRoot) throws CertificateException {
-    // Certificates before version 3 have no extensions. Such a certificate may act as a CA only if
-    // it is trusted.
+    // Certificates before X.509 version 3 have no extensions, so they cannot be marked as CAs.
+    // Accept such an issuer only if it is a trusted root.
     boolean isCa = issuer.isCa() || (isRoot && issuer.x509().getVersion() < 3);
     if (!isCa || !issuer.maySignCertificates()) {
       throw Refusals.of(

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 public final class ClientContexts {
   /**
    * The TLS session timeout. It is as short as possible, so that each connection verifies the
-   * server instead of resuming a session. Connections to outside services are rare.
+   * server instead of resuming a session. The extra handshakes cost little, because connections to
+   * outside services are rare.
    */
   private static final int SESSION_SECONDS = 1;
 

@@ -16,11 +16,12 @@ import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.ASN1TaggedObject;
 
 /**
- * The names that a CA may certify (RFC 5280, 4.2.1.10). As in Go, the constraints apply to all
- * subject alternative names below the CA, and not to subjects or common names.
+ * The names that a CA may certify (RFC 5280, 4.2.1.10). As in Go, the constraints apply to every
+ * certificate below the CA in the chain. Only subject alternative names are checked, not subjects
+ * or common names.
  *
- * @param permitted the permitted subtrees. If the list has subtrees of the same kind as a name, the
- *     name must lie in one of them
+ * @param permitted the permitted subtrees. Each kind of name is checked separately: for example, if
+ *     the list has DNS subtrees, every DNS name must lie in one of them
  * @param excluded the excluded subtrees. A name must lie outside all of them
  * @param isComplete false if constraints of other kinds, such as directory names, were dropped
  */
@@ -167,8 +168,8 @@ record NameConstraints(List<AltName> permitted, List<AltName> excluded, boolean 
   }
 
   /**
-   * Returns whether {@code domain} is a wildcard that matches the excluded host {@code base}. Such
-   * a wildcard is excluded too.
+   * Returns whether {@code domain} is a wildcard that covers the excluded host {@code base}. For
+   * example, excluding {@code a.example.com} also excludes {@code *.example.com}.
    */
   private static boolean wildcardMatches(String domain, AltName base) {
     int dot = domain.indexOf('.');

@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParsedCertificate {
   /**
-   * The extensions that verification always allows to be marked critical, whatever they contain.
+   * The extensions that verification understands. A certificate may mark any of them as critical,
+   * regardless of the extension's value.
    */
   private static final List<ASN1ObjectIdentifier> UNDERSTOOD =
       List.of(
@@ -128,8 +129,8 @@ final class ParsedCertificate {
   }
 
   /**
-   * Returns the encoded name, because Go compares names by their encoding. The JDK would ignore
-   * case, spaces and string types.
+   * Returns the encoded bytes of {@code name}, so that names can be compared byte for byte, as in
+   * Go. The JDK's own comparison ignores case, spaces and string types.
    */
   static String encoded(X500Principal name) {
     return new String(name.getEncoded(), ISO_8859_1);
@@ -207,7 +208,10 @@ final class ParsedCertificate {
     return policies;
   }
 
-  /** The object identifiers of the critical extensions that verification does not implement. */
+  /**
+   * The object identifiers of any extensions that are marked critical but are not supported by
+   * verification.
+   */
   List<String> unhandledExtensions() {
     return unhandledExtensions;
   }
@@ -216,7 +220,10 @@ final class ParsedCertificate {
     return basicConstraints != null && basicConstraints.isCA();
   }
 
-  /** Whether the key usage permits signing certificates. Go ignores all other key usages. */
+  /**
+   * Whether the key usage extension permits signing certificates. This is the only key usage that
+   * Go checks.
+   */
   boolean maySignCertificates() {
     return keyUsage == 0 || (keyUsage & KeyUsage.keyCertSign) != 0;
   }
@@ -241,8 +248,8 @@ final class ParsedCertificate {
   }
 
   /**
-   * Whether both certificates have the same names and key, as cross-signed certificates of one CA
-   * do.
+   * Whether both certificates have the same names and key. This is the case for cross-signed
+   * certificates of one CA.
    */
   boolean isSameEntity(ParsedCertificate other) {
     return subject.equals(other.subject)

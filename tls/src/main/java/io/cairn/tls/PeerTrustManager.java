@@ -93,7 +93,8 @@ final class PeerTrustManager extends X509ExtendedTrustManager {
 
   private void checkAllowed(CertificateNames names) throws CertificateException {
     List<String> commonNames = rules.checks().commonNames();
-    // An empty list entry must not match a certificate without a common name.
+    // Reject a certificate without a common name, even if the list of allowed names contains an
+    // empty string.
     if (!commonNames.isEmpty()
         && (names.commonName().isEmpty() || !commonNames.contains(names.commonName()))) {
       throw Refusals.of(

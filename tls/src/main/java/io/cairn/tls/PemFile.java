@@ -49,7 +49,9 @@ record PemFile(Path path, String content) {
   private static final Pattern CERTIFICATE =
       Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*+)-----END CERTIFICATE-----");
 
-  /** The byte order mark of UTF-8, one character per byte. */
+  /**
+   * The three bytes of the UTF-8 byte order mark, decoded as ISO 8859-1 like the rest of the file.
+   */
   private static final String BYTE_ORDER_MARK = "\u00EF\u00BB\u00BF";
 
   static PemFile read(Path path) throws IOException {
@@ -140,7 +142,7 @@ record PemFile(Path path, String content) {
   }
 
   private PrivateKeyInfo decrypt(Object encrypted, PemFile password) throws IOException {
-    // Decode the password as UTF-8, to match a password that openssl has read from a terminal.
+    // Decode the password as UTF-8, because a password typed at openssl's prompt has that encoding.
     String text = new String(withoutMark(password.content()).getBytes(ISO_8859_1), UTF_8);
     char[] secret = text.lines().findFirst().orElse("").toCharArray();
     try {
@@ -165,9 +167,10 @@ record PemFile(Path path, String content) {
   }
 
   /**
-   * Moves each BEGIN marker to the start of a line, because the parser would silently skip that
-   * object otherwise. Some editors write a byte order mark before the first marker, and {@code cat}
-   * joins two markers if a file does not end in a line break.
+   * Moves each BEGIN marker to the start of a line. The parser silently skips an object whose
+   * marker is anywhere else. A marker can be misplaced in two ways. Some editors write a byte order
+   * mark before the first marker. Also, {@code cat} puts END and BEGIN on one line if the first
+   * file lacks a final line break.
    */
   private static String withLineBreaks(String content) {
     return withoutMark(content).replace("----------BEGIN ", "-----\n-----BEGIN ");

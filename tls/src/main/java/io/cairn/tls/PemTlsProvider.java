@@ -34,8 +34,8 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   private final EventLog log;
   private final TrustedCas systemCas = new SystemCas(System.getenv());
 
-  // Caches the TLS engines for each role, so that the role's files are not monitored twice. Guarded
-  // by this.
+  // The TLS engines that have been opened, by role. Opening a role again reuses its engines, so its
+  // files are monitored only once. Guarded by this.
   private final Map<Role, ReloadingEngines> opened = new EnumMap<>(Role.class);
 
   /** Creates the provider. No file is read yet. */
@@ -123,7 +123,8 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     log.warn(
         "using an automatically generated, self-signed certificate",
         field("certificate-file", wanted.certificate().toString()));
-    // Use owner-only permissions, because this call may also create the data directory.
+    // Make the directory accessible only to its owner. Missing parent directories get the same
+    // permissions, and one of them may be the data directory.
     Files.createDirectories(
         wanted.folder(),
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

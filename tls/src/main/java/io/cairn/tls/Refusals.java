@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 
 /**
  * Builds the messages for refused certificates. Each message begins with etcd's wording, because
- * operators search for that text, and ends with the remedy. Long names are truncated, because the
- * remote side chooses them.
+ * operators search for that text, and ends with the remedy. Names are truncated, because they come
+ * from the remote side and can be arbitrarily long.
  */
 final class Refusals {
   private static final int NAME_CHARS_MAX = 256;

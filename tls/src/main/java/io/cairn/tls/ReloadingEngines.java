@@ -44,7 +44,7 @@ final class ReloadingEngines implements TlsEngines {
   private volatile SessionScope loaded;
 
   // The most recent contents of the files. After the first check, only the lane accesses this field
-  // and the next.
+  // and {@code lastWarning}.
   private Map<Path, PemFile> latest;
   private @Nullable String lastWarning;
 

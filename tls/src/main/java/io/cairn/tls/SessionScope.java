@@ -15,26 +15,26 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The JDK does not consult the trust manager when it resumes a session. It also issues a new
  * ticket each time and ignores the session timeout for tickets, so a client could keep resuming
- * forever. But tickets and sessions belong to one {@link SSLContext}. That context is therefore
- * replaced as soon as any certificate that it has accepted expires. Every client then performs one
- * full handshake, and no state is kept per client.
+ * forever. However, a session can be resumed only in the {@link SSLContext} that created it. So
+ * when any accepted certificate expires, this class replaces the context. Every client then
+ * performs one full handshake, and no state is kept per client.
  */
 final class SessionScope {
-  /** The lifetime of cached sessions, and the lifetime that tickets announce. */
+  /** The lifetime of a cached TLS session. Session tickets state the same lifetime. */
   private static final int SESSION_SECONDS = 60;
 
   private final @Nullable KeyMaterial own;
   private final PeerTrustManager.Rules rules;
 
-  // Any thread may replace this value. If two threads do so at once, one of the two new contexts is
-  // used for a single connection only.
+  // Any thread may replace this value. A race is harmless: both threads create a context, and the
+  // loser's context is used for just one connection.
   private volatile Generation current;
 
   private record Generation(SSLContext context, PeerTrustManager trust) {}
 
   /**
-   * Creates a scope whose connections present the certificate {@code own}, if there is one, and
-   * verify the remote side by {@code rules}.
+   * Creates a scope. Its connections present {@code own} as their certificate, unless {@code own}
+   * is null. They verify the remote side according to {@code rules}.
    */
   SessionScope(@Nullable KeyMaterial own, PeerTrustManager.Rules rules) {
     this.own = own;

@@ -30,8 +30,8 @@ final class Signatures {
   private static final int RSA_BITS_MIN = 1024;
 
   /**
-   * The maximum RSA key size. The remote side chooses the key, so its size and exponent are limited
-   * to bound the CPU time of a signature check.
+   * The maximum RSA key size. The remote side could otherwise choose a key that makes signature
+   * checks very slow. The exponent is limited for the same reason.
    */
   private static final int RSA_BITS_MAX = 8192;
 
@@ -118,8 +118,9 @@ final class Signatures {
   }
 
   /**
-   * Whether the RSA-PSS parameters are supported. The mask function must use the same hash as the
-   * message, and the salt must be as long as that hash.
+   * Whether the RSA-PSS parameters are supported. The same hash algorithm must be used for the
+   * message and for mask generation. The salt length must equal the digest length, such as 32 bytes
+   * for SHA-256.
    */
   private static boolean isSupportedPss(X509Certificate x509) {
     try {

@@ -11,9 +11,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents the member's only certificate. The certificate's key usage and the remote side's list of
- * accepted CAs are ignored. If the certificate is unsuitable, the remote side then logs the actual
- * reason instead of reporting a missing certificate.
+ * Always presents the member's only certificate, regardless of its key usage and of the CAs that
+ * the remote side accepts. Presenting an unsuitable certificate lets the remote side log what is
+ * wrong with it. Otherwise the remote side would only report a missing certificate.
  */
 final class SingleKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";

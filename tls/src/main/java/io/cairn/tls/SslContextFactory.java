@@ -116,12 +116,12 @@ record SslContextFactory(
       engine.setSSLParameters(parameters);
     } else {
       engine.setNeedClientAuth(port.demandsCertificates());
-      // The peer port prefers HTTP/1.1, because it serves its HTTP endpoints only in that version.
-      // Members are not affected, because they offer only h2.
+      // On the peer port, prefer HTTP/1.1, because the port's HTTP endpoints are not available over
+      // HTTP/2. Other members offer only HTTP/2, so they still get HTTP/2.
       List<String> preferred =
           role == Role.CLIENT_LISTENER ? List.of(HTTP2, HTTP1) : List.of(HTTP1, HTTP2);
-      // An empty result continues the handshake without an ALPN protocol. By default, the JDK would
-      // refuse a client that offers no matching protocol.
+      // If the client offers no matching protocol, return an empty string, so that the handshake
+      // continues without ALPN. By default, the JDK would refuse such a client.
       engine.setHandshakeApplicationProtocolSelector(
           (_, offered) -> preferred.stream().filter(offered::contains).findFirst().orElse(""));
     }

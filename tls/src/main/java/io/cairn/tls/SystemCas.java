@@ -50,7 +50,7 @@ final class SystemCas implements TrustedCas {
   // same CAs.
   private volatile @Nullable Loaded loaded;
 
-  /** The loaded CAs, together with the reason for each file that was skipped. */
+  /** The loaded CAs, and an error message for each file that was skipped. */
   private record Loaded(CertificatePool pool, List<String> failures) {}
 
   SystemCas(Map<String, String> environment) {
@@ -63,8 +63,8 @@ final class SystemCas implements TrustedCas {
   }
 
   /**
-   * Returns no CAs, because a certificate request that named every public CA would be too large for
-   * some clients.
+   * Returns an empty list. Listing every public CA would make the TLS CertificateRequest message
+   * too large for some clients.
    */
   @Override
   public List<X509Certificate> advertised() {
@@ -109,8 +109,8 @@ final class SystemCas implements TrustedCas {
         }
       }
     }
-    // Remove duplicates. Most certificates appear in the bundle, in a file named after the CA, and
-    // in a file named after the hash.
+    // Remove duplicates. Most certificates appear three times: in the bundle, in a file named after
+    // the CA, and in a file with a hash as its name.
     Set<String> blocks = new LinkedHashSet<>();
     for (Path each : files) {
       try {

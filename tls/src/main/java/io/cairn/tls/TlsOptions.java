@@ -46,7 +46,7 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
    * @param identifies whether clients are authenticated by their certificate
    * @param commonNames the accepted common names; empty for all
    * @param hostNames the accepted host names, one of which a certificate must match; empty for all
-   * @param address whether a certificate must match the address that its owner connects from
+   * @param address whether a certificate must match the source address of the connection
    * @param trustsListeners whether outgoing connections accept any certificate
    */
   public record Checks(
@@ -55,7 +55,7 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
       List<String> hostNames,
       boolean address,
       boolean trustsListeners) {
-    /** Checks that accept any certificate issued by a trusted CA. */
+    /** No additional requirements: any certificate from a trusted CA is accepted. */
     public static final Checks NONE = new Checks(false, List.of(), List.of(), false, false);
 
     /** Copies the lists. At least one of the two lists must be empty. */
@@ -75,7 +75,7 @@ public record TlsOptions(Port clients, Port peers, Protocols protocols) {
 
   /** The source of a certificate and its key. */
   public sealed interface Credentials {
-    /** The file that holds the certificate, followed by its intermediate CAs. */
+    /** The certificate file. It holds the certificate first, and then any intermediate CAs. */
     Path certificate();
 
     /** The file that holds the private key. */

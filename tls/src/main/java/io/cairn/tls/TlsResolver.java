@@ -83,8 +83,8 @@ final class TlsResolver {
   }
 
   /**
-   * Resolves the TLS settings for a port that does not use them. As in etcd, invalid options do not
-   * prevent startup; they only cause a warning.
+   * Resolves the TLS settings for a port that does not use TLS. As in etcd, invalid options for
+   * such a port cause only a warning and do not prevent startup.
    */
   private Port orIgnored(String why, Supplier<Port> port) {
     try {
@@ -175,7 +175,8 @@ final class TlsResolver {
   }
 
   /**
-   * Checks that the URL schemes in {@code option} match the presence or absence of a certificate.
+   * Checks the URLs in {@code option}. A TLS URL without a certificate is an error. A plaintext URL
+   * causes a warning if a certificate is configured.
    */
   private void checkCertificate(String option, String prefix) {
     if (!values.isDeclared(option)) {

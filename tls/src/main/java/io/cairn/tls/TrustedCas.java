@@ -9,7 +9,7 @@ interface TrustedCas {
   /** Returns the trusted CAs. The first call may read files. */
   CertificatePool pool();
 
-  /** The CAs that a listener names when it requests a client certificate. */
+  /** The CAs that the server lists as acceptable when it asks a client for a certificate. */
   List<X509Certificate> advertised();
 
   /**

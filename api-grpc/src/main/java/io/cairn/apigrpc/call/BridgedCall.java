@@ -75,7 +75,10 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
     return new Events(loop);
   }
 
-  /** Ends the call, and stops its work in the store without waiting for the client. */
+  /**
+   * Fails the call, and cancels the work that the store is doing for it. This method does not wait
+   * for the client.
+   */
   public final void abort(Reason reason) {
     if (service instanceof EventLoopCall running) {
       running.fail(new StoreException(reason));
@@ -92,11 +95,11 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
 
   /** Called before each request is passed to the service. */
   public void onRequest(Bytes message) {
-    // There is nothing to release here. Buffered requests are tracked only by a subclass that has
-    // access to the call's frames.
+    // This class does not track the memory of buffered requests, so it has nothing to release. A
+    // subclass that can see the call's frames does track that memory, and releases it here.
   }
 
-  /** Called when grpc-java holds no more memory for the call. */
+  /** Called when grpc-java has released all its memory for the call. */
   public void onEnd() {
     unsent.close();
   }
@@ -121,8 +124,8 @@ public class BridgedCall extends ServerCall<Bytes, Reply> implements CallDeadlin
       throw new StoreException(new Reason.ClientMemoryExhausted());
     }
     MethodDescriptor.MethodType type = getMethodDescriptor().getType();
-    // Charge at most SMALL_BYTES for a large response, because the response has its own memory
-    // reservation. Watch responses have no reservation, so they are charged in full.
+    // A large response already has its own memory reservation, so charge at most SMALL_BYTES for it
+    // here. Watch responses have no reservation, so they are charged in full.
     unsentBytes +=
         MESSAGE_BYTES
             + (type.clientSendsOneMessage()

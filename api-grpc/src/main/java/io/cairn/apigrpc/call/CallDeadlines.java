@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Enforces the deadlines of the calls on one connection.
  *
  * <p>Nearly every call has a deadline, and completes long before the deadline. The calls are
- * therefore kept in an unordered list, and one timer waits for the earliest deadline seen. With
- * timeouts of five seconds the list is scanned every five seconds, and no call needs its own timer.
+ * therefore kept in an unordered list, and one timer waits for the earliest deadline seen. When the
+ * timer fires, the list is scanned for expired calls. For example, if all timeouts are five
+ * seconds, there is one scan every five seconds. No call needs its own timer.
  */
 @OnLane("event loop of the connection")
 public final class CallDeadlines {

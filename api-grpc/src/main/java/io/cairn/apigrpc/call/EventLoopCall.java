@@ -40,9 +40,9 @@ import org.jspecify.annotations.Nullable;
 public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implements Caller.Call {
 
   /**
-   * If a call is cancelled this close to its deadline, it counts as timed out. A client cancels a
-   * call that times out, and the cancellation may arrive just before the deadline passes on the
-   * server.
+   * If a call is cancelled this close to its deadline, it counts as timed out. When the deadline
+   * passes on the client, the client cancels the call. That cancellation may reach the server just
+   * before the server's own deadline.
    */
   private static final long DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -66,10 +66,10 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   private final AtomicReference<@Nullable EndAction> endActions = new AtomicReference<>();
 
   /**
-   * The memory reservation of the response; null until a thread opens it. Written under the call's
-   * lock by any thread. The loop that ends the call first sets {@link #ENDED} and then reads this
-   * field. The thread that opens the reservation checks for {@link #ENDED} afterwards. So one of
-   * the two threads closes the reservation.
+   * The memory reservation of the response; null until first use. Any thread may open the
+   * reservation under the call's lock, even while the event loop is ending the call. The loop sets
+   * {@link #ENDED} and then reads this field. The opening thread writes this field and then checks
+   * for {@link #ENDED}. So at least one thread sees the other's write, and closes the reservation.
    */
   private volatile ResponseMemoryLimiter.@Nullable Account account;
 
@@ -117,7 +117,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    * Takes ownership of the request's memory reservation, which may still be queued. The reservation
    * is released when the call has ended and no component needs the request any more.
    *
-   * @return false if the call needs the reservation only until the request has arrived
+   * @return whether the call took ownership. A call returns false if the reservation can be
+   *     released as soon as the request has arrived
    */
   public boolean hold(RequestMemoryLimiter.Place place) {
     return false;
@@ -127,9 +128,9 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   public abstract void halfClosed();
 
   /**
-   * Picks up results from another thread. That thread stores the results in the call's fields,
-   * which it owns until it queues the call. This method runs even if the call has already ended, so
-   * that the results can be released.
+   * Picks up the results that another thread has stored in this call's fields. The other thread
+   * queues the call afterwards, so its writes are visible to the event loop. This method runs even
+   * if the call has already ended, so that the results can be released.
    */
   public abstract void takeDelivery();
 
@@ -219,8 +220,9 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * Runs {@code step}, and fails the call if it throws. Use this method on the event loop for
-   * events that come from neither the stream nor the {@link LoopQueue}.
+   * Runs {@code step} directly, so the caller must be on the event loop. If the step throws, the
+   * call fails. Events from the stream and the {@link LoopQueue} do not need this method; use it
+   * for all other events.
    */
   public final void run(Runnable step) {
     try {
@@ -231,9 +233,9 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * Starts the check for a stalled client, after a part of a large response has been sent. If
-   * {@code client} stops reading while other calls need the memory, the client loses its memory
-   * reservation.
+   * Starts monitoring {@code client} for a stall. Call this method after sending part of a large
+   * response. If the client stops reading while other calls need memory, this call is aborted to
+   * free its reservation.
    */
   public final void checkThatTakes(ResponseClient client) {
     if (stalledCheck == null && !ended()) {
@@ -387,8 +389,8 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   }
 
   /**
-   * Returns the status code to record for a call that its client has abandoned. The code matters
-   * because exceeded deadlines trigger alerts, and cancellations do not.
+   * Returns the status code to record when the client has abandoned the call. The choice matters
+   * because DEADLINE_EXCEEDED triggers alerts, and CANCELLED does not.
    */
   private Status.Code codeWithoutResponse() {
     return call instanceof CallDeadlines.Timed timed && timed.remainingNanos() < DEADLINE_NANOS

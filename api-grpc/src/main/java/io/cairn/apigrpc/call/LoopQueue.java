@@ -80,8 +80,8 @@ public final class LoopQueue implements Runnable, Executor {
   }
 
   /**
-   * Runs {@code task} on the loop, unless the loop has stopped. Each task costs an entry in the
-   * loop's task queue, but causes a wake-up only if the loop is asleep.
+   * Queues {@code task} on the event loop, and wakes the loop if it is asleep. The task never runs
+   * inline. If the loop has stopped, the task is dropped.
    */
   @Override
   public void execute(Runnable task) {
@@ -91,8 +91,8 @@ public final class LoopQueue implements Runnable, Executor {
       if (!loop.isShuttingDown()) {
         throw e;
       }
-      // The transport has stopped, and its calls ended with their connections. Late results of the
-      // store are ignored.
+      // The transport has stopped, and its calls ended with their connections. If the store still
+      // delivers a result, ignore it.
     }
   }
 
@@ -114,7 +114,8 @@ public final class LoopQueue implements Runnable, Executor {
         call.runOnLoop();
       }
     } finally {
-      // A call threw even while handling its own failure. The other calls must still run.
+      // If any calls remain, an exception escaped from a call's own error handling and cut the loop
+      // short. Run the remaining calls in a new task.
       if (following != null) {
         EventLoopCall left = following;
         execute(() -> runAll(left));

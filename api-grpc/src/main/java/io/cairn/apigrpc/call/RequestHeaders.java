@@ -19,8 +19,8 @@ public final class RequestHeaders implements RequestMetadata.Headers {
   private static final String[] NONE = {};
 
   /**
-   * A timeout of this many nanoseconds or less expires before the call can begin, so the call must
-   * have no effect.
+   * Timeouts up to this value are treated as already expired. A call with such a timeout must have
+   * no effect.
    */
   private static final long EXPIRED_NANOS = 1_000;
 

@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
  * memory for them.
  *
  * <p>Data stays outside the heap until its message is complete and the call has asked for it. Flow
- * control keeps the buffered data below {@link #WINDOW_BYTES}, so the rest of a large request stays
- * with the client. The size of a request is known from its prefix. A large request is admitted only
- * if its caller has logged in; then the client may send the whole request. Until a request is
- * admitted, its buffered data counts toward the connection's memory use.
+ * control keeps the buffered data below {@link #WINDOW_BYTES}, so at first the client can send only
+ * the start of a large request. The start includes the length prefix, which gives the full size.
+ * The client may send the rest once the request is admitted. A large request is admitted only if
+ * its caller has logged in. Until a request is admitted, its buffered data counts toward the
+ * connection's memory use.
  */
 @OnLane("event loop of the connection")
 public final class RequestReader {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A large response stays in memory until its client has read it. Without this check, a few
  * suspended clients would hold the whole budget of the {@link ResponseMemoryLimiter} as long as
  * their connections exist. A client that makes progress is never cut off, however slow it is. A
- * client may also pause as long as all calls have enough memory.
+ * stalled client is also tolerated while no call is short of memory.
  */
 @OnLane("event loop of the connection")
 final class StalledClientCheck implements Runnable {

@@ -272,8 +272,8 @@ public final class StatusMapping {
   }
 
   /**
-   * Returns the status for a partly sent watch response whose remaining events can no longer be
-   * read from the store.
+   * Returns the status for a watch response that cannot be finished: part of it has been sent, but
+   * the remaining events are no longer available in the store.
    */
   public static Status watchInterrupted() {
     return Status.UNAVAILABLE.withDescription(

@@ -20,14 +20,13 @@ import org.jspecify.annotations.Nullable;
  * Bounds the memory of large responses, from the time the store reads them until they are written
  * to the socket.
  *
- * <p>The store collects a large response on the heap, and the transport takes a complete response
- * into its buffers, however slowly the client reads. A few clients that request large ranges and do
- * not read would otherwise fill the memory of the process. So each call has a reservation, called
- * an {@link Account}. The store reserves memory while it collects a result. Memory for any other
- * large response is reserved before the response is encoded. Everything is released when the stream
- * has ended. Bytes are counted once, although for a moment they are both on the heap and in
- * buffers. Small responses are not counted, because counting would only make them wait for large
- * ones.
+ * <p>The store collects a large response on the heap, and the transport buffers all of it, no
+ * matter how slowly the client reads. Without a limit, a few clients could exhaust memory by
+ * requesting large ranges and never reading them. So each call has a reservation, called an {@link
+ * Account}. The store reserves memory while it collects a result. Memory for any other large
+ * response is reserved before the response is encoded. Everything is released when the stream has
+ * ended. Bytes are counted once, although for a moment they are both on the heap and in buffers.
+ * Small responses are not counted, because counting would only make them wait for large ones.
  *
  * <p>If there is not enough memory, there are three cases:
  *
@@ -43,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A call that holds memory never waits, so there is no deadlock. The queue is served in order;
- * only writes bypass it, because their results cannot be read again. An unread response is
- * discarded when other calls need the memory; see {@code StalledClientCheck}.
+ * only writes bypass it, because a write cannot be restarted to produce its result again. An unread
+ * response is discarded when other calls need the memory; see {@code StalledClientCheck}.
  */
 @ThreadSafe
 public final class ResponseMemoryLimiter {
@@ -54,7 +53,10 @@ public final class ResponseMemoryLimiter {
 
   static final int WAITING_MAX = 1024;
 
-  /** If only one response is in flight, it may use this multiple of the budget. */
+  /**
+   * A response may be this many times as large as the budget, provided that no other response is in
+   * flight.
+   */
   private static final int SOLE_RESPONSE_FACTOR = 2;
 
   private static final long WAIT_SECONDS = 10;
@@ -131,8 +133,8 @@ public final class ResponseMemoryLimiter {
     public boolean take(long bytes) {
       synchronized (ResponseMemoryLimiter.this) {
         boolean alone = used == taken;
-        // Grant no memory after the call has ended. The call's write request may still be running,
-        // and could otherwise read data without any memory limit.
+        // The store may still be executing a write after its call has ended. Refuse memory to such
+        // a write, or it could read data without any memory limit.
         if (ended) {
           return false;
         }
@@ -173,8 +175,8 @@ public final class ResponseMemoryLimiter {
     @Override
     public CompletionStage<Void> await(long bytesMin) {
       giveBackAll();
-      // Ask for twice the minimum. With only slightly more memory than before, the read would
-      // usually run out again.
+      // Ask for twice the minimum, because a retry with only slightly more memory would usually run
+      // out again.
       long wanted = Math.min(2 * bytesMin, SOLE_RESPONSE_FACTOR * capacity);
       Waiting line = new Waiting(this, wanted, true);
       synchronized (ResponseMemoryLimiter.this) {
@@ -211,9 +213,9 @@ public final class ResponseMemoryLimiter {
     }
 
     /**
-     * Reserves {@code bytes} in total. The result completes when the memory is granted, or fails as
-     * described for {@link #await}. An account that already holds memory gets the rest at once.
-     * Making it wait could deadlock with calls that need its memory.
+     * Grows the reservation to {@code bytes}. The future completes when the memory is granted, or
+     * fails as described for {@link #await}. If this account already holds some memory, the rest is
+     * granted at once. Otherwise two calls could deadlock, each waiting for the other's memory.
      */
     public CompletableFuture<Void> claim(long bytes) {
       Waiting claim;
@@ -297,8 +299,8 @@ public final class ResponseMemoryLimiter {
   }
 
   /**
-   * How long a client may stall before its response is discarded, if other calls need the memory.
-   * Detecting the stall may take 50% longer than this.
+   * The timeout for a client that has stopped reading. After this time, its response is discarded
+   * if other calls need the memory. Detection can take up to 1.5 times the timeout.
    */
   public long stalledMillis() {
     return stalledMillis;

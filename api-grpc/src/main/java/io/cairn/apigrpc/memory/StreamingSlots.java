@@ -44,7 +44,7 @@ public final class StreamingSlots {
     this.stalledMillis = stalledMillis;
   }
 
-  /** One call's permit to send its response in parts. */
+  /** A permit that allows one call to send its response in parts. */
   public final class Slot {
     private final EventExecutor loop;
     private final CompletableFuture<Void> begin = new CompletableFuture<>();
@@ -116,12 +116,18 @@ public final class StreamingSlots {
     }
   }
 
-  /** Creates a slot, not yet granted, for a call that runs on {@code loop}. */
+  /**
+   * Creates a slot for a call that runs on {@code loop}. The call must still wait for the slot to
+   * be granted.
+   */
   Slot open(EventExecutor loop) {
     return new Slot(loop);
   }
 
-  /** Schedules a check for stalled clients, on the loop of a waiting call. */
+  /**
+   * Schedules a check for stalled clients. The check runs on the event loop of {@code waits}, a
+   * slot that has not been granted yet.
+   */
   private void watch(Slot waits) {
     if (!watched) {
       watched = true;

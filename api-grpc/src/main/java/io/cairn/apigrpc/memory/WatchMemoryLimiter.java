@@ -43,7 +43,7 @@ public final class WatchMemoryLimiter {
 
   static final int PIECE_BYTES_MAX = 64 * 1024;
 
-  /** One piece of output may use at most 1/SHARES of the free budget. */
+  /** A stream may use {@code 1 / SHARES} of the free output budget for its next write. */
   private static final int SHARES = 256;
 
   /**
@@ -127,7 +127,7 @@ public final class WatchMemoryLimiter {
     public @Nullable List<Bytes> runs() {
       synchronized (WatchMemoryLimiter.this) {
         // A message without events, such as a progress notification, cannot be read again.
-return bytes == 0 ? List.of() : runs;
+        return bytes == 0 ? List.of() : runs;
       }
     }
 

@@ -20,8 +20,8 @@ public final class CallMetrics implements MetricSource {
   };
 
   /**
-   * etcd counts the failures of these streaming methods. The map gives each method's label value in
-   * that metric.
+   * The streaming methods for which etcd has a failure counter. Each method is mapped to its metric
+   * label.
    */
   private static final Map<String, String> STREAMS =
       Map.of(

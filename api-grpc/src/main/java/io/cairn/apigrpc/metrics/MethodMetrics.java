@@ -15,8 +15,8 @@ public final class MethodMetrics {
   final String method;
 
   /**
-   * The call type in the spelling of the Prometheus gRPC middleware, such as {@code unary} or
-   * {@code bidi_stream}.
+   * The call type, as the Prometheus gRPC middleware names it: for example, {@code unary} or {@code
+   * bidi_stream}.
    */
   final String type;
 

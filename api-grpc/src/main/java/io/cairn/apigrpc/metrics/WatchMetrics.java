@@ -11,7 +11,7 @@ import io.cairn.spi.store.WireCursor;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Measures the output of watch streams, and the time that sending takes. */
+/** Measures how much watch streams send, and how long they take to send it. */
 @ThreadSafe
 public final class WatchMetrics {
   private final LongAdder events = new LongAdder();
@@ -21,8 +21,8 @@ public final class WatchMetrics {
   private final Histogram progress = Histogram.ofSeconds(0.001, 14);
 
   /**
-   * Measures the send times of one stream. The stream sends its pending messages in passes. Only
-   * whole passes are timed, so each message is recorded with the mean time per message of its pass.
+   * Measures how long one stream takes to send messages. Messages are sent in batches, and only
+   * whole batches are timed. Each message is assigned an equal share of its batch's time.
    */
   @OnLane("event loop of the connection")
   public final class StreamTimes {
@@ -32,7 +32,7 @@ public final class WatchMetrics {
     private int controlCount;
     private int progressCount;
 
-    /** Starts timing one pass in which the stream sends its pending messages. */
+    /** Starts the timer. Called each time the stream begins to send its pending messages. */
     public void begin() {
       begunNanos = System.nanoTime();
     }

@@ -68,8 +68,8 @@ final class GatewayStreamedResponse {
       return;
     }
     if (left == range.fieldBytes()) {
-      // Delay the response header until the first part has been read, so that an earlier failure
-      // can still be reported with the right status.
+      // Read the first part before sending the response header. If the read fails, the client can
+      // then still be sent the right error status.
       client.sendPart(Replies.rangeHead(range), () -> {});
     }
     Reply fields = Replies.rangeFields(kvs);

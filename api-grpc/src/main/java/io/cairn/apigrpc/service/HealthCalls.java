@@ -50,15 +50,15 @@ final class HealthCalls {
   }
 
   /**
-   * Completes with {@code SERVING}, or fails if this member is refusing all calls from {@code
-   * caller}.
+   * Completes with {@code SERVING}. Fails instead if this member would refuse every call from
+   * {@code caller}.
    */
   private static CompletionStage<ServingStatus> statusOfServer(
       ClusterService cluster, Caller caller) {
     // Health checks ignore credentials, even invalid credentials.
     Caller anonymous = new Caller(null, null, caller.requireLeader(), false, caller.call());
-    // Probe the member with a call that a learner would refuse. Listing the members is the cheapest
-    // such call.
+    // A learner must fail the health check. So make a call that learners refuse; the cheapest one
+    // is listing the members.
     return cluster
         .list(anonymous, false)
         .thenApply(members -> ServingStatus.SERVING)
@@ -95,7 +95,8 @@ final class HealthCalls {
         close(StatusMapping.moreThanOneRequest());
         return;
       }
-      // Only the empty service name exists. Do not store other names, because they could be long.
+      // The only valid service name is the empty string. Any other name could be long, so store a
+      // placeholder instead.
       service = HealthMessages.service(message).isEmpty() ? "" : "unknown";
     }
 
@@ -134,8 +135,8 @@ final class HealthCalls {
     @Override
     public void drain() {
       loop.execute(() -> {
-        // Close the call even if it watches an unknown service, because shutdown waits for all
-        // calls.
+        // Shutdown waits for all calls, so close this call even if the client is watching an
+        // unknown service.
         if (!isClosed() && (!"".equals(service) || tell(ServingStatus.NOT_SERVING))) {
           closeOk();
         }

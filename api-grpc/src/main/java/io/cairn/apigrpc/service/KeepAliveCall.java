@@ -27,14 +27,17 @@ final class KeepAliveCall extends EventLoopCall
   private final LeaseService.@Nullable Renewals renewals;
 
   /**
-   * The thread that completes the renewal writes the result here before it queues the call on the
-   * event loop.
+   * The result of the renewal. The thread that completes the renewal sets this field, and then
+   * schedules this call on the event loop.
    */
   private LeaseService.@Nullable KeptAlive deliveredResponse;
 
   private @Nullable Throwable deliveredRefusal;
 
-  /** The draining thread sets this flag. The event loop reads it the next time the call runs. */
+  /**
+   * Whether the transport is draining. The thread that starts the drain sets this flag, and the
+   * event loop reads it the next time this call runs.
+   */
   private volatile boolean draining;
 
   private boolean renewing;

@@ -50,8 +50,8 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
   private final MemoryCharge requestCharge = memory().newCharge();
 
   /**
-   * The memory charge for a large response part that the client has not read yet. The charge is
-   * unused if the store has already reserved memory for that part.
+   * Accounts for the memory of a large response part until the client has read the part. Nothing is
+   * charged here if the store has already reserved that memory.
    */
   private final MemoryCharge partCharge = memory().newCharge();
 
@@ -61,8 +61,8 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
   private @Nullable P part;
 
   /**
-   * The thread that completes the request writes the result here before it queues the call on the
-   * event loop.
+   * Passes the store's result to the event loop. The thread that completes the request sets this
+   * field, and then queues the call on the loop.
    */
   private @Nullable Source<P> deliveredSource;
 
@@ -90,7 +90,8 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
       close(StatusMapping.moreThanOneRequest());
       return;
     }
-    // The memory charge covers the message and the keys that the store derives from the message.
+    // Charge three times the message size, to cover both the message and the keys that the store
+    // builds from it.
     require(requestCharge, 3L * message.length());
     request = decoder.decode(message);
   }

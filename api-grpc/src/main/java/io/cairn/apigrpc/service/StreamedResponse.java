@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * however slowly the client reads.
  *
  * <p>If the revision is compacted or the engine is damaged, a read may fail in the middle of the
- * message. If the trailers came in the middle of a message, clients would only report a broken
- * stream. So the rest of the announced length is padded with a filler field. Its field number is
- * unused in every version of the message. Clients can then read the error status in the trailers.
+ * message. The error status is sent in the trailers, but a client that receives an incomplete
+ * message reports only a broken stream. The message is therefore first padded to its announced
+ * length. The padding is a filler field, whose number no version of the message uses.
  */
 @OnLane("event loop of the connection")
 final class StreamedResponse {
@@ -40,7 +40,8 @@ final class StreamedResponse {
 
   /**
    * The protobuf tag of the filler field that pads an interrupted response. The filler is a bytes
-   * field with number 15. The field's length is always encoded in {@link #FILLER_HEAD} - 1 bytes.
+   * field with number 15. The tag and the length prefix together always take {@link #FILLER_HEAD}
+   * bytes.
    */
   private static final int FILLER_TAG = 15 << 3 | 2;
 
@@ -54,8 +55,8 @@ final class StreamedResponse {
   private long left;
 
   /**
-   * The failure that interrupted the response, or null. Once it is set, {@link #fill} is the number
-   * of filler bytes to send.
+   * The failure that interrupted the response, or null. After a failure, the rest of the response
+   * is padding, and {@link #fill} counts the padding bytes left to send.
    */
   private @Nullable Throwable failure;
 

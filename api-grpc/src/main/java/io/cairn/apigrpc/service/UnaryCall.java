@@ -52,8 +52,9 @@ final class UnaryCall<Q, R> extends EventLoopCall
   private static final int COVERED_BYTES = 256;
 
   /**
-   * The number of in-memory copies of a waiting lock or election request. The name and value are
-   * held by the request itself and by the keys and ranges derived from it.
+   * The memory charge for a waiting lock or election request, as a multiple of the request's size.
+   * The name and value are in memory several times: in the request itself, and in the keys and
+   * ranges derived from the request.
    */
   private static final int WAITING_COPIES = 4;
 
@@ -63,8 +64,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
   private final boolean isWaiting;
 
   /**
-   * The memory charge for the request. For a request of up to {@link #COVERED_BYTES}, it is null
-   * unless the call has to wait for the store.
+   * The memory charge for the request. If the request has at most {@link #COVERED_BYTES} bytes and
+   * the store responds immediately, this field stays null.
    */
   private @Nullable MemoryCharge charge;
 
@@ -85,8 +86,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
   private boolean asked;
 
   /**
-   * The thread that completes the response writes the result here once, before it queues the call
-   * on the event loop.
+   * The store's result. The thread that delivers the result sets this field once, and then
+   * schedules this call on the event loop.
    */
   private @Nullable R result;
 
@@ -111,8 +112,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
 
   @Override
   public boolean hold(RequestMemoryLimiter.Place theOneRequest) {
-    // A call that may wait indefinitely must not keep its memory reservation, because that would
-    // block the large requests of all other clients.
+    // Do not hold the memory reservation if the call may wait indefinitely. Large requests from
+    // other clients would be stuck waiting for that memory.
     if (place != null || isWaiting) {
       return false;
     }
@@ -165,7 +166,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
             : followed.serve(question, () -> method.invocation().invoke(caller, question));
     request = null; // The store has its own copy of the data that it still needs.
     if (response instanceof CompletableFuture<? extends R> future && future.isDone()) {
-      // This reads a completed result without allocating a lambda. Most reads take this path.
+      // Fast path, taken by most reads: the future is already complete, so no callback has to be
+      // allocated.
       if (future.state() == CompletableFuture.State.SUCCESS) {
         result = future.resultNow();
       } else {

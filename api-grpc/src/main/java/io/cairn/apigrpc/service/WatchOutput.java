@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the messages of one watch stream. The output is written in size-limited portions, called
- * pieces, one at a time.
+ * Sends the messages of one watch stream. The output is split into pieces of limited size, and only
+ * one piece is written at a time.
  *
  * <p>If the client stops reading, this class keeps only one small piece and the position reached in
  * the current message. {@link WatchMemoryLimiter} decides how long the events of that message stay
@@ -50,7 +50,7 @@ final class WatchOutput {
   private int pieceBytes;
   private int pieceBytesMax;
 
-  /** Whether the previous write is still waiting for the operating system to accept it. */
+  /** True until the operating system has accepted the previous write. */
   private boolean writing;
 
   /** The partly written message that did not fit into the previous piece, or null. */

@@ -18,8 +18,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with any number of watchers. The call passes the client's requests to a watch stream of
- * the store. That stream wakes the call when there are messages. Subclasses send the messages.
+ * A Watch RPC, which can serve any number of watchers. The call passes the client's requests to a
+ * watch stream of the store. That stream wakes the call when there are messages. Subclasses send
+ * the messages.
  *
  * <p>Messages are still sent after the client has half-closed the call. The watchers stay active
  * until the call ends.
@@ -38,7 +39,10 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
    */
   private final AtomicBoolean queued = new AtomicBoolean();
 
-  /** The draining thread sets this flag and queues the call. The event loop then reads the flag. */
+  /**
+   * Whether the server is draining its calls. The thread that starts the drain sets this flag and
+   * queues the call. The event loop then reads the flag.
+   */
   private volatile boolean draining;
 
   WatchStreamCall(CallEnvironment environment, ServerCall<Bytes, Reply> call, Metadata headers) {

@@ -9,13 +9,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An encoded response message: some framing bytes, and slices of the store's memory that are copied
- * once, into the transport's buffer.
+ * An encoded response message: a mix of framing bytes and slices of the store's memory. The slices
+ * are copied only once, into the transport's buffer.
  *
  * <p>A reply is written <b>backwards</b>, last field first. Protobuf puts a length before every
- * nested message. Writing backwards produces the content first, so a subtraction yields the length
- * without a separate pass. Slices are referenced, not copied; only the framing goes to a small
- * array, which is filled from its end.
+ * nested message. Writing backwards produces the content first, so its length is known when it is
+ * needed, without a separate pass. Slices are referenced, not copied; only the framing goes to a
+ * small array, which is filled from its end.
  *
  * <p><b>Threads.</b> Only one thread may use a reply at a time.
  */
@@ -39,8 +39,8 @@ public final class Reply {
   private Bytes @Nullable [] slices;
 
   /**
-   * For each slice, the number of framing bytes that follow it in the message. These bytes were
-   * written before the slice.
+   * The position of each slice, given as the number of framing bytes between the slice and the end
+   * of the message. A reply is written backwards, so this number is known when the slice is added.
    */
   private int[] follows = NONE;
 
@@ -65,8 +65,8 @@ public final class Reply {
   }
 
   /**
-   * The number of bytes written so far. The difference between two results is the length of what
-   * was written in between.
+   * The number of bytes written so far. To measure some content, call this method before and after
+   * writing it, and subtract.
    */
   public long size() {
     return own.length - head + sliceBytes;

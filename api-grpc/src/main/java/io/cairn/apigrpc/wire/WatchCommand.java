@@ -34,8 +34,8 @@ public sealed interface WatchCommand {
         in.skip(tag);
         continue;
       }
-      // As in protobuf, two occurrences of the same oneof field are merged. A different field of
-      // the oneof replaces the earlier field.
+      // Follow protobuf's rules for a oneof: if the same field occurs again, merge the two values.
+      // If a different field occurs, discard the earlier value.
       if (tag != member) {
         member = tag;
         create = new CreateFields();

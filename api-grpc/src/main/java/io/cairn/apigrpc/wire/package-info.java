@@ -4,8 +4,8 @@
  * directly into the store's request types, without generated classes. Responses are the store's own
  * slices with a few bytes of framing around them.
  *
- * <p>This package must never depend on calls, statuses or threads. It never validates requests: it
- * accepts and refuses the same input as the generated classes.
+ * <p>This package must never depend on calls, statuses or threads. It checks only the encoding of a
+ * request, not its meaning, and accepts exactly the input that the generated classes accept.
  *
  * <p>Start reading at {@link io.cairn.apigrpc.wire.ProtoReader} and {@link
  * io.cairn.apigrpc.wire.Reply}.

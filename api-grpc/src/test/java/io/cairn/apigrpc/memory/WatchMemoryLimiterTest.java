@@ -126,7 +126,7 @@ final class WatchMemoryLimiterTest {
     assertThat(network.nextPieceBytes()).isEqualTo(WatchMemoryLimiter.PIECE_BYTES_MIN);
   }
 
-@Test
+  @Test
   void messageWithoutEventsIsNeverReadAgain() {
     var _ = hold("large", events(150));
 

@@ -26,8 +26,8 @@ import io.netty.handler.codec.http.LastHttpContent;
  * Sends one response over HTTP/1.1.
  *
  * <p>Each message of a stream is one chunk, because clients such as etcd3gw parse chunk by chunk.
- * Netty's encoder needs a whole chunk in one buffer, so the encoder is used only for the head and
- * the end of a response.
+ * The chunks bypass Netty's encoder, which would need each chunk in a single buffer. The encoder
+ * writes only the head and the end of a response.
  */
 @OnLane("event loop of the connection")
 final class Http1Response implements SocketSink {

@@ -56,9 +56,8 @@ public final class Http2Request implements Http2Stream.Listener, ResponseSink {
   private final ServedRequest served;
 
   /**
-   * The memory charge for large writes that are still queued. The stream's own charge already
-   * covers {@link HttpResponder#PIECE_BYTES} of queued output. Each write is charged here only for
-   * its bytes beyond that size.
+   * The memory charge for large writes that are still queued. The stream's own charge covers {@link
+   * HttpResponder#PIECE_BYTES} bytes of output, so only the excess of each write is charged here.
    */
   private final MemoryCharge unsent;
 

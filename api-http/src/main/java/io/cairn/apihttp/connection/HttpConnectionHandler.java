@@ -249,8 +249,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
   }
 
   /**
-   * Closes a connection that the client has half-closed, unless the client is still due to receive
-   * a response.
+   * Closes the connection if the client has closed its sending side. The connection stays open
+   * while a request is being served, unless that request is incomplete or may wait indefinitely.
    */
   private void closeIfAbandoned(ChannelHandlerContext context) {
     if (!isInputClosed || state == State.ENDED) {
@@ -350,8 +350,8 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
     }
 
     /**
-     * Continues in a separate task, because the endpoint's code may still be running further up the
-     * call stack.
+     * Schedules the next step as a separate task. The endpoint that wrote the response may still be
+     * on the call stack.
      */
     @Override
     public void written() {

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Netty's decoder of HTTP/1.1 requests, extended to charge its buffers to the connection's memory
- * account. It also holds etcd's rules for a request head.
+ * account. This class also validates the request line and headers as etcd does.
  */
 @OnLane("event loop of the connection")
 final class RequestDecoder extends HttpRequestDecoder {
@@ -38,8 +38,8 @@ final class RequestDecoder extends HttpRequestDecoder {
   private static final int LINE_BYTES_MAX = 64 * 1024;
 
   /**
-   * The maximum number of headers in a request. The number is limited because a short header uses
-   * forty times its length in memory.
+   * The maximum number of headers in a request. The number is limited because a short header takes
+   * forty times as much space in memory as on the wire.
    */
   static final int FIELDS_MAX = 1000;
 
@@ -60,8 +60,9 @@ final class RequestDecoder extends HttpRequestDecoder {
   private int headBytesMax;
 
   RequestDecoder(MemoryCharge charge) {
-    // As in etcd, a bare line feed may end a line of the head. Chunk lines are still parsed
-    // strictly, because a proxy that parses them differently would allow request smuggling.
+    // As in etcd, the request line and headers may end with LF instead of CRLF. Chunked bodies are
+    // still parsed strictly: if a proxy and this server disagreed on where a chunk ends, request
+    // smuggling would be possible.
     super(
         new HttpDecoderConfig()
             .setMaxInitialLineLength(LINE_BYTES_MAX)
@@ -74,8 +75,9 @@ final class RequestDecoder extends HttpRequestDecoder {
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
     super.channelRead(context, bytes);
-    // Do not charge for the line buffer of an ordinary request head. The fixed memory charge of the
-    // connection covers that buffer, so the connection can still count as idle.
+    // The connection's fixed memory charge already covers a line buffer of ordinary size. Add a
+    // charge only if an unusually long request head has enlarged the buffer. If the buffer were
+    // always charged here, the connection would never count as idle.
     int lineBuffer = headBytesMax > MemoryAccount.SPARE_BYTES ? 2 * headBytesMax : 0;
     charge.set(
         (long) internalBuffer().capacity()
@@ -95,8 +97,8 @@ final class RequestDecoder extends HttpRequestDecoder {
         headBytes -= part.content().readableBytes();
       }
     }
-    // Cap the byte count, because the decoder skips any number of empty lines before a request
-    // without buffering them.
+    // Cap the count, because it can exceed what is actually buffered. A client may send any number
+    // of empty lines before a request, and the decoder discards them.
     headBytes = Math.min(headBytes, LINE_BYTES_MAX + HEADER_BYTES_MAX);
     headBytesMax = Math.max(headBytesMax, headBytes);
     if (!out.isEmpty()) {
@@ -114,8 +116,8 @@ final class RequestDecoder extends HttpRequestDecoder {
   }
 
   /**
-   * Returns the status with which Go's HTTP server, and therefore etcd, rejects this request; null
-   * if the request is valid.
+   * Returns the HTTP status for rejecting this request, or null if the request is valid. The status
+   * matches that of Go's HTTP server, which etcd uses.
    */
   static @Nullable HttpResponseStatus errorOf(HttpRequest request) {
     if (request.protocolVersion().equals(HttpVersion.HTTP_1_1)
@@ -133,8 +135,8 @@ final class RequestDecoder extends HttpRequestDecoder {
   }
 
   /**
-   * Extracts the path and query from {@code uri}, which is an absolute URL if the client is
-   * configured to use a proxy.
+   * Extracts the path and query from {@code uri}. A client that is configured to use a proxy sends
+   * an absolute URL, with scheme and host.
    */
   static String pathOf(String uri) {
     int scheme = uri.startsWith("http://") || uri.startsWith("https://") ? uri.indexOf("//") : -1;

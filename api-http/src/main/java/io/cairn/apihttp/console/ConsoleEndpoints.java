@@ -8,8 +8,8 @@ import io.cairn.spi.store.StoreService;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes the console's requests, both for static files and for data that etcd's API does not
- * provide.
+ * Routes the console's requests. They ask either for static files or for data that is not available
+ * through etcd's API.
  */
 public record ConsoleEndpoints(StoreService store, PluginRegistry plugins) {
   public @Nullable Endpoint endpoint(String path) {

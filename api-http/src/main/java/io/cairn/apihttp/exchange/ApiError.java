@@ -15,7 +15,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
  * The error of a failed call, as HTTP clients receive it. It comes from the store or from this API.
  *
  * @param code the code that a gRPC client would get
- * @param message the text, which clients compare
+ * @param message the error message; clients match on its exact text
  */
 public record ApiError(Status.Code code, String message) {
   public static final ApiError UNKNOWN_PATH = new ApiError(Status.Code.NOT_FOUND, "Not Found");

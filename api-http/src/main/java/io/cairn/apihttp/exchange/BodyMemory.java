@@ -133,8 +133,8 @@ public final class BodyMemory {
 
   private void check() {
     if (size == sizeSeen && services.isMemoryAwaited()) {
-release();
-refuse.accept(ApiError.TOO_MANY_REQUESTS);
+      release();
+      refuse.accept(ApiError.TOO_MANY_REQUESTS);
     } else {
       checkLater();
     }
@@ -152,7 +152,10 @@ refuse.accept(ApiError.TOO_MANY_REQUESTS);
     }
   }
 
-  /** Releases the charge and the reservation. */
+  /**
+   * Releases the memory that was charged to the connection, and any memory that was reserved for
+   * the body.
+   */
   public void release() {
     complete();
     GatewayServices.Place reserved = place;

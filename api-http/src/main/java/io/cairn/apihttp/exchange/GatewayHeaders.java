@@ -19,8 +19,8 @@ public final class GatewayHeaders {
   private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
 
   /**
-   * The WebSocket subprotocol that introduces a token. Browsers send the token as the next entry in
-   * the subprotocol list.
+   * A marker in the list of WebSocket subprotocols. A browser sends its token as the list entry
+   * after this marker.
    */
   public static final String BEARER = "Bearer";
 

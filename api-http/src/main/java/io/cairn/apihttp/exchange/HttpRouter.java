@@ -32,7 +32,7 @@ public final class HttpRouter {
    */
   private static final int LOCATION_CHARS_MAX = 8000;
 
-  /** Finds the endpoints for a set of paths. */
+  /** Maps request paths to endpoints. Each finder serves a subset of the paths. */
   @FunctionalInterface
   public interface EndpointFinder {
     /** The endpoint for a request; null if this finder does not serve the path. */
@@ -113,8 +113,8 @@ public final class HttpRouter {
   }
 
   /**
-   * Redirects a path with double slashes. Scripts produce such paths when the address ends with a
-   * slash and the appended path begins with one.
+   * Redirects a path that contains double slashes. Scripts produce such paths by appending, for
+   * example, {@code /health} to a URL that ends with a slash.
    */
   private static void redirect(QueryStringDecoder uri, HttpResponder response) {
     String path = SLASHES.matcher(uri.rawPath()).replaceFirst("/");

@@ -45,10 +45,10 @@ public final class Gateway {
   private final GatewayServices services;
 
   /**
-   * A method and its message types.
+   * A gRPC method and its message types.
    *
    * @param method the full name of the method
-   * @param type how many messages go in each direction
+   * @param type whether the method is unary or streaming
    * @param request an empty request
    * @param response an empty response
    */

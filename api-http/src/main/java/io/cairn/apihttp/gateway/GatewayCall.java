@@ -84,8 +84,8 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   private final long deadlineNanos;
   private Input input = Input.EMPTY;
   private int asked;
-  // Whether the delivery of requests to the service is blocked. The flag starts as true and is
-  // cleared once the listener is set.
+  // True while {@link #deliver} is running, to prevent reentrant calls. The flag also starts as
+  // true, so that no request is delivered before the listener is set.
   private boolean delivering = true;
   private boolean closed;
   private boolean cancelled;
@@ -196,7 +196,7 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
     }
   }
 
-  /** Delivers the requests that the service has asked for. */
+  /** Passes queued requests to the service, as far as the service's flow control allows. */
   private void deliver() {
     if (delivering) {
       return;
@@ -231,7 +231,8 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
 
   @Override
   public void sendHeaders(Metadata headers) {
-    // The headers are sent with the first message, because the status is not known earlier.
+    // Do nothing yet. The HTTP status is unknown until the first message, so the headers are sent
+    // with that message.
   }
 
   @Override
@@ -260,8 +261,8 @@ final class GatewayCall extends ServerCall<Bytes, Reply> implements Exchange, Pa
   public void close(Status status, Metadata trailers) {
     respond(() -> {
       closed = true;
-releaseBody();
-if (status.isOk()) {
+      releaseBody();
+      if (status.isOk()) {
         output.end();
       } else {
         output.fail(ApiError.of(status));
@@ -291,8 +292,8 @@ if (status.isOk()) {
     respond(() -> {
       closed = true;
       cancelled = true;
-releaseBody();
-lastOutput.run();
+      releaseBody();
+      lastOutput.run();
     });
   }
 

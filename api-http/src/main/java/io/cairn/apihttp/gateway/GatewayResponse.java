@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Writes the response messages of a gateway call as text. The text is produced incrementally, and
  * only as fast as the client reads it.
  *
- * <p>A message is queued in its protobuf encoding, and its text is never in memory as a whole. A
- * unary call reserves the memory for its single response. The messages of a stream are charged to
- * the connection.
+ * <p>Messages are queued as protobuf, so the complete text of a message is never held in memory. A
+ * unary call reserves the memory for its single response. In a streaming call, the memory for the
+ * messages is charged to the connection.
  */
 @OnLane("event loop of the connection")
 final class GatewayResponse {
@@ -91,7 +91,10 @@ final class GatewayResponse {
     return parts.isEmpty() && response.isWritable();
   }
 
-  /** Sends the next fields of a unary call's response, and then runs {@code written}. */
+  /**
+   * Sends the next group of fields in a unary response. The {@code written} callback runs
+   * afterwards.
+   */
   void addFields(Reply fields, boolean isLast, Runnable written) {
     ByteBuf encoded = copyOf(fields);
     MessageText text = Objects.requireNonNull(single).of(encoded.nioBuffer(), isLast);
@@ -151,8 +154,8 @@ final class GatewayResponse {
     if (!response.hasBegun() && (single != null || parts.isEmpty())) {
       error.send(response);
     } else if (single != null) {
-      // Cut the client off. The HTTP status has already been sent, and the JSON body cannot carry
-      // an error.
+      // Abort the response, because there is no other way to report the error. The HTTP status has
+      // already been sent, and the JSON body cannot carry an error.
       response.cutOff();
     } else {
       endWith(() -> {
@@ -179,7 +182,10 @@ final class GatewayResponse {
     writeUnlessBusy();
   }
 
-  /** Copies the reply, because its slices would keep much larger blocks of the store in memory. */
+  /**
+   * Copies the reply. The original refers to slices of much larger blocks in the store, so queuing
+   * it would keep those blocks in memory.
+   */
   private ByteBuf copyOf(Reply reply) {
     if (reply.size() <= HttpResponder.PIECE_BYTES) {
       return Unpooled.wrappedBuffer(reply.toByteArray());

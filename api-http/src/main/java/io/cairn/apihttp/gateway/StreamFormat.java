@@ -7,7 +7,7 @@ import io.cairn.apihttp.json.MessageText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The format in which the messages of a streaming call are written into one response. */
+/** Defines how the messages of a streaming call are written to a single HTTP response. */
 public interface StreamFormat {
   /** The content type of the response. */
   String contentType();

@@ -37,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Translates a JSON object into an encoded request message, token by token.
  *
- * <p>Protobuf's JSON library is not used for two reasons. Before any limit can be checked, the
- * library builds a tree a hundred times the size of the JSON. In contrast, the encoded message is
- * never much longer than its JSON. The library also accepts JSON that etcd's Go library refuses: a
+ * <p>Protobuf's JSON library has two drawbacks. First, it builds a tree that is a hundred times as
+ * large as the input, before any limit can be checked. In contrast, the encoded message is never
+ * much longer than its JSON. Second, the library accepts JSON that etcd's Go library refuses: a
  * number in place of bytes, names without quotation marks, a duplicate field.
  */
 public final class RequestJson {
@@ -156,8 +156,8 @@ public final class RequestJson {
   }
 
   /**
-   * Writes a nested message. Its length precedes its content, so the content is moved if the length
-   * needs more than one byte.
+   * Writes a nested message. One byte is reserved for the length prefix. If the length turns out to
+   * need more bytes, the content is shifted to make space.
    */
   private void writeMessage(FieldDescriptor field) throws IOException {
     require(JsonToken.BEGIN_OBJECT, field);

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Translates an encoded response message into JSON as etcd's gateway writes it.
  *
  * <p>Protobuf's JSON library needs the whole message as objects and produces the whole text at
- * once. This class holds neither, so a response may have any length and depth. It relies on the
- * order in which the server encodes: the elements of a repeated field are adjacent.
+ * once. This class translates incrementally, so a response may have any length and depth. The
+ * elements of a repeated field must be adjacent, which is how the server encodes them.
  */
 public final class ResponseJson {
   /** The text is produced in pieces of about this size. */
@@ -80,7 +80,8 @@ public final class ResponseJson {
   /**
    * Quotes {@code text} as a JSON string.
    *
-   * @param isStreamed whether to escape HTML special characters too, as etcd does in streams only
+   * @param isStreamed whether to escape HTML special characters too. etcd escapes them only in
+   *     streamed responses
    */
   public static String quoted(String text, boolean isStreamed) {
     StringBuilder quoted = new StringBuilder(text.length() + 2).append('"');

@@ -18,10 +18,11 @@ record ByteRange(int from, int to) {
 
   /**
    * Returns the requested range within a value of {@code size} bytes, or null for the whole value.
-   * Malformed and multiple ranges are ignored, as the RFC permits. The range is empty if it begins
-   * after the end of the value.
+   * The header is ignored if it is malformed or lists several ranges, as the RFC permits. The range
+   * is empty if it begins after the end of the value.
    *
-   * @param tag the current entity tag; a client that resumes with another tag gets the whole value
+   * @param tag the current entity tag; if {@code If-Range} names a different tag, the client gets
+   *     the whole value
    */
   static @Nullable ByteRange of(HttpRequest request, int size, String tag) {
     Matcher range = ONE.matcher(request.headers().get(HttpHeaderNames.RANGE, ""));

@@ -32,8 +32,8 @@ final class KeyConditions {
   }
 
   /**
-   * Builds a transaction that applies {@code change} if the conditions of {@code request} hold, and
-   * otherwise reads the key.
+   * Builds a transaction from the conditional headers of {@code request}. If the conditions hold,
+   * the transaction applies {@code change}. Otherwise it reads the key.
    */
   static TxnRequest guard(HttpRequest request, ByteString key, RequestOp change) {
     TxnRequest.Builder txn = TxnRequest.newBuilder().addSuccess(change);

@@ -133,7 +133,10 @@ final class KeyEvents implements StreamFormat {
     return "event: " + name + "\ndata: " + data + "\n\n";
   }
 
-  /** Parses the events of a message one by one, since a revision may have any number of them. */
+  /**
+   * Parses a message's events one at a time, because there is no limit on the number of events in a
+   * revision.
+   */
   private static final class Events implements MessageText {
     private final CodedInputStream in;
     private @Nullable Event next;

@@ -45,14 +45,13 @@ final class KeyWrite implements Exchange {
     this.ttlSeconds = KeyQuery.ttlSeconds(request);
     KeyConditions.check(request);
     this.bytesMax = services.messageBytesMax();
-    this.memory =
-        new BodyMemory(services, request, response, bytesMax, this::refuse);
-}
+    this.memory = new BodyMemory(services, request, response, bytesMax, this::refuse);
+  }
 
-private void refuse(ApiError error) {
-  value.reset();
-  error.sendText(response);
-}
+  private void refuse(ApiError error) {
+    value.reset();
+    error.sendText(response);
+  }
 
   @Override
   public void body(ByteBuf part, boolean last) {
@@ -92,8 +91,8 @@ private void refuse(ApiError error) {
   }
 
   /**
-   * Whether the put has certainly had no effect. After other failures it may still commit, and
-   * revoking its lease would delete the key.
+   * Whether {@code failure} proves that the put had no effect. Only then is it safe to revoke the
+   * lease. Otherwise the put may still commit, and the revocation would delete the key.
    */
   private static boolean isRefusal(Throwable failure) {
     return failure instanceof ApiError.Failure refusal

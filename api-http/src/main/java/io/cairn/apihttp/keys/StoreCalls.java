@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("event loop of the connection")
 final class StoreCalls {
   /**
-   * The size limit of a response. Each response is in memory three times: encoded, parsed, and as
-   * text.
+   * The size limit of a response. Three copies of each response are held in memory: the encoded
+   * bytes, the parsed message, and the text.
    */
   private static final int RESPONSE_BYTES_MAX = 8 << 20;
 

@@ -33,8 +33,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Health checks as etcd serves them: {@code /health}, {@code /livez} and {@code /readyz}. The
- * individual checks behind a probe are also served at their own paths.
+ * Health checks as etcd serves them: {@code /health}, {@code /livez} and {@code /readyz}. A probe
+ * consists of several checks, and each check also has its own path.
  *
  * <p>A check sends the store an ordinary request, without credentials. A check that passes returns
  * null. A check that fails returns the reason to report in the response.

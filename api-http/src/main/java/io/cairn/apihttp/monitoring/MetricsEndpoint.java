@@ -29,7 +29,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.zip.GZIPOutputStream;
 
-/** Serves {@code /metrics}. Values are collected on a lane, because engines may block on reads. */
+/**
+ * Serves {@code /metrics}. Reading an engine's metrics may block, so the values are collected on a
+ * separate lane.
+ */
 @ThreadSafe
 public final class MetricsEndpoint implements MetricSource {
   private static final HttpHeaders GZIP =

@@ -16,7 +16,10 @@ final class ClientLoad {
   private static final int FAILURE_WEIGHT = 4;
   private static final long HALF_LIFE_NANOS = 60_000_000_000L;
 
-  /** The table indexes of the counters for a client's host, connection and user name. */
+  /**
+   * Locates a client's three counters in the table: one each for its host, connection and user
+   * name.
+   */
   record Client(int host, int connection, int user) {
     static Client of(Caller caller, String user) {
       String address = caller.call().remoteAddress();
@@ -39,7 +42,7 @@ final class ClientLoad {
 
   /**
    * Returns the rank of a client. Clients with a lower rank are served sooner. The host's counter
-   * has the greatest weight.
+   * decides, and the other two counters only break ties.
    */
   long rank(Client client) {
     return ((long) counters[client.host] << 32)
@@ -48,8 +51,8 @@ final class ClientLoad {
   }
 
   /**
-   * Counts a newly queued login attempt against the client's host and connection. The counter for
-   * the user name grows only when a login fails, because many clients share one user name.
+   * Counts a newly queued login attempt against the client's host and connection. Only failed
+   * logins count against the user name, because many clients may share that name.
    */
   void arrived(Client client) {
     add(client.host, 1);

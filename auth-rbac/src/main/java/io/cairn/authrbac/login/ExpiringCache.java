@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 /** A cache bounded in bytes. It evicts expired entries first, then the least recently used. */
 @ThreadSafe
 final class ExpiringCache<V> {
-  /** The overhead of an entry: the map node, the entry itself, and the objects of its key. */
+  /**
+   * The memory overhead of an entry: the map node, the entry object, and the fixed overhead of the
+   * key string.
+   */
   private static final int ENTRY_BYTES = 112;
 
   private static final long SWEEP_MILLIS = 1000;
@@ -68,7 +71,7 @@ final class ExpiringCache<V> {
     }
   }
 
-  /** Returns the total memory that the cached entries account for. */
+  /** Returns the total memory used by the cached entries. */
   synchronized long bytes() {
     return bytes;
   }

@@ -43,9 +43,10 @@ final class FairQueue<V> {
   /**
    * A job that a client submits to the queue.
    *
-   * @param id the deduplication key, which is equal for jobs that have the same result; its memory
-   *     is charged once for all such jobs
-   * @param version the version of the data that {@code work} reads; only jobs with the same version share an execution
+   * @param id the deduplication key. Jobs with the same result share a key, and the key's memory is
+   *     charged only once
+   * @param version the version of the data that {@code work} reads; only jobs with the same version
+   *     share an execution
    * @param user the name that the client claims, or an empty string
    * @param bytes further memory that the client holds while it waits
    * @param work computes the result; an exception counts as a failed attempt
@@ -58,13 +59,13 @@ final class FairQueue<V> {
 
   private static final class Run<V> {
     private final String id;
-private final long version;
+    private final long version;
     private final Supplier<V> work;
     private int waiters;
 
     private Run(Job<V> job) {
       this.id = job.id;
-this.version = job.version;
+      this.version = job.version;
       this.work = job.work;
     }
   }
@@ -101,14 +102,14 @@ this.version = job.version;
     List<Waiter<V>> ended;
     List<Waiter<V>> evicted = new ArrayList<>();
     synchronized (this) {
-      // Periodically remove the waiters of cancelled calls. After a cancellation, the request's
-      // memory is not charged to the call, but the waiter still holds the memory.
+      // Periodically remove waiters whose calls have been cancelled. Their requests still occupy
+      // memory, but that memory is not charged to any call.
       ended = time.nanos() - sweptNanos >= SWEEP_NANOS ? sweep() : List.of();
       Run<V> run = runs.get(job.id);
-if (run == null || run.version != job.version) {
-run = new Run<>(job);
-runs.put(job.id, run);
-}
+      if (run == null || run.version != job.version) {
+        run = new Run<>(job);
+        runs.put(job.id, run);
+      }
       Waiter<V> waiter = new Waiter<>(run, caller.call(), client, WAITER_BYTES + job.bytes, result);
       bytes += waiter.bytes + (run.waiters++ == 0 ? run.id.length() : 0);
       waiters.add(waiter);
@@ -195,7 +196,7 @@ runs.put(job.id, run);
 
   /**
    * Returns the index of the heaviest waiter, which is the next to be evicted. A waiter's weight is
-   * its client's load in login attempts, plus one for each KiB of memory. In a tie, the newest
+   * its client's {@linkplain ClientLoad#rank rank} plus its memory use in KiB. In a tie, the newest
    * waiter is chosen.
    */
   private int indexOfHeaviest() {

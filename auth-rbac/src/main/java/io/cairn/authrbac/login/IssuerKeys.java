@@ -29,16 +29,16 @@ import org.jose4j.lang.JoseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The public keys of an issuer. The keys are read on a separate lane, because a read may take
- * seconds. Only an arriving token triggers a read.
+ * The public keys of an issuer. The keys are fetched on a separate lane, because a fetch may take
+ * seconds. They are fetched only on demand, when a token arrives.
  *
  * <table>
  *   <caption>What happens when a token arrives</caption>
  *   <tr><th>condition</th><th>effect</th></tr>
- *   <tr><td>the last read was a minute ago</td><td>the keys are read in the background</td></tr>
- *   <tr><td>the last attempt was five minutes ago</td><td>the token waits for a read</td></tr>
- *   <tr><td>none of the keys has signed the token</td><td>the token waits for a read</td></tr>
- *   <tr><td>no read has succeeded for an hour</td><td>the token is refused</td></tr>
+ *   <tr><td>the keys are over a minute old</td><td>they are fetched in the background</td></tr>
+ *   <tr><td>no fetch was tried for five minutes</td><td>the token waits for a fetch</td></tr>
+ *   <tr><td>the token's signing key is unknown</td><td>the token waits for a fetch</td></tr>
+ *   <tr><td>no fetch has succeeded for an hour</td><td>the token is refused</td></tr>
  * </table>
  */
 @ThreadSafe
@@ -46,15 +46,15 @@ final class IssuerKeys {
   private static final long SECOND = 1_000_000_000L;
 
   /**
-   * The minimum time between attempts to fetch the issuer's keys. It prevents tokens with made-up
-   * keys from causing a flood of requests to the issuer.
+   * The minimum time between attempts to fetch the issuer's keys. A token signed with an unknown
+   * key triggers a fetch, so without this limit forged tokens could flood the issuer with requests.
    */
   private static final long PAUSE_NANOS = 10 * SECOND;
 
   private static final long REFRESH_NANOS = 60 * SECOND;
 
   /**
-   * The maximum time for which a withdrawn key is still accepted, provided that the issuer is
+   * The longest time for which a withdrawn key is still accepted, provided that the issuer is
    * reachable.
    */
   private static final long FRESH_NANOS = 300 * SECOND;
@@ -125,8 +125,8 @@ final class IssuerKeys {
   }
 
   /**
-   * Reads the keys, unless the last attempt was too recent. The result fails with a {@link
-   * TokenRefusal} if there are no usable keys afterwards.
+   * Fetches the issuer's keys, unless the last attempt was too recent. If there are still no usable
+   * keys, the future fails with a {@link TokenRefusal}.
    */
   CompletableFuture<KeySet> refresh(Caller caller) {
     KeySet known = latest;

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies tokens from an OpenID Connect issuer. Signature, audience and validity are checked on a
- * lane, once for each token and set of keys.
+ * lane. The result is cached until the issuer's keys change.
  *
  * <p>A token may name hundreds of groups, so only the names that match an existing role are cached.
  * After a change of users or roles, the role names are read again from the token that the client
@@ -33,7 +33,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class IssuerTokens {
-  /** Algorithms with a shared secret are excluded, because the keys of an issuer are public. */
+  /**
+   * The accepted signature algorithms, which are all asymmetric. An issuer's keys are public, so
+   * they cannot serve as shared secrets.
+   */
   private static final AlgorithmConstraints ALGORITHMS =
       new AlgorithmConstraints(
           ConstraintType.PERMIT,
@@ -149,7 +152,8 @@ final class IssuerTokens {
 
   private CompletableFuture<Verified> verifyOnLane(
       Caller caller, String token, AccessDirectory users) {
-    return verifier.verify(caller, token, keys.latest().generation(), "", 0, () -> verify(token, users).entry());
+    return verifier.verify(
+        caller, token, keys.latest().generation(), "", 0, () -> verify(token, users).entry());
   }
 
   private Verified verify(String token, AccessDirectory users) {

@@ -34,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Signatures are verified on a lane, once for each token. Expiry uses the wall clock, because a
  * token is valid on every member.
  *
- * <p>Any change of users or roles invalidates a token for requests that access keys. For other
- * requests the token stays valid until {@link AccessDirectory#credentialsSince} exceeds the token's
- * revision. An administrator can therefore make several changes with one token.
+ * <p>Any change to users or roles invalidates existing tokens for reading and writing keys. For all
+ * other requests, a token stays valid until {@link AccessDirectory#credentialsSince} exceeds the
+ * token's revision. An administrator can therefore make several changes with one token.
  */
 final class JwtTokens implements Tokens {
   private static final String USER = "username";

@@ -16,8 +16,8 @@ package io.cairn.authrbac.login;
 record LoginMemory(
     long passwordCache, long passwordQueue, long tokens, long issuerTokens, long issuerKeyQueue) {
   /**
-   * The upper limit on login memory, which is enough for 150,000 simple tokens. The limit exists
-   * because finding expired entries requires a scan of all entries.
+   * The maximum memory for logins and tokens. It is enough for 150,000 simple tokens. Finding
+   * expired entries requires a full scan, so the number of entries must be bounded.
    */
   private static final long BYTES_MAX = 40 << 20;
 

@@ -29,7 +29,10 @@ public record LoginOptions(
   public static final LoginOptions DEFAULT =
       new LoginOptions(new TokenKind.Simple(), 300_000_000_000L, 10);
 
-  /** Creates options that assume the heap size of a server with the default memory budget. */
+  /**
+   * Creates options with the default heap size, which corresponds to a server's default memory
+   * budget.
+   */
   public LoginOptions(
       TokenKind tokens, long idleNanos, int bcryptCost, Optional<IssuerOptions> issuer) {
     this(tokens, idleNanos, bcryptCost, issuer, 192 << 20);

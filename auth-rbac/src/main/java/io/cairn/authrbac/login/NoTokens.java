@@ -10,7 +10,10 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.util.concurrent.CompletableFuture;
 
-/** The token provider of members that identify callers only by their certificates. */
+/**
+ * A provider that issues no tokens. It is used when callers are identified only by their
+ * certificates.
+ */
 final class NoTokens implements Tokens {
   @Override
   public CompletableFuture<Identity> identify(Caller caller, String token, AccessDirectory users) {

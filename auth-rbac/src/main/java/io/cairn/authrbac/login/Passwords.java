@@ -51,8 +51,8 @@ final class Passwords {
 
   private final TokenVerifier<String> verifier;
 
-  // The counter that generates IDs for hashing jobs. Unique IDs keep two requests from sharing a
-  // job, and therefore a salt. Any thread may increment the counter.
+  // Generates a unique ID for each hashing job. Two requests with the same ID would share a job,
+  // and their hashes would have the same salt. Any thread may increment the counter.
   private final AtomicLong hashes = new AtomicLong();
 
   // The HMAC that derives cache keys from login credentials, so that the cache holds no passwords.
@@ -108,7 +108,10 @@ final class Passwords {
     return known != null
         ? CompletableFuture.completedFuture(known)
         : verifier.verify(
-            caller, id, 0, name,
+            caller,
+            id,
+            0,
+            name,
             2L * (name.length() + password.length()),
             () -> verify(stored, password));
   }
@@ -130,7 +133,8 @@ final class Passwords {
       return OpenBSDBCrypt.checkPassword(stored, password.getBytes(StandardCharsets.UTF_8));
     } catch (RuntimeException e) {
       // The stored hash is empty, or is a non-bcrypt hash from a backup. The library throws various
-      // exception types for such hashes.
+      // exception types for such hashes. Compute a dummy hash, so that this failure takes as long
+      // as a real check.
       var _ = hashDummy(cost);
       return false;
     }

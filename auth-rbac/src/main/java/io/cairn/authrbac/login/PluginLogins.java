@@ -73,8 +73,8 @@ public final class PluginLogins {
           return account.get();
         }
       } catch (IOException | RuntimeException | LinkageError e) {
-        // Log the message only for an IOException. The message of any other exception might contain
-        // the password.
+        // Log the message only for an IOException. For other exceptions, log just the class name,
+        // because their messages might contain the password.
         failure =
             check.getClass().getName()
                 + ": "

@@ -145,7 +145,8 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
       return CompletableFuture.failedFuture(failure);
     }
     refusals.refused(caller, refusal);
-    // For an outdated signed token, return the same error that etcd returns on a key access.
+    // If a signed token is outdated, return AuthRevisionOld. etcd returns the same error when such
+    // a token is used to access a key.
     return CompletableFuture.failedFuture(
         new StoreException(
             refusal.why() == TokenRefusal.Why.OUTDATED

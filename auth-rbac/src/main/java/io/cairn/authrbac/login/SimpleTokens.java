@@ -39,9 +39,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The entry holds a fingerprint of the letters, so a copy of the log does not reveal tokens.
  *
- * <p>When the tokens outgrow their memory, the users with the most tokens lose their least recently
- * used tokens. A user who logs in for every request therefore does not invalidate the tokens of
- * other users.
+ * <p>When the memory limit is reached, tokens are evicted from the users that have the most, least
+ * recently used first. So even if one user logs in for every request, other users keep their
+ * tokens.
  */
 @Singleton
 @ThreadSafe
@@ -58,17 +58,16 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private static final int ROLE_BYTES = 48;
 
   private static final class Token {
-    // The upper half of the token's 128-bit digest. The digest is the SHA-256 hash of the
-    // fingerprint, truncated.
+    // The fields high and low together hold the first 128 bits of SHA-256(token fingerprint).
     private final long high;
     private final long low;
     private final String user;
     private final Bytes password;
     // The user's roles if a login plugin authenticated the user; null for a stored user.
     private final @Nullable List<String> roles;
-    // The time at which the token was issued or last used. Using a plugin account's token does not
-    // update it. Any thread may write this field, and it does not matter which concurrent write
-    // wins.
+    // The time at which the token was issued or last used. For a token issued through a login
+    // plugin, this is always the time of issue. Any thread may write this field, and it does not
+    // matter which concurrent write wins.
     private volatile long usedNanos;
     // The random part of the token, cached to avoid computing a hash for each request. Any thread
     // may set this field, always to the same value.
@@ -109,7 +108,8 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   private final long bytesMax;
 
   /**
-   * Maps the index of each issuing log entry to its token. Writers hold the lock; readers do not.
+   * The tokens, keyed by the index of the log entry that issued them. Writers hold the lock;
+   * readers do not.
    */
   private final Map<Long, Token> issued = new ConcurrentHashMap<>();
 
@@ -221,8 +221,9 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
     }
     UserRecord user = users.findUser(token.user);
     if (token.roles != null && user == null) {
-      // The token belongs to a plugin account, so do not extend its lifetime. Otherwise a client
-      // could keep the token alive indefinitely after the plugin has deleted the account.
+      // This token was issued through a login plugin, so using it does not extend its lifetime.
+      // Otherwise a client could keep the token alive indefinitely after its external account has
+      // been deleted.
       return CompletableFuture.completedFuture(
           new Identity(token.user, users.revision(), token.roles));
     }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Verifies credentials in a {@link FairQueue}, and caches the valid ones until they expire.
  *
- * <p>A token may be many kilobytes long, so the cache holds the token's SHA-256 hash. A quarter of
- * the cache holds the most recently used credentials unhashed, so that no hash has to be computed
- * for each request of a busy client.
+ * <p>A token may be many kilobytes long, so the main cache is keyed by the token's SHA-256 hash. A
+ * second cache, with a quarter of the memory, holds recently used tokens unhashed. A busy client's
+ * token therefore need not be hashed on every request.
  */
 @ThreadSafe
 final class TokenVerifier<V> {
@@ -47,14 +47,20 @@ final class TokenVerifier<V> {
    *
    * @param version the version of the keys that verify the credential, or 0
    * @param user the name that the client claims, or an empty string
-   * @param bytes the memory that the client holds while it waits, apart from {@code credential}
+   * @param bytes the memory used by the waiting request, not counting {@code credential}
    * @param verification throws an exception if the credential is not valid
    */
   CompletableFuture<V> verify(
-      Caller caller, String credential, long version, String user, long bytes, Supplier<Entry<V>> verification) {
+      Caller caller,
+      String credential,
+      long version,
+      String user,
+      long bytes,
+      Supplier<Entry<V>> verification) {
     return queue.submit(
         caller,
-        new FairQueue.Job<>(credential, version, user, bytes, () -> put(credential, verification.get())));
+        new FairQueue.Job<>(
+            credential, version, user, bytes, () -> put(credential, verification.get())));
   }
 
   /**

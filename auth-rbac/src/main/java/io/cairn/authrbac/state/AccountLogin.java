@@ -8,12 +8,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A login that a login plugin has accepted, in the form in which it is replicated.
+ * The replicated form of a login that was accepted by a plugin.
  *
- * <p>The login is encoded as an authenticate command with an empty user name. The command's second
- * field holds the fingerprint, the user and the roles. No user has an empty name, so a member that
- * does not know this form refuses the command. The refusal does not cause members to diverge,
- * because tokens are not part of the state.
+ * <p>The login is encoded as an authenticate command with an empty user name. The command's
+ * password field holds the fingerprint, the user and the roles. No user has an empty name, so the
+ * command is refused by any member that does not support this encoding. The refusal does not cause
+ * members to diverge, because tokens are not part of the replicated state.
  *
  * @param fingerprint identifies the token
  */
@@ -28,8 +28,8 @@ public record AccountLogin(String fingerprint, Account account) {
   }
 
   /**
-   * Decodes a plugin login from the fields of an authenticate command. Returns null if the command
-   * logs in a stored user.
+   * Decodes an authenticate command for a login that a plugin accepted. Returns null if the command
+   * is an ordinary login by one of the store's own users.
    */
   static @Nullable AccountLogin of(String name, String field) {
     List<String> parts = List.of(field.split(SEPARATOR, -1));

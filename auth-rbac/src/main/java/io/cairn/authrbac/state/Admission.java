@@ -44,8 +44,9 @@ final class Admission {
       if (state.bytes() + reservedBytes + growth > bytesMax) {
         throw new StoreException(new Reason.AuthStoreFull());
       }
-      // Halve the memory estimate, because it counts each byte of a row twice. Include commands in
-      // flight, because they may extend the same row.
+      // Check that the row will not grow too large. Include commands in flight, because they may
+      // extend the same row. reservedBytes and growth are memory estimates that count each stored
+      // byte twice, so they are halved here.
       if (rowBytes(state, command) + (reservedBytes + growth) / 2 > ROW_BYTES_MAX) {
         throw new StoreException(
             rowBytes(state, command) + growth / 2 > ROW_BYTES_MAX
@@ -90,7 +91,10 @@ final class Admission {
     };
   }
 
-  /** The size of the existing row that the command extends. */
+  /**
+   * If {@code command} is a grant, returns the current row size of the user or role that receives
+   * the grant. Otherwise returns 0.
+   */
   private static long rowBytes(RbacState state, AuthRequest command) {
     if (command instanceof AuthRequest.UserGrantRole grant) {
       User user = state.users().get(grant.user());

@@ -11,8 +11,8 @@ import io.cairn.spi.environment.ThreadSafe;
 @ThreadSafe
 public interface IssuedTokens {
   /**
-   * Called when the log entry at {@code index} has issued a token to {@code user}. A user record
-   * without a password represents an account that a login plugin authenticated.
+   * Called when the log entry at {@code index} has issued a token to {@code user}. If {@code user}
+   * has no password, the account was authenticated by a login plugin.
    */
   void issued(String fingerprint, long index, UserRecord user);
 

@@ -291,8 +291,8 @@ public final class RbacAccess implements AccessControl {
   }
 
   /**
-   * Raises the auth revision, which invalidates older credentials. Every change except enabling
-   * authentication raises the revision.
+   * Increments the auth revision, which invalidates older credentials. This happens on every auth
+   * change, with one exception: enabling authentication keeps the revision.
    */
   private static RbacState withNextRevision(RbacState next, List<Mutation> batch) {
     long revision = next.revision() + 1;

@@ -21,8 +21,8 @@ import org.pcollections.TreePMap;
  * unchanged parts.
  *
  * @param bytes the memory that is charged for the users and roles
- * @param tokensSince the revision at which authentication was last disabled or the state was
- *     loaded; this value is local to this member
+ * @param tokensSince tokens from before this revision are invalid. The value is local to this
+ *     member, and is set when authentication is disabled or the state is loaded
  */
 record RbacState(
     boolean enabled,
@@ -130,8 +130,8 @@ record RbacState(
   }
 
   /**
-   * Whether the roles together permit every key of {@code range}. If the range ends before it
-   * begins, only its first key is checked.
+   * Whether the roles together permit every key of {@code range}. If the range's end key sorts
+   * before its start key, only the start key is checked.
    *
    * <p>The roles are searched one by one. A precomputed union of ranges for each user would be
    * faster for users with many roles, but its memory would grow with the number of users times the

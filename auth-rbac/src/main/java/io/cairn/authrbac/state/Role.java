@@ -36,12 +36,13 @@ final class Role {
   private final byte[] row;
 
   /**
-   * The offset of each permission in the row, in key order. The last element is the row's length.
+   * The offsets at which the permissions start in the row, in key order. An extra final element
+   * holds the row's length.
    */
   private final int[] offsets;
 
-  // The permitted ranges, computed at the first permission check. Threads that race compute equal
-  // values.
+  // The permitted ranges, computed at the first permission check. A race is harmless, because all
+  // threads compute the same value.
   private volatile @Nullable Ranges ranges;
 
   private Role(String name, byte[] row, int[] offsets) {
@@ -105,8 +106,8 @@ final class Role {
   }
 
   /**
-   * Returns this role with all permissions for {@code range} removed. A role from etcd may have
-   * several such permissions.
+   * Returns a copy of this role without any permission for {@code range}. A role that was created
+   * by etcd may have several permissions for the same range.
    */
   Role without(KeyRange range) {
     Role rest = this;

@@ -30,8 +30,8 @@ record User(UserRecord stored, long passwordSince) {
   }
 
   /**
-   * Estimates the memory used by a user. Names of users and roles are counted twice, because rows
-   * and responses hold a copy.
+   * Estimates the memory used by a user. Each user name and role name counts twice, to allow for
+   * the copy in table rows and responses.
    */
   static long bytesOfUser(String name) {
     return USER_BYTES + 2L * Bytes.utf8(name).length();

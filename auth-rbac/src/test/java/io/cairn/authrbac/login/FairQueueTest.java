@@ -145,7 +145,7 @@ final class FairQueueTest {
     return ((StoreException) result.exceptionNow()).reason();
   }
 
-@Test
+  @Test
   void jobDoesNotShareTheResultOfAnotherVersion() {
     var before = queue.submit(from("10.0.0.1:1"), new Job<>("token", 1, "", 0, this::fail));
     var after = queue.submit(from("10.0.0.1:1"), new Job<>("token", 2, "", 0, () -> "ann"));

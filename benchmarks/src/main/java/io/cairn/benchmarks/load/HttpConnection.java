@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * A minimal HTTP/2 client connection for small gRPC calls (RFC 9113).
  *
  * <p>It advertises large flow-control windows, and respects the server's windows. Output is
- * buffered until {@link #flush}, so that the requests caused by one read are sent in one write.
- * Only one thread may use a connection.
+ * buffered until {@link #flush}, so all requests that are issued while handling one socket read go
+ * out in a single write. Only one thread may use a connection.
  */
 final class HttpConnection implements Connection {
   /** Receives the data of a stream. */
@@ -59,8 +59,8 @@ final class HttpConnection implements Connection {
   private final String authority;
   private final ByteBuffer in = ByteBuffer.allocate(BUFFER_BYTES);
   private final ResponseHeaders responses = new ResponseHeaders();
-  // Maps stream IDs to the request bodies that do not fit into the server's flow-control windows
-  // yet. The entries are in call order.
+  // The request bodies that are waiting for space in the server's flow-control windows, keyed by
+  // stream ID. They are kept in the order of the calls.
   private final Map<Integer, Body> waiting = new LinkedHashMap<>();
   private ByteBuffer out = ByteBuffer.allocate(BUFFER_BYTES);
   private int nextStream = 1;
@@ -69,8 +69,9 @@ final class HttpConnection implements Connection {
   private int callsMax = Integer.MAX_VALUE;
   private boolean ready;
   private int received;
-  // The bytes received on each long-lived call since its last window update, indexed by half the
-  // stream ID. Long-lived calls are the first calls of their connection.
+  // The number of bytes that each long-lived call has received since its last window update. These
+  // calls are opened first, so they use streams 1, 3, 5 and so on. Their counts are at array
+  // indexes 0, 1, 2 and so on.
   private int[] receivedByOpenCall = new int[0];
 
   /** The unsent part of a request. */
@@ -98,8 +99,8 @@ final class HttpConnection implements Connection {
     this.key = channel.register(selector, SelectionKey.OP_READ, this);
     out.put("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
     frame(12, SETTINGS, 0, 0);
-    // Disable HPACK's dynamic table. ResponseHeaders assumes that identical header blocks always
-    // decode to the same headers.
+    // Disable HPACK's dynamic table. ResponseHeaders assumes that the same bytes always decode to
+    // the same headers, and a dynamic table would break that assumption.
     out.putShort((short) SETTING_HEADER_TABLE_SIZE).putInt(0);
     out.putShort((short) SETTING_INITIAL_WINDOW).putInt(WINDOW);
     frame(4, WINDOW_UPDATE, 0, 0);
@@ -325,8 +326,8 @@ final class HttpConnection implements Connection {
           initialStreamWindow = value;
         }
         default -> {
-          // The other settings do not matter: this client's frames fit the smallest size limit, and
-          // the client uses no header table.
+          // Ignore the other settings. This client's frames are small enough for any frame size
+          // limit, and it uses no header table.
         }
       }
     }

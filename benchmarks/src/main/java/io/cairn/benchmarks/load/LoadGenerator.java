@@ -131,8 +131,8 @@ public final class LoadGenerator implements AutoCloseable {
   }
 
   /**
-   * Warms up for {@code warmSeconds}, then starts an event and measures until the event completes,
-   * for at most {@code secondsMax}.
+   * Warms up for {@code warmSeconds}, then starts the background operation {@code event}. The
+   * measurement runs until that operation completes or {@code secondsMax} has passed.
    *
    * @throws IOException when a connection breaks
    */

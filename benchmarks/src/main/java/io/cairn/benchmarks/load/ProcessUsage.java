@@ -8,7 +8,7 @@ import java.util.List;
 
 /** The resources that processes have used so far, as reported by Linux. */
 public final class ProcessUsage {
-  // The unit in which the kernel reports CPU time.
+  // The Linux kernel reports CPU time in ticks, at this many ticks per second.
   private static final double TICKS_PER_SECOND = 100;
   private static final String RESIDENT = "VmRSS:";
   private static final double KILOBYTES_PER_MEGABYTE = 1024;
@@ -20,8 +20,8 @@ public final class ProcessUsage {
     double seconds = 0;
     for (long pid : pids) {
       String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
-      // The process name in parentheses may contain spaces. The fields after it are numbered from
-      // 3.
+      // Skip the process name, which is in parentheses and may contain spaces. The name is field 2
+      // of the line, so fields[0] is field 3.
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
       seconds += (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) / TICKS_PER_SECOND;
     }

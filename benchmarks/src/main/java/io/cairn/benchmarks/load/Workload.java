@@ -16,7 +16,7 @@ import java.util.Locale;
  * @param sequential whether keys are used in order instead of at random; ranges are then adjacent
  * @param watchers the number of watchers, each of which watches all keys
  * @param watchConnections the number of connections that the watchers share
- * @param compacting whether the server is kept compacting up to its current revision
+ * @param compacting whether the server is repeatedly asked to compact up to its current revision
  */
 public record Workload(
     Operation operation,
@@ -77,7 +77,10 @@ public record Workload(
       return path.startsWith("/v3/");
     }
 
-    /** The default number of connections for this many requests in flight. */
+    /**
+     * Returns the default number of connections for a load with {@code inFlight} concurrent
+     * requests.
+     */
     public int connections(int inFlight) {
       return isJson() ? inFlight : Math.min(CONNECTIONS_USUAL, inFlight);
     }
@@ -158,7 +161,7 @@ public record Workload(
         compacting);
   }
 
-  /** Returns a copy of this workload in which each range spans {@code span} keys. */
+  /** Returns a copy of this workload that reads {@code span} keys per range request. */
   public Workload withRange(int span) {
     return new Workload(
         operation,
@@ -191,8 +194,8 @@ public record Workload(
   }
 
   /**
-   * Returns a copy of this workload that has {@code count} watchers and sends its requests on one
-   * connection.
+   * Returns a copy of this workload with {@code count} watchers, which share {@code onConnections}
+   * connections. All other requests use a single connection.
    */
   public Workload watchedBy(int count, int onConnections) {
     return new Workload(

@@ -40,7 +40,8 @@ public abstract class ArchiveConformance {
   private static final Bytes CONTENT = Bytes.utf8("content");
 
   /**
-   * An object count that exceeds one page of a listing. S3 returns at most 1000 names per request.
+   * Enough objects that listing them takes more than one request. S3 returns at most 1000 names per
+   * request.
    */
   private static final int MORE_THAN_A_PAGE = 1010;
 

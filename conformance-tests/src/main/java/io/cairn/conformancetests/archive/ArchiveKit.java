@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Tests an object store that is packaged in a jar together with its test fixture. */
+/** Tests an object store. The store and its test fixture must be packaged in a jar. */
 public final class ArchiveKit implements KitCommand {
   /** Creates the kit for the command-line runner. */
   public ArchiveKit() {}

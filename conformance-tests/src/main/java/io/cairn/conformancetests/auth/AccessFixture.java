@@ -25,7 +25,8 @@ public interface AccessFixture {
     /** Rejects the user {@code root}, which the kit cannot delete. */
     public Credentials {
       if (user.equals("root")) {
-        throw new IllegalArgumentException("the kit deletes the test user, so that user cannot be 'root'");
+        throw new IllegalArgumentException(
+            "the kit deletes the test user, so that user cannot be 'root'");
       }
     }
   }
@@ -37,9 +38,10 @@ public interface AccessFixture {
   Pair open();
 
   /**
-   * The credentials with which the kit logs in. The kit stores a different password for this user,
-   * so the login succeeds only if the authenticator consults its external source. By default there
-   * are no such credentials, and the kit logs in with the stored password.
+   * Returns credentials from the authenticator's external source, if it has one. The kit logs in
+   * with them, but stores a different password for the user. A successful login thus proves that
+   * the external source was consulted. By default there are no such credentials, and the kit logs
+   * in with the stored password.
    */
   default Optional<Credentials> credentials() {
     return Optional.empty();

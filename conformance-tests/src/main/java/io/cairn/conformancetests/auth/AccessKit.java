@@ -5,7 +5,7 @@ import io.cairn.conformancetests.report.FixtureKit;
 import io.cairn.conformancetests.report.Report;
 import java.util.function.Consumer;
 
-/** Tests an access control plugin that is packaged in a jar together with its test fixture. */
+/** Tests an access control plugin. The plugin and its test fixture must be packaged in a jar. */
 public final class AccessKit extends FixtureKit<AccessFixture> {
   /** Creates the kit for the command-line runner. */
   public AccessKit() {

@@ -7,7 +7,7 @@ import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A proposal that records every call that it receives. */
+/** A test proposal that records the outcomes reported to it. */
 final class Command implements Proposal {
   private final String text;
   private final long proposer;

@@ -12,15 +12,15 @@ public interface ConsensusFixture {
   String REPLICATION = "replication";
 
   /**
-   * The capability of an engine whose members share one external log. The kit then does not expect
-   * a log on a member's disk. A fixture with this capability overrides {@link #forCluster}.
+   * A capability that means that all members share one external log. The kit then does not expect a
+   * log on a member's disk. A fixture with this capability overrides {@link #forCluster}.
    */
   String SHARED_LOG = "shared-log";
 
   /**
    * Creates a member without starting it. The member must use only the resources in {@code
-   * surroundings}. It should keep at most a few hundred log entries for other members, so that a
-   * member that was down needs a snapshot. The tests of C13 to C15 depend on that.
+   * surroundings}. It should retain at most a few hundred log entries for lagging peers. The tests
+   * of C13 to C15 rely on this limit to force a snapshot transfer after an outage.
    */
   Consensus member(ConsensusOptions options, Surroundings surroundings);
 

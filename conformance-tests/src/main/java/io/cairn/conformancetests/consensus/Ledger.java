@@ -117,8 +117,8 @@ final class Ledger {
   }
 
   /**
-   * Returns the commands that did not get exactly one outcome. A command is exempt if its proposer
-   * exited while the command was pending.
+   * Returns the commands that got no outcome or more than one. A missing outcome is allowed if the
+   * proposer exited while the command was pending.
    */
   List<Command> withoutExactlyOneResponse() {
     return commands.stream()

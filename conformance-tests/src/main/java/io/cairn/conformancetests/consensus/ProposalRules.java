@@ -285,7 +285,8 @@ abstract class ProposalRules {
       List<Command> commands = propose(leader, 10);
       cluster.world().passMillis(2L * Cluster.REQUEST_MILLIS);
 
-      // Restart only one member. The quorum then needs both running members, so both logs matter.
+      // Restart only one of the killed members. Both running members are then needed for a quorum,
+      // so the outcome depends on both of their logs.
       cluster.members().stream()
           .filter(member -> !member.isRunning())
           .findFirst()

@@ -98,8 +98,9 @@ final class RecordingMachine implements StateMachine {
   }
 
   /**
-   * Requires all further state machine calls to come from a lane (C9). Until this method is called,
-   * {@code start} may apply entries on its own thread.
+   * Records that the engine has started. From then on, all state machine calls must come from a
+   * lane (C9). Before that, the engine's {@code start} method may apply entries on the calling
+   * thread.
    */
   void started() {
     started = true;

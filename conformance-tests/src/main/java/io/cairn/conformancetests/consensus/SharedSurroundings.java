@@ -3,7 +3,10 @@ package io.cairn.conformancetests.consensus;
 
 import io.cairn.spi.environment.Rng;
 
-/** The environment of a simulated service that all members of a cluster use, such as a database. */
+/**
+ * The environment in which a shared service, such as a database, is simulated. All members of a
+ * cluster use the same service.
+ */
 public interface SharedSurroundings {
   /** Runs a task after a virtual delay, outside of any member's process. */
   void after(long delayNanos, Runnable task);

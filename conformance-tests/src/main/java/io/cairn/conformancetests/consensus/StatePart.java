@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The format of snapshot parts: one part {@code number|text|...} per payload, then a final part
- * {@code number|point|...}.
+ * The format of snapshot parts. Each payload becomes a part of the form {@code number|text|...}.
+ * The last part holds the applied point, and has the form {@code number|point|...}.
  */
 final class StatePart {
   private StatePart() {}

@@ -23,7 +23,10 @@ final class CrashImage {
   private enum Fate {
     LOST,
     KEPT,
-    /** A prefix of the changes is kept. The last change in that prefix may be torn. */
+    /**
+     * The changes are kept up to some point, and all later changes are lost. The last surviving
+     * change may be torn.
+     */
     KEPT_IN_ORDER,
     /** Each change is independently kept, lost or torn. */
     AT_RANDOM
@@ -37,7 +40,10 @@ final class CrashImage {
     this(random, moment, false);
   }
 
-  /** If {@code endsAtGap} is set, a file is truncated at the first appended byte that was lost. */
+  /**
+   * Creates the image for a crash at {@code moment}. A lost append can leave a gap in a file. If
+   * {@code endsAtGap} is set, the file is truncated at the first such gap.
+   */
   CrashImage(SplittableRandom random, long moment, boolean endsAtGap) {
     this.endsAtGap = endsAtGap;
     this.random = random;
@@ -47,7 +53,8 @@ final class CrashImage {
   /** Writes the image into {@code directory}, which is empty. */
   void write(Recording recording, Path directory) throws IOException {
     Map<String, Recording.RecordedFile> names = names(recording.namings());
-    // A partly lost rename can leave a file with two names. Both names must show the same content.
+    // If only part of a rename survives the crash, the file can have both its old and its new name.
+    // Both names must show the same content.
     Map<Recording.RecordedFile, byte[]> contents = new LinkedHashMap<>();
     for (Map.Entry<String, Recording.RecordedFile> entry : names.entrySet()) {
       Recording.RecordedFile file = entry.getValue();
@@ -64,8 +71,8 @@ final class CrashImage {
   }
 
   /**
-   * Returns the surviving file names. Directory changes reach the disk in order. All synced changes
-   * survive, followed by a prefix of the unsynced changes.
+   * Returns the file names that survive the crash. Directory changes reach the disk in order. So
+   * all synced changes survive, and so do the first n unsynced changes, for a random n.
    */
   private Map<String, Recording.RecordedFile> names(List<Recording.Naming> namings) {
     List<Recording.Naming> begun =

@@ -47,8 +47,8 @@ public final class PowerCuts {
    * @param mappedFiles the files that were omitted from images or filled with garbage
    * @param recorded statistics of the recording
    * @param failures one line for each image that failed
-   * @param refusedZeros the failures in which the engine reported damage only because an unsynced
-   *     append read as zeros
+   * @param refusedZeros the failures in which an unsynced append read back as zeros, and the
+   *     engine's only error was to report those zeros as damage
    */
   public record Report(
       int images,
@@ -100,7 +100,7 @@ public final class PowerCuts {
    * The result of checking one crash image.
    *
    * @param last the last commit in the image; -1 if the image could not be opened
-   * @param wrong the fault, or null
+   * @param wrong a description of what is wrong with the image, or null
    * @param refused whether the engine reported damage when it opened the image
    */
   private record Finding(long last, @Nullable String wrong, boolean refused) {}
@@ -116,8 +116,8 @@ public final class PowerCuts {
    * Creates a power cut simulation for {@code backend}.
    *
    * @param scratch an empty directory; the first images that fail are left there as {@code wrong-N}
-   * @param seed determines the commits and the images. It does not control the engine's threads, so
-   *     two recordings differ
+   * @param seed determines the commits and the images. Recordings with the same seed still differ,
+   *     because the seed does not control the engine's threads
    */
   public PowerCuts(StorageBackend backend, Path scratch, long seed, int commits) {
     this(backend, List.of(), scratch.resolve("native"), scratch, seed, commits);

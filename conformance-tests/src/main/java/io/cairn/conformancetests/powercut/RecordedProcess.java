@@ -22,8 +22,8 @@ import java.util.SplittableRandom;
  */
 final class RecordedProcess {
   /**
-   * The memory budget. It is small, so that an engine runs out of buffer space and also flushes
-   * between barriers.
+   * The engine's memory budget. It is small so that the engine's buffers fill up, which forces
+   * additional flushes between barriers.
    */
   private static final long MEMORY_BYTES_MAX = 1 << 20;
 
@@ -51,9 +51,9 @@ final class RecordedProcess {
         FileChannel.open(
             Path.of(arguments[3]), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
       for (int done = 0; done < commits; ) {
-        // The engine is opened several times, because closing and opening also write to the disk.
-        // Closing is not a durability barrier, so batches since the last barrier may have to be
-        // committed again.
+        // Reopen the engine several times, so that the recording includes the disk writes of
+        // closing and opening. Closing may lose the batches since the last barrier, so continue
+        // from the last batch that the engine still has.
         try (StorageEngine engine = backend.open(options)) {
           done = (int) Workload.content(engine).last();
           int end = Math.min(commits, done + COMMITS_PER_LIFE);

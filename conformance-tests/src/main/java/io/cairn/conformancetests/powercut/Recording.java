@@ -159,7 +159,9 @@ final class Recording {
     return lastBefore(commits, moment);
   }
 
-  /** The number of the last commit that a barrier had made durable before {@code moment}. */
+  /**
+   * Returns the number of the last commit that a barrier had made durable before {@code moment}.
+   */
   int coveredCommits(long moment) {
     return lastBefore(barriers, moment);
   }
@@ -345,8 +347,8 @@ final class Recording {
   private void marked(SystemCall call) {
     String[] words = new String(call.data(), US_ASCII).strip().split(" ", 2);
     NavigableMap<Long, Integer> marks = words[0].equals(COMMIT) ? commits : barriers;
-    // If the engine is closed without a barrier, the process repeats the lost commits. Keep the
-    // highest commit number so far, so that the recorded number never decreases.
+    // Commit numbers can go backward: closing the engine without a barrier may lose commits, which
+    // the process then repeats. Record the highest number seen so far.
     marks.put(call.begun(), Math.max(lastBefore(marks, NEVER), Integer.parseInt(words[1])));
   }
 

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * <p>{@code begun} and {@code ended} are the numbers of the lines that record the call's start and
  * end. strace suspends the thread while recording, so the call takes effect between these lines.
  *
- * @param plain the arguments without quoted strings
+ * @param plain the arguments other than quoted strings
  * @param quoted the quoted strings
  * @param result the return value; negative if the call failed
  */
@@ -63,8 +63,8 @@ record SystemCall(
           text = text.substring(0, text.length() - UNFINISHED.length());
           unfinished.put(thread, new Begun(text, number));
           if (text.startsWith(CLOSE)) {
-            // Report a close as soon as it begins, because another thread may reuse the descriptor
-            // before the close returns.
+            // Report a close() call as soon as it begins, because another thread may reuse the
+            // descriptor before close() returns.
             calls.accept(
                 parse(text + ") = 0", CLOSE.length() - 1, text.length() + 1, begun, number));
           }

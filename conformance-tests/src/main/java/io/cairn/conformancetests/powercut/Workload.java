@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
 /**
- * Generates each batch from only a seed and the batch number, and computes the content that the
- * batches should produce.
+ * Generates write batches deterministically from a seed and the batch number. This class also
+ * computes what an engine should contain after each batch.
  */
 final class Workload {
   /** The content found in an engine: the number of the last batch, and a hash of all rows. */
@@ -59,8 +59,8 @@ final class Workload {
               : new Mutation.Put(SCATTERED, key, value(random)));
     }
     if (number % BATCHES_BETWEEN_REMOVALS == 0) {
-      // Delete old batches, so that the engine reuses space. A lost write causes damage when it
-      // goes to reused space.
+      // Delete old batches, so that the engine reuses their disk space. The test needs this reuse,
+      // because lost writes cause damage where space is reused.
       Bytes to = ascending(Math.max(0, number - BATCHES_KEPT) * ASCENDING_PER_BATCH);
       batch.add(new Mutation.DeleteRange(ASCENDING, Bytes.EMPTY, to));
     }
@@ -79,8 +79,8 @@ final class Workload {
   }
 
   /**
-   * Returns the expected content after each of the first {@code batches} batches. Element 0 is the
-   * content of an empty engine.
+   * Returns the expected contents for {@code batches} batches. Element n is the content after batch
+   * n, and element 0 is the content of an empty engine.
    */
   List<Content> contents(int batches) {
     Map<Table, NavigableMap<Bytes, Bytes>> model = new LinkedHashMap<>();

@@ -249,9 +249,8 @@ public final class Client implements AutoCloseable {
   }
 
   /**
-   * Waits until every member has applied the writes of this test. A watcher created by the next
-   * test starts at its member's current revision, and could otherwise receive the events of these
-   * writes.
+   * Waits until every member has applied the writes of this test. Otherwise the next test could
+   * create a watcher on a lagging member, and receive the events of these writes.
    */
   private void awaitOtherMembers() {
     Client member = this;

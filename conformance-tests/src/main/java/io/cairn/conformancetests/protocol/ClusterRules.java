@@ -17,8 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The rules of the Cluster service. Membership changes are tested only in cases where they are
- * refused.
+ * The rules of the Cluster service. The tests attempt only those membership changes that the server
+ * must refuse.
  */
 @ProtocolRules
 final class ClusterRules {

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The ways in which older versions of etcd differ from the rules, which describe etcd 3.7. */
+/** Lists the rules that older etcd versions do not follow. The rules describe etcd 3.7. */
 final class Differences {
   private enum Kind {
     /** The older version fails the rule's test. */
@@ -19,7 +19,7 @@ final class Differences {
   }
 
   /**
-   * One difference between older versions of etcd and a rule.
+   * Describes how older etcd versions deviate from one rule.
    *
    * @param rule the rule
    * @param below the first version that satisfies the rule, as in {@code 3.7}
@@ -91,8 +91,8 @@ final class Differences {
   }
 
   /**
-   * If the rule's test would crash a server of this version, returns an explanation. Such a test
-   * must be skipped.
+   * Checks whether the test for {@code rule} would crash a server of this version. If so, returns
+   * the reason, and the caller must skip the test.
    */
   static Optional<String> whatEndsTheServer(String rule, String version) {
     return ROWS.stream()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The rules for response headers. */
 @ProtocolRules
 final class HeaderRules {
-  /** Returns one response header for each response type that has a full header. */
+  /** Makes one call of each kind whose response has a full header, and returns the headers. */
   private static List<ResponseHeader> headers(Client client) {
     List<ResponseHeader> headers = new ArrayList<>();
     headers.add(client.put(client.key("a"), "1").getHeader());

@@ -101,7 +101,7 @@ final class HistoryRules {
 
     /**
      * Generates a random transaction. A branch never mixes puts and deletes, so that no key is
-     * written twice. Both kinds of branches are equally likely.
+     * written twice. A branch is equally likely to use puts or deletes.
      */
     private TxnRequest.Builder txn(int depth, NaiveStore store) {
       TxnRequest.Builder txn = TxnRequest.newBuilder();
@@ -111,8 +111,8 @@ final class HistoryRules {
       branch(depth, store).forEach(txn::addSuccess);
       branch(depth, store).forEach(txn::addFailure);
       if (txn.getSuccessCount() + txn.getFailureCount() == 0) {
-        // Always add an operation: a transaction without operations may return stale data, like a
-        // serializable read.
+        // Never send an empty transaction. It counts as a serializable read, so its result may be
+        // stale.
         txn.addSuccess(op(Requests.range(key()))).addFailure(op(Requests.range(key())));
       }
       return txn;

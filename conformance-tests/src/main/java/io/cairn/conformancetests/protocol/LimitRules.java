@@ -29,7 +29,10 @@ final class LimitRules {
   /** The largest message that a server reads. */
   private static final int MESSAGE_BYTES_MAX = REQUEST_BYTES_MAX + 524_288;
 
-  /** The bytes that the log's envelope adds to a large put request, not counting the request ID. */
+  /**
+   * A request is wrapped in an envelope before it is logged. This is the envelope's size for a
+   * large put, excluding the request ID.
+   */
   private static final int ENVELOPE_BYTES = 8;
 
   /**
@@ -39,15 +42,15 @@ final class LimitRules {
   private static final int ID_BYTES_MAX = 10;
 
   /**
-   * The bytes allowed for the user name and revision. A request's envelope holds these fields when
-   * authentication is enabled.
+   * With authentication enabled, a request's envelope also holds the user name and the auth
+   * revision. The tests allow this many bytes for those fields.
    */
   private static final int IDENTITY_BYTES_MAX = 256;
 
   /**
    * Returns the minimum encoded size of this member's request IDs. A request ID begins with the low
-   * 16 bits of the member ID. For one member in 256, the first eight of these bits are zero, which
-   * shortens the varint.
+   * 16 bits of the member ID. With probability 1/256, the request ID therefore begins with a zero
+   * byte, which makes its varint encoding shorter.
    */
   static int idBytesMin(long memberId) {
     return Math.min(ID_BYTES_MAX - 1, CodedOutputStream.computeUInt64SizeNoTag(memberId << 48));

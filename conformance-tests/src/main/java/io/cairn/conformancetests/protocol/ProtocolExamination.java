@@ -72,7 +72,7 @@ public final class ProtocolExamination {
   private Consumer<String> progress = line -> {};
 
   /**
-   * Creates an examination of the cluster with members at these URLs, such as {@code
+   * Creates an examination of a cluster. {@code urls} lists the URLs of its members, such as {@code
    * http://127.0.0.1:2379}.
    */
   public ProtocolExamination(List<String> urls) {

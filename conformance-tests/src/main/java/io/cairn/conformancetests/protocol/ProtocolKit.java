@@ -82,8 +82,8 @@ public final class ProtocolKit implements KitCommand {
   }
 
   /**
-   * Reads the login from the options. As in etcdctl, if the password is given separately, a colon
-   * is part of the user name.
+   * Reads the user name and password from the options. As in etcdctl, {@code --user name:password}
+   * is split at the colon only if {@code --password} is absent.
    */
   private static Optional<Login> login(Options options) throws CannotRunException {
     Optional<String> user = options.find("--user");

@@ -3,7 +3,10 @@ package io.cairn.conformancetests.protocol;
 
 import java.util.Map;
 
-/** The most likely cause of a violation, for each group of protocol rules. */
+/**
+ * Describes, for each group of protocol rules, the most likely reason why an implementation breaks
+ * them.
+ */
 final class ProtocolMistakes {
   private static final Map<String, String> BY_SUBJECT =
       Map.ofEntries(

@@ -41,8 +41,8 @@ final class RangeOrderRules {
           SortTarget.VALUE, Comparator.comparing(KeyValue::getValue, UNSIGNED));
 
   /**
-   * Writes six keys. Sorting them by key, version, create revision, mod revision or value gives a
-   * different order each time.
+   * Writes six keys, chosen so that each sort target puts them in a different order. The targets
+   * are key, version, create revision, mod revision and value.
    */
   private static List<KeyValue> scatter(Client client) {
     int[] created = {3, 0, 5, 1, 4, 2};
@@ -118,8 +118,8 @@ final class RangeOrderRules {
 
     RangeResponse response = sorted(client, SortTarget.MOD, SortOrder.NONE, 2);
 
-    // The server reads one key beyond the limit to determine 'more'. So it sorts the first three
-    // keys, and returns two of them.
+    // The limit is 2, and the server reads one extra key to set the 'more' flag. So it sorts the
+    // first three keys and returns two of them.
     assertThat(response.getKvsList())
         .isEqualTo(
             stored.subList(0, 3).stream()

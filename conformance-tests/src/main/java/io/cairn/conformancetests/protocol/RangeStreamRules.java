@@ -111,8 +111,8 @@ final class RangeStreamRules {
   }
 
   /**
-   * The keys of this test must fit into one message, because etcd sorts each message separately.
-   * etcd's first message holds at most ten keys.
+   * etcd sorts each message separately, so all keys must fit into its first message. That limits
+   * this test to ten keys.
    */
   @Test
   @TestsRule("STREAM-7")

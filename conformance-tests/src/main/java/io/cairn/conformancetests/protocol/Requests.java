@@ -14,7 +14,7 @@ import java.util.List;
 
 /** Basic requests, to which tests add further fields through the builder. */
 final class Requests {
-  /** The range end that selects all keys from the start key on. */
+  /** A special range end that means "no upper bound". */
   static final ByteString FROM_KEY = ByteString.copyFrom(new byte[1]);
 
   private Requests() {}
@@ -82,7 +82,7 @@ final class Requests {
     return TxnRequest.newBuilder().addAllSuccess(List.of(success));
   }
 
-  /** The first key after all keys that begin with {@code prefix}. */
+  /** Returns the exclusive range end for {@code prefix}, for example "b" for "a". */
   static ByteString endOf(ByteString prefix) {
     for (int i = prefix.size() - 1; i >= 0; i--) {
       if (prefix.byteAt(i) != (byte) 0xff) {

@@ -50,7 +50,7 @@ public final class StreamCall<Q, R> implements AutoCloseable {
     return stream;
   }
 
-  /** Starts a call with a single request, which {@code call} sends. */
+  /** Starts a server-streaming call. The {@code call} argument must send the request. */
   static <Q, R> StreamCall<Q, R> observe(Duration timeout, Consumer<StreamObserver<R>> call) {
     StreamCall<Q, R> stream = new StreamCall<>(1, timeout);
     call.accept(stream.observer);

@@ -27,8 +27,8 @@ final class TxnCompareRules {
           CompareResult.EQUAL, CompareResult.GREATER, CompareResult.LESS, CompareResult.NOT_EQUAL);
 
   /**
-   * Evaluates the comparison operator {@code result}. {@code sign} gives the order of the two
-   * operands, as {@code compareTo} does.
+   * Whether a comparison is true. {@code result} is the operator, such as {@code LESS}. {@code
+   * sign} is the value that {@code compareTo} returns for the two operands.
    */
   private static boolean holds(int sign, CompareResult result) {
     return switch (result) {

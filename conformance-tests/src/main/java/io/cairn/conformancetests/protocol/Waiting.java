@@ -21,8 +21,8 @@ final class Waiting {
   static final long TTL_SECONDS = 600;
 
   /**
-   * How long a call must stay pending to count as blocked. Unless the server is busy, an unblocked
-   * call responds sooner.
+   * If a call gets no response for this long, the tests treat it as blocked. A call that is not
+   * blocked completes sooner, unless the server is busy.
    */
   private static final long QUIET_MILLIS = 200;
 

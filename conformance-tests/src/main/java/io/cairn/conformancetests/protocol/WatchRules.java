@@ -218,8 +218,8 @@ final class WatchRules {
       watchers.send(request);
     }
     long promised = eventsAfterNotices(watchers, puts, 0);
-    // The check above is effective only if an event arrived after a progress notification. That may
-    // not have happened, so force this order now.
+    // If all events arrived before the first progress notification, the check above proved nothing.
+    // So wait for a notification, and then cause one more event.
     promised = Math.max(promised, watchers.progress().getHeader().getRevision());
     var _ = client.put(client.key("last"), "1");
     var _ = eventsAfterNotices(watchers, 1, promised);
@@ -230,7 +230,7 @@ final class WatchRules {
    * progress notification.
    *
    * @param promised the highest revision of the notifications so far
-   * @return the highest revision among {@code promised} and the notifications that this call read
+   * @return the new value of {@code promised}, which includes the notifications read by this call
    */
   private static long eventsAfterNotices(Watchers watchers, int count, long promised) {
     long highest = promised;
@@ -278,8 +278,8 @@ final class WatchRules {
         assertThat(response.getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
       }
     }
-    // The check above is effective only if a progress notification arrived after an event. That may
-    // not have happened, so force this order now.
+    // If all progress notifications arrived before the first event, the check above proved nothing.
+    // So request one more notification after the events.
     assertThat(watchers.progress().getHeader().getRevision()).isGreaterThanOrEqualTo(newest);
   }
 

@@ -167,8 +167,8 @@ final class WatchStreamRules {
     for (int i = 0; i < count; i++) {
       var _ = watchers.begin(Requests.watchOf(client.prefix()).setFragment(true).setPrevKv(true));
     }
-    // Three values of this size fit into one request. Their events do not fit into one response if
-    // the previous values are included.
+    // Three puts of this size fit into one request. Their watch events also carry the previous
+    // values, which makes the events too large for one response.
     ByteString large = ByteString.copyFrom(new byte[480_000]);
     for (int i = 0; i < rounds; i++) {
       TxnRequest.Builder revision =

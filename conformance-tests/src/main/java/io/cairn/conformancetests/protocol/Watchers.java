@@ -31,10 +31,7 @@ public final class Watchers implements AutoCloseable {
     this(endpoint, timeout, AHEAD_MAX);
   }
 
-  /**
-   * Opens a stream on which the server may send up to {@code aheadMax} responses that the test has
-   * not read yet.
-   */
+  /** Opens a stream that accepts up to {@code aheadMax} responses before the test has read them. */
   Watchers(Endpoint endpoint, Duration timeout, int aheadMax) {
     this.timeout = timeout;
     this.stream = StreamCall.open(aheadMax, timeout, endpoint.watch()::watch);

@@ -4,8 +4,8 @@ package io.cairn.conformancetests.report;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when an examination cannot start, because an option is invalid, a file is unreadable or a
- * server does not respond. The message is one line for the user of the command.
+ * Thrown when a conformance run cannot start, because an option is invalid, a file is unreadable or
+ * a server does not respond. The message is one line for the user of the command.
  */
 public final class CannotRunException extends Exception {
   private static final long serialVersionUID = 1L;

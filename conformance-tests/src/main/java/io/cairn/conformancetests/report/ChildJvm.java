@@ -22,8 +22,8 @@ public final class ChildJvm {
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(argument -> argument.matches("--(enable-native|add-opens|sun-misc).*"))
         .forEach(command::add);
-    // The manifest of the kit's jar enables native access, but only if the JVM is started with
-    // -jar.
+    // The child needs this flag. The manifest of the kit's jar also enables native access, but the
+    // manifest applies only to a JVM that is started with -jar.
     command.add("--enable-native-access=ALL-UNNAMED");
     command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));

@@ -10,6 +10,6 @@ public enum Demand {
    * but the verdict does not depend on it.
    */
   SHOULD,
-  /** The feature is optional; if it is offered, the rule applies. */
+  /** The feature is optional. The rule applies only to implementations that offer the feature. */
   MAY
 }

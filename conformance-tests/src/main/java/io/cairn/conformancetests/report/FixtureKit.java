@@ -20,9 +20,11 @@ public abstract class FixtureKit<T> implements KitCommand {
   /**
    * Creates a kit.
    *
-   * @param name the command, which is also the contract's package in {@code io.cairn.spi}
+   * @param name the name of the command. The contract's package has the same name under {@code
+   *     io.cairn.spi}
    * @param subject the kind of plugin, such as {@code TLS provider}
-   * @param create creates one subject before the tests, to report a broken fixture early
+   * @param create creates one instance of the plugin before the tests, so that a broken fixture is
+   *     reported early
    */
   protected FixtureKit(String name, String subject, Class<T> type, Consumer<T> create) {
     this.name = name;

@@ -11,8 +11,8 @@ import org.junit.platform.engine.support.store.Namespace;
 import org.junit.platform.engine.support.store.NamespacedHierarchicalStore;
 
 /**
- * Injects the values given to the {@link Examination} into a suite. The suite must be annotated
- * with {@code @ExtendWith(Given.class)}, and must have a constructor parameter of the value's type.
+ * Passes values from the {@link Examination} to a suite's constructor. Values are matched to
+ * parameters by type. The suite must be annotated with {@code @ExtendWith(Given.class)}.
  */
 public final class Given implements ParameterResolver {
   private static final String NAME = "io.cairn.conformancetests.given";

@@ -37,7 +37,7 @@ public enum Level {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns {@code smoke} or {@code full}, whichever matches this level. */
+  /** Returns the first argument at level {@link #SMOKE}, and the second at level {@link #FULL}. */
   public int pick(int smoke, int full) {
     return switch (this) {
       case SMOKE -> smoke;

@@ -6,8 +6,8 @@ public enum Outcome {
   /** Every test of the rule passed. */
   PASSED("passed"),
   /**
-   * The implementation declares that it lacks the capability, and it behaves as the contract
-   * requires in that case.
+   * The rule needs a capability that the implementation declares as unsupported. The implementation
+   * behaves as the contract requires in that case.
    */
   DECLINED("refused by declaration"),
   /**

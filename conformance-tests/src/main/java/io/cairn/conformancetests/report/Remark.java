@@ -8,8 +8,8 @@ import org.junit.jupiter.api.TestReporter;
 import org.opentest4j.TestAbortedException;
 
 /**
- * A remark that a test attaches to its result. The report shows the remark as a note on the test's
- * rules.
+ * A remark that a test attaches to its result. The report shows the remark with each rule that the
+ * test checks.
  */
 public enum Remark {
   /**
@@ -32,7 +32,7 @@ public enum Remark {
    * weakness.
    */
   CAVEAT("caveat"),
-  /** The test describes what it examined. */
+  /** The remark describes what the test examined. */
   EXAMINED("examined");
 
   private final String key;

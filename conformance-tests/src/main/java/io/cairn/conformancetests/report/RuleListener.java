@@ -30,8 +30,8 @@ import org.junit.platform.launcher.TestPlan;
 /**
  * Combines test results into one outcome per rule.
  *
- * <p>A test belongs to the rules named by the nearest enclosing {@link TestsRule}. A test can
- * qualify its result with a {@link Remark}.
+ * <p>A test counts toward the rules listed in the nearest enclosing {@link TestsRule} annotation. A
+ * test can attach a {@link Remark} to its result.
  */
 final class RuleListener implements TestExecutionListener {
   /** The prefix of the note about a skipped test. */

@@ -10,8 +10,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * A client that has no certificate and accepts any server certificate, so that a handshake can fail
- * only because of the listener.
+ * A client that has no certificate and accepts any server certificate. If a handshake with this
+ * client fails, the listener must be the cause.
  */
 final class Anonymous extends X509ExtendedTrustManager {
   private Anonymous() {}

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Tests each rule of the {@code io.cairn.spi.tls} contract.
  *
- * <p>A provider's tests extend this class and create providers; they override nothing else.
+ * <p>To test a provider, extend this class and override only {@link #fixture}.
  */
 public abstract class TlsConformance {
   @RegisterExtension static final RuleExplainer EXPLAINER = new RuleExplainer(TlsRules.CATALOGUE);

@@ -65,7 +65,7 @@ final class StoreClient implements AutoCloseable {
     private final CountDownLatch ended = new CountDownLatch(1);
     private final StreamObserver<WatchRequest> requests;
 
-    // The observer must exist before the stream is opened.
+    // The constructor lets `this` escape, because opening the stream requires the observer.
     @SuppressWarnings("this-escape")
     private Watching(ManagedChannel channel) {
       requests = WatchGrpc.newStub(channel).watch(this);

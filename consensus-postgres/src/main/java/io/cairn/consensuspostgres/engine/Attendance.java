@@ -28,8 +28,8 @@ final class Attendance {
   private volatile long observedNanos;
 
   /**
-   * A member that is silent for {@code gapNanos} counts as absent. If this member's own
-   * observations are interrupted for that long, the silence timers of all members restart.
+   * A member that is silent for {@code gapNanos} counts as absent. If this member cannot reach the
+   * journal for that long, it measures every member's silence from zero again.
    */
   Attendance(long gapNanos) {
     this.gapNanos = gapNanos;

@@ -34,8 +34,9 @@ final class Delivery {
   }
 
   /**
-   * Called when delivery cannot advance beyond {@link #held} until a snapshot that covers {@code
-   * start} is installed. Drops this process's own batches up to {@code start}.
+   * Called when delivery has to wait for a snapshot that covers index {@code start}. This process
+   * keeps its own batches in memory after appending them. This method drops those batches up to
+   * {@code start}.
    */
   void awaitSnapshot(long start) {
     proposals.skipThrough(start);
@@ -46,9 +47,9 @@ final class Delivery {
   }
 
   /**
-   * Delivers the entries that follow {@link #held}. They come from {@code batches}, and from the
-   * batches that this process appended itself. The process's own batches need not be read back from
-   * the journal.
+   * Delivers the entries that follow {@link #held}. {@code batches} holds entries that were read
+   * from the journal. Entries that this process appended itself are delivered from memory, so they
+   * need not be read back.
    *
    * @throws IllegalArgumentException if a batch is damaged
    */

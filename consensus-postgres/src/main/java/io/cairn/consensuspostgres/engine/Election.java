@@ -36,17 +36,17 @@ final class Election {
   private final long timeoutNanos;
 
   /**
-   * This process may lead only in terms after {@code spentTerm}. The member may already have
-   * expired some leases in the terms up to and including {@code spentTerm}, and then restarted or
-   * lost contact with the journal.
+   * The term in which this process started, or last lost contact with the journal. The process may
+   * lead only in later terms. Up to and including this term, the member may already have acted as
+   * leader and declared leases expired.
    */
   private long spentTerm = -1;
 
   private @Nullable Transfer transfer;
 
   /**
-   * The journal's last index when the target of the transfer was first seen as leader; 0 until
-   * then.
+   * When this member sees that the target of a transfer has become leader, it saves the journal's
+   * last index here. Until then the value is 0.
    */
   private long transferIndex;
 
@@ -84,8 +84,8 @@ final class Election {
     if (wanted != null && wanted.term == head.term()) {
       return nextTerm(head, wanted.to);
     }
-    // Campaign only after applying an entry of the current term. By then this member has also
-    // applied the membership change in which the current leader became a voter.
+    // Do not campaign until this member has applied an entry of the current term. Before that, its
+    // configuration may be too old to list the current leader as a voter.
     Configuration members = applied.configuration();
     if (applied.term() < head.term() || !members.isVoter(self)) {
       return null;

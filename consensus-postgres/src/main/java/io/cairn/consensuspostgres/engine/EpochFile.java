@@ -12,12 +12,13 @@ import java.util.regex.Pattern;
 /**
  * The file {@code member/EPOCH}, which ties the member's state to one history of the journal.
  *
- * <p>The member records an epoch durably before it applies anything that it has read in that epoch.
- * The epoch and the applied index therefore identify the member's state after any crash (J5).
+ * <p>When the member sees a new epoch, it records the epoch durably before applying any further
+ * entries. The epoch and the applied index therefore identify the member's state after any crash
+ * (J5).
  *
  * @param epoch the newest epoch that the member has seen, 0 for none
- * @param seen an index that was found missing from the journal, or 0. It is recorded so that the
- *     loss is still detected after a restart
+ * @param seen a log index that the member has seen but the journal has lost, or 0. The index is
+ *     recorded so that the loss is still detected after a restart
  */
 record EpochFile(long epoch, long seen) {
   private static final String DIRECTORY = "member";

@@ -30,13 +30,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs exchanges with the journal, one at a time. A proposal, a read, a hint, missing entries or
- * the heartbeat triggers an exchange. All requests that arrive during an exchange are combined into
- * the next exchange.
+ * Runs exchanges with the journal, one at a time. An exchange is triggered by a proposal, a read, a
+ * hint, missing entries or the heartbeat. All requests that arrive during an exchange are combined
+ * into the next exchange.
  *
- * <p>After a failure the next exchange carries no batch. That exchange fences the failed exchange,
- * and returns a receipt that shows whether the failed exchange appended its batch. Only then may
- * the batch be sent again (C3).
+ * <p>If an exchange fails, its batch may or may not have been appended. The next exchange therefore
+ * carries no batch. It only fences the failed exchange and fetches a receipt, which shows whether
+ * the batch was appended. Only then may the batch be sent again (C3).
  */
 @OnLane("journal")
 final class ExchangeLoop {
@@ -71,7 +71,8 @@ final class ExchangeLoop {
   private long confirmedNanos;
 
   // The journal lane writes these two fields. Their values are immutable, so any thread may read
-  // them. The leadership is updated before a response completes any reads (C16).
+  // them. When a response arrives, `leadership` is updated before any waiting reads are completed
+  // (C16).
   private volatile @Nullable Head head;
   private volatile Leadership leadership;
 
@@ -300,8 +301,8 @@ final class ExchangeLoop {
     head = confirmed;
     confirmedNanos = environment.time().nanos();
     proposals.settle(response.receipt());
-    // A database with a full disk may still confirm exchanges that carry no batch. Such an exchange
-    // therefore ends an outage only if no proposal is waiting.
+    // While the database's disk is full, an exchange that appends nothing may still succeed. So the
+    // outage is considered over only if this exchange had a batch, or if no proposal is waiting.
     if (hadAppend || !proposals.hasWaiting()) {
       outage.ended(hadAppend);
     }

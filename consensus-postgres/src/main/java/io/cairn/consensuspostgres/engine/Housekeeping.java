@@ -43,8 +43,8 @@ final class Housekeeping {
   private long nextStepNanos;
 
   /**
-   * The earliest time of the next attempt to store a snapshot. Attempts back off, because each one
-   * may fill the disk of the database again.
+   * The earliest time at which storing a snapshot may be tried again. Retries back off, because
+   * each attempt may fill up the database's disk.
    */
   private long nextStoreNanos;
 
@@ -82,8 +82,8 @@ final class Housekeeping {
     if (busy || environment.time().nanos() - nextStepNanos < 0) {
       return;
     }
-    // With this threshold, the total size of the old snapshot, the segment and the new snapshot
-    // stays below three times the size of the state.
+    // The database may hold the old snapshot, the segment and the new snapshot at the same time.
+    // This threshold keeps their total below three times the size of the state.
     boolean full = head.segmentBytes() > Math.max(segmentBytesMin, head.snapshot().bytes() / 4 * 3);
     if (delivery.held() < head.start()) {
       if (head.isComplete()) {

@@ -11,14 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes proposals and reads from any thread to the journal lane, and limits the pending proposals
- * (C6).
+ * Hands proposals and reads over to the journal lane. Any thread may submit them. The inbox also
+ * enforces the limits on pending proposals (C6).
  */
 @ThreadSafe
 final class Inbox {
-  /**
-   * A fraction 1/RESERVE of each limit is reserved for clients that have few proposals in flight.
-   */
+  /** One eighth of each limit is reserved for clients that have few proposals in flight. */
   private static final int RESERVE = 8;
 
   /** A linearizable read that is waiting for its read index. */

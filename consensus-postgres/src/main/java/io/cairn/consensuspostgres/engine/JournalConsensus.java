@@ -61,8 +61,8 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
   private final JournalMetrics metrics = new JournalMetrics();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  // The highest log index announced by peers that is still waiting to be processed on the journal
-  // lane. The value is 0 if no task is queued to process it.
+  // The highest log index that peers have announced. A task on the journal lane picks up the value.
+  // The value is 0 while no such task is queued.
   private final AtomicLong hint = new AtomicLong();
 
   // The start method sets this field once. Any thread may read it.
@@ -144,7 +144,10 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
         new ConsensusException(ConsensusException.Kind.STOPPED, "the member is not running"));
   }
 
-  /** Another member can append at any time, so even a sole voter has to ask the journal. */
+  /**
+   * A read index is never available locally. Another member can append at any time, so even a sole
+   * voter has to query the journal.
+   */
   @Override
   public long tryReadIndex() {
     return NO_INDEX;

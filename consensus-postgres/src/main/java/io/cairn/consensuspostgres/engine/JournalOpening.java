@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells a new member which cluster a journal belongs to. The query is retried until the database
+ * Looks up a journal's cluster ID for a new member. The query is retried until the database
  * responds.
  */
 @OnLane("journal-opening")

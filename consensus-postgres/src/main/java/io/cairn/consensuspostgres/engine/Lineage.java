@@ -22,7 +22,7 @@ final class Lineage {
   /**
    * Reads the member's {@link EpochFile}.
    *
-   * @param seeds whether the member may create a journal from its state
+   * @param seeds whether the member may initialize a new journal with the member's own data
    * @throws ConsensusException if the file cannot be read
    */
   Lineage(JournalConsensus.Environment environment, String location, long applied, boolean seeds) {
@@ -55,8 +55,8 @@ final class Lineage {
   }
 
   /**
-   * Records the journal's head from an accepted response. Call this method before using anything
-   * else in that response.
+   * Records the head of the journal, as reported in a response. Whenever the journal accepts a
+   * request, call this method before using the rest of the response.
    */
   void follow(Head head) {
     if (head.epoch() != epoch) {

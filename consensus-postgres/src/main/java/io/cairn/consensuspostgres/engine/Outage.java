@@ -36,8 +36,8 @@ final class Outage {
   }
 
   /**
-   * Records a failure. The first failure is retried at once, because most failures are broken
-   * connections.
+   * Records a failure. The first retry is immediate, because the usual cause is a broken
+   * connection, and reconnecting fixes that.
    */
   void failed(String why) {
     pauseTicks = Math.min(failures, PAUSE_TICKS_MAX);
@@ -52,8 +52,8 @@ final class Outage {
   }
 
   /**
-   * Records the end of an outage. The log message distinguishes a successful write from a
-   * successful read, because reads succeed even if the database's disk is full.
+   * Records the end of an outage. If only a read has succeeded, the log message says so. Writes may
+   * then still fail, for example if the database's disk is full.
    */
   void ended(boolean wrote) {
     if (failures > 0) {

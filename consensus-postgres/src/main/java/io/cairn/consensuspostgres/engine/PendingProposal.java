@@ -25,7 +25,10 @@ final class PendingProposal {
     return proposal == null;
   }
 
-  /** Returns the proposer's {@code Proposal} on the first call, and null on later calls (C3). */
+  /**
+   * Marks the proposal as resolved. Only the first call returns the {@code Proposal}; later calls
+   * return null (C3).
+   */
   @Nullable Proposal resolve() {
     Proposal first = proposal;
     proposal = null;

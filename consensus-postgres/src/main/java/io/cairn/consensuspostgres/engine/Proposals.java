@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <table>
  *   <caption>The states of a proposal</caption>
  *   <tr><th>from</th><th>to</th><th>because</th></tr>
- *   <tr><td>waiting</td><td>in doubt</td><td>an exchange carries the proposal</td></tr>
- *   <tr><td>in doubt</td><td>appended</td><td>a response has the receipt for the proposal's
+ *   <tr><td>waiting</td><td>in doubt</td><td>the proposal is sent to the journal in an
  * exchange</td></tr>
- *   <tr><td>in doubt</td><td>waiting</td><td>a later exchange has fenced the proposal's exchange
- * (J4)</td></tr>
+ *   <tr><td>in doubt</td><td>appended</td><td>a receipt confirms that exchange</td></tr>
+ *   <tr><td>in doubt</td><td>waiting</td><td>that exchange had no effect, because a later exchange
+ * fenced it (J4)</td></tr>
  *   <tr><td>appended</td><td>resolved</td><td>its entry is passed to the apply lane</td></tr>
  *   <tr><td>any</td><td>resolved</td><td>it has timed out, or the engine stops</td></tr>
  * </table>
@@ -82,8 +82,9 @@ final class Proposals {
   }
 
   /**
-   * Uses the receipt in an accepted response to determine whether the most recently sent batch was
-   * appended.
+   * Uses {@code receipt} to determine whether the most recently sent batch reached the log. If it
+   * did not, its unresolved proposals are queued again. The receipt must come from an exchange that
+   * the journal accepted.
    */
   void settle(Response.Receipt receipt) {
     if (isInDoubt() && receipt.sequence() == doubtfulSequence) {
@@ -99,7 +100,8 @@ final class Proposals {
   }
 
   /**
-   * Removes and returns this process's batch that begins at index {@code first}, if there is one.
+   * Removes and returns the batch that this process appended at index {@code first}, or returns
+   * null if there is none.
    */
   @Nullable Appended take(long first) {
     Appended next = appended.peekFirst();

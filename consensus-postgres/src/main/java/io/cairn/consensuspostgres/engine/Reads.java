@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The linearizable reads that wait for a read index. A read can be completed only by an exchange
- * that began after the read arrived (C7).
+ * The linearizable reads that are waiting for a read index. The index comes from an exchange with
+ * the journal. That exchange must have begun after the read arrived (C7).
  */
 @OnLane("journal")
 final class Reads {

@@ -25,8 +25,8 @@ final class Snapshots {
   private static final int CHUNK_BYTES = 128 << 10;
 
   /**
-   * The chunk size for an upload that competes with writes. Chunks must be larger than batches, or
-   * the log grows faster than the snapshot is uploaded.
+   * The chunk size to use when an upload falls behind the incoming writes. A chunk must be larger
+   * than a batch of log entries. Otherwise the log would grow faster than the snapshot is uploaded.
    */
   private static final int HURRIED_CHUNK_BYTES = 4 << 20;
 

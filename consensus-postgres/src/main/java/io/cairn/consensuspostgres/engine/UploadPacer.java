@@ -9,20 +9,20 @@ import java.util.concurrent.TimeUnit;
  * Spreads the upload of a snapshot over time. The chunks share the database's WAL with the writes
  * of clients, so an upload at full speed delays every commit.
  *
- * <p>The log cannot be trimmed until the upload has finished. The upload therefore follows a
- * schedule: the more the log has grown, the more bytes are due. An upload that is behind schedule
- * does not pause.
+ * <p>The log cannot be trimmed until the upload has finished. The upload must therefore keep pace
+ * with the growth of the log. If the upload falls behind, it does not pause between chunks.
  */
 @ThreadSafe
 final class UploadPacer {
   /**
-   * An upload is on schedule if it has sent this many bytes for each byte in the log's current
-   * segment. That segment then grows to about a quarter of the snapshot's size. {@link
-   * Housekeeping} allots the other three quarters to the closed segment.
+   * The number of bytes that an upload must send per byte of log growth to stay on schedule. For a
+   * snapshot of 100 MB, the current log segment thus grows to about 25 MB during the upload. {@link
+   * Housekeeping} closed the previous segment at 75 MB, so the two segments together are about as
+   * large as the snapshot.
    */
   private static final int LEAD = 4;
 
-  /** A pause lasts this many times as long as the preceding chunk took. */
+  /** The pause after a chunk is the chunk's upload time multiplied by this factor. */
   private static final int PAUSE_FACTOR = 4;
 
   /**

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
 import org.postgresql.PGProperty;
 
 /**
- * The address of a database, in the syntax of libpq or JDBC. The messages of this class omit every
- * value that could be a password.
+ * The address of a database, in the syntax of libpq or JDBC. Error messages never include a value
+ * that could be a password.
  */
 public final class DatabaseUrl {
   private static final String DEFAULT_PORT = "5432";
@@ -40,8 +40,8 @@ public final class DatabaseUrl {
           "sslnegotiation", "sslNegotiation");
 
   /**
-   * The parameters that are ignored, because the journal finds the primary itself and has its own
-   * timeouts.
+   * Matches the URL parameters that are ignored. They are unnecessary, because the journal has its
+   * own timeouts and its own way of finding the primary.
    */
   private static final Pattern IGNORED =
       Pattern.compile(
@@ -60,8 +60,9 @@ public final class DatabaseUrl {
   }
 
   /**
-   * Parses {@code postgresql://user@host:port,host:port/database?name=value}, that URL with the
-   * prefix {@code jdbc:}, or {@code host=... dbname=...}.
+   * Parses a URL such as {@code postgresql://user@host:port,host:port/database?name=value},
+   * optionally prefixed with {@code jdbc:}. Also accepts the keyword form {@code host=...
+   * dbname=...}.
    *
    * @throws IllegalArgumentException if the text is malformed
    */

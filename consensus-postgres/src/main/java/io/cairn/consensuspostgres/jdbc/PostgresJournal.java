@@ -27,8 +27,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A journal in a schema of a PostgreSQL database. Exchanges use a separate connection, so that
- * snapshots do not delay them.
+ * A journal that is stored in a PostgreSQL schema. Exchanges (the requests that append and fetch
+ * entries) have their own connection, so that snapshot transfers do not delay them.
  */
 @ThreadSafe
 public final class PostgresJournal implements Journal {
@@ -58,7 +58,7 @@ public final class PostgresJournal implements Journal {
   private final Session housekeeping;
   private final String exchangeQuery;
 
-  // The close method sets this flag, and the watchdog reads it.
+  // Set by close() and read by the watchdog lane.
   private volatile boolean closed;
 
   /** Creates the journal client and its lanes. The database connections are opened on first use. */
@@ -100,7 +100,8 @@ public final class PostgresJournal implements Journal {
   public CompletionStage<Response> exchange(Request request) {
     Request.Sender sender = request.sender();
     Request.Append append = Objects.requireNonNullElse(request.append(), NO_APPEND);
-    return onPrimary(connection -> queryOrUnblock(
+    return onPrimary(connection ->
+        queryOrUnblock(
             connection,
             exchangeQuery,
             PostgresJournal::response,
@@ -209,8 +210,13 @@ public final class PostgresJournal implements Journal {
         .thenRun(() -> {});
   }
 
-  /** Runs a statement. If a lock times out, this method ends stalled sessions, so that the next attempt can succeed. */
-  private <T> T queryOrUnblock(Connection connection, String query, Reader<T> reader, Object... arguments) throws SQLException {
+  /**
+   * Runs a statement. If a lock times out, this method ends stalled sessions, so that the next
+   * attempt can succeed.
+   */
+  private <T> T queryOrUnblock(
+      Connection connection, String query, Reader<T> reader, Object... arguments)
+      throws SQLException {
     try {
       return query(connection, query, reader, arguments);
     } catch (SQLException e) {

@@ -106,8 +106,8 @@ final class Session {
   }
 
   /**
-   * Makes the next connection try another host first: a deposed primary may still accept
-   * connections.
+   * Makes the next connection attempt start with a different host. The current host may still
+   * accept connections even if another host has replaced it as primary.
    */
   void preferNextHost() {
     preferred.compareAndSet(host, (host + 1) % database.url().hosts().size());
@@ -181,8 +181,8 @@ final class Session {
     timedOut = false;
     working = true;
     if (closed) {
-      // A concurrent close() may have run before the working flag was set. In that case it left the
-      // socket open, so close the socket here.
+      // close() leaves the socket open if the working flag is false. Another thread may have called
+      // close() just before the flag was set, so close the socket here.
       closeSocket();
     }
   }
@@ -250,8 +250,9 @@ final class Session {
   }
 
   /**
-   * Fails on a warning from the server. If a commit's wait for the standby is cancelled, the commit
-   * succeeds with only a warning, although it may not have been replicated (J2).
+   * Throws if the server has sent a warning. A commit may be cancelled while it waits for the
+   * standby. PostgreSQL then reports success with a warning, although the commit may not have been
+   * replicated (J2).
    */
   static void requireNoWarning(@Nullable SQLWarning first) {
     for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {

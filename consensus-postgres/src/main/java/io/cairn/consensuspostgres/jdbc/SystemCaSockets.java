@@ -11,14 +11,14 @@ import javax.net.ssl.SSLContext;
 import org.postgresql.ssl.WrappedFactory;
 
 /**
- * The TLS sockets for {@code sslrootcert=system}. They come from the member's TLS provider, because
- * the driver knows only the CAs of the Java runtime. This class is public because the driver
- * creates it by name.
+ * The TLS socket factory for {@code sslrootcert=system}. The JDBC driver knows only the Java
+ * runtime's CAs, so this factory uses the member's TLS provider instead. This class is public
+ * because the driver instantiates it by reflection.
  */
 public final class SystemCaSockets extends WrappedFactory {
   /**
-   * Passes the TLS provider to the constructor while the driver opens a connection on the current
-   * thread.
+   * The TLS provider that the constructor uses. The driver calls the constructor while it opens a
+   * connection, so the provider is passed in a scoped value.
    */
   static final ScopedValue<TlsProvider> PROVIDER = ScopedValue.newInstance();
 

@@ -10,10 +10,10 @@ import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a session the socket of its connection. Closing that socket is the only way to abort a
- * write to an unreachable host. The driver's timeouts cover only reads, and on a TLS connection the
- * driver's abort method waits for the writing thread. This class is public because the driver
- * creates it by name.
+ * A socket factory that lets a session access the JDBC driver's socket. Closing that socket is the
+ * only way to abort a write to an unreachable host. The driver's timeouts cover only reads, and on
+ * a TLS connection the driver's abort method waits for the writing thread. This class is public
+ * because the driver creates it by name.
  */
 public final class TrackedSockets extends SocketFactory {
   /** Receives the sockets that the driver opens on the current thread. */

@@ -6,7 +6,7 @@ package io.cairn.consensuspostgres.journal;
  *
  * @param index the index of the last entry
  * @param leader the leader of {@code term}, 0 for none
- * @param start the index after which the log begins
+ * @param start the index just before the log's first entry
  * @param boundary the last index of the closed segment; equal to {@code start} if there is none
  * @param segmentBytes the size of the batches after {@code boundary}
  */
@@ -21,8 +21,8 @@ public record Head(
     long segmentBytes,
     StoredSnapshot snapshot) {
   /**
-   * Whether a member without data can recover from this journal. A journal is incomplete only while
-   * it is being created from a member's existing state.
+   * Whether this journal holds everything needed to rebuild a member from scratch. This is false
+   * only while the journal is being initialized from an existing member's state.
    */
   public boolean isComplete() {
     return snapshot.index() >= start;

@@ -5,12 +5,12 @@ import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request that a member sends in an exchange.
+ * The request that a member sends in one exchange (round trip) with the journal.
  *
- * @param sequence a number that increases with each exchange of the process
+ * @param sequence a number that increases with each request that the process sends
  * @param epoch the newest epoch that the member has seen, 0 for none
  * @param seen the highest index that the member knows to be committed
- * @param held the index after which the member wants batches
+ * @param held the index after which the returned batches should start
  * @param bytesMax a soft limit on the response size. The batch that reaches the limit is the last
  *     one returned; 0 requests no batches
  */

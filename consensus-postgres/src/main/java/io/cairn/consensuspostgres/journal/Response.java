@@ -5,23 +5,29 @@ import io.cairn.spi.store.Bytes;
 import java.util.List;
 
 /**
- * The journal's response to an exchange. If the request was not accepted, only the head is valid.
+ * The journal's response to an exchange. If the request was not accepted, only the field {@code
+ * head} is valid.
  *
  * @param head the head after the append
- * @param receipt the last append of this process, in this exchange or an earlier one
- * @param members the members that have made an exchange recently
- * @param batches the batches that end after the requested index and before the append, in log
- *     order. A concurrent trim may leave a gap
+ * @param receipt the receipt for this process's last append, which may belong to an earlier
+ *     exchange
+ * @param members the members that have contacted the journal recently
+ * @param batches the batches with entries after the requested index, in log order. If this exchange
+ *     appended a batch, the list ends before that batch. Batches may be missing if the log was
+ *     trimmed concurrently
  */
 public record Response(
     Verdict verdict, Head head, Receipt receipt, List<Presence> members, List<Batch> batches) {
   /** Whether the request took effect. */
   public enum Verdict {
-    /** The request took effect. Its batch was appended only if the batch's condition held. */
+    /**
+     * The request was accepted. Its batch was not necessarily appended, because appends are
+     * conditional.
+     */
     ACCEPTED,
     /**
      * The request was refused. Either the journal has already seen a later exchange from this
-     * member, or it has seen another process that runs as this member (J4).
+     * member, or another process has used this member's ID (J4).
      */
     FENCED,
     /** The journal lacks entries that the member has seen (J5). */
@@ -31,8 +37,8 @@ public record Response(
   }
 
   /**
-   * Confirms that the batch sent in exchange {@code sequence} was appended in {@code term},
-   * starting at index {@code first}.
+   * Confirms that a batch was appended at log index {@code first}, in the given term. {@code
+   * sequence} identifies the exchange that carried the batch.
    */
   public record Receipt(long sequence, long first, long term) {
     /** The receipt for a process that has not appended any batch. */
@@ -42,8 +48,9 @@ public record Response(
   /**
    * A member's latest activity, as recorded in the journal.
    *
-   * @param beat a value that changes with each of the member's exchanges
-   * @param held the index up to which the member holds the log
+   * @param beat a heartbeat value, which changes at each exchange between the member and the
+   *     journal
+   * @param held the index of the last log entry that the member has
    */
   public record Presence(long member, long beat, long held) {}
 

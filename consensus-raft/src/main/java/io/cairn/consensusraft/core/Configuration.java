@@ -26,8 +26,8 @@ public final class Configuration {
    *
    * @param id its id, not 0
    * @param learner whether it replicates the log without voting
-   * @param incarnation the ID of the data directory to which the cluster has bound the member, or 0
-   *     while unbound; messages from another incarnation are ignored
+   * @param incarnation the ID of the member's data directory, or 0 until the cluster has recorded
+   *     that ID. Messages with a different incarnation are ignored
    */
   public record Member(long id, boolean learner, long incarnation) {}
 

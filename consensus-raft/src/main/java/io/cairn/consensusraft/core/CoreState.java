@@ -31,7 +31,10 @@ final class CoreState {
   /** The index of the last entry that the state machine has applied. */
   long applied;
 
-  /** The size in bytes of the entries after {@code applied}, up to {@code handedOut}. */
+  /**
+   * The size in bytes of the entries that were passed to the state machine but have not been
+   * applied yet.
+   */
   long applyingBytes;
 
   /**
@@ -43,7 +46,7 @@ final class CoreState {
   /** The limit on {@code unloggedBytes}; see {@link Input.UnloggedLimit}. */
   int unloggedBytesMax;
 
-  /** Whether entry payloads are being read back from disk in order to be applied. */
+  /** Whether entry payloads are being read from disk so that the entries can be applied. */
   boolean readsBack;
 
   /**
@@ -135,10 +138,11 @@ final class CoreState {
   }
 
   /**
-   * Enters a candidate's newer term as a follower with no known leader. The election timer keeps
-   * running, and is restarted only if this member grants its vote (Raft paper, 5.2). If every new
-   * term restarted the timer, candidates with outdated logs could keep the only electable member
-   * from ever campaigning.
+   * Called when a candidate has a newer term. This member adopts that term, and becomes a follower
+   * with no known leader. The election timer keeps running, and is restarted only if this member
+   * grants its vote (Raft paper, 5.2). Otherwise, candidates with outdated logs could restart the
+   * timer again and again. This member would then never campaign, even if it were the only member
+   * that could win.
    */
   void awaitLeaderOf(long newTerm) {
     boolean led = role instanceof Role.Leader;

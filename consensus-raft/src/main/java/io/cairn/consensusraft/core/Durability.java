@@ -72,7 +72,7 @@ final class Durability {
     return index <= commit;
   }
 
-  /** Whether a log write that is still in flight marks the entry at {@code index} as committed. */
+  /** Whether an in-flight log write will record that the entry at {@code index} is committed. */
   boolean isCommitBeingRecorded(long index) {
     return !pending.isEmpty() && index <= pending.getLast().commit;
   }
@@ -106,8 +106,8 @@ final class Durability {
   }
 
   void addTo(Fingerprint print) {
-    // Leave out the tokens, which only grow and would make equivalent states look different. The
-    // number of pending writes is included instead.
+    // Leave the tokens out of the fingerprint. They keep increasing, so they would make equivalent
+    // states look different. Include the number of pending writes instead.
     print.add(durable).add(commit).add(pending.size());
     pending.forEach(p -> print.add(p.last).add(p.commit));
   }

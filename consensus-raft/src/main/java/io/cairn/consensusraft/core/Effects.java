@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The work that the caller must do after a step of the Raft core. The work must be done in the
- * order of the record's components. The receiver owns the lists.
+ * order listed below. The caller owns the lists.
  *
  * @param persist entries and hard state to make durable, or null for none
  * @param send messages to other members
@@ -28,10 +28,10 @@ public record Effects(
     List<Long> snapshots) {
 
   /**
-   * A request to write data to the log and then sync it. The data must be written in the order of
-   * the record's components.
+   * A request to write data to the log and then sync it. The data must be written in the order
+   * listed below.
    *
-   * @param token identifies this persist, and is returned to the core in {@link Input.Persisted}
+   * @param token identifies this request, and is returned to the core in {@link Input.Persisted}
    * @param hardState the state as of this step
    * @param snapshot the snapshot that replaces the whole log, or null
    * @param truncateFrom the index from which previously persisted entries are discarded; 0 for none
@@ -80,9 +80,9 @@ public record Effects(
     /** The new leader has not committed an entry of its own term yet. Nothing was appended. */
     TERM_START_PENDING,
     /**
-     * Another entry has replaced the proposal's entry in the log. The proposal is certainly lost
-     * once a different entry is committed at that index. Until then, a leader that still has the
-     * proposal's entry may restore it.
+     * The proposal's log entry has been overwritten. The proposal is not necessarily lost, because
+     * a later leader may still have the entry and restore it. The loss is final once a different
+     * entry is committed at that index.
      */
     DISPLACED,
     /**
@@ -116,9 +116,9 @@ public record Effects(
   public record RoleView(RoleKind kind, long leader, long term, boolean ready, long commit) {}
 
   /**
-   * A request to read entries back from the log for member {@code to}, starting at index {@code
-   * from} and limited to {@code bytesMax}. If {@code to} is this member, it needs the entries for
-   * its own state machine.
+   * A request to read up to {@code bytesMax} bytes of entries from the log, starting at index
+   * {@code from}. The entries will be sent to member {@code to}, or applied locally if {@code to}
+   * is this member's own ID.
    */
   public record Page(long to, long from, int bytesMax) {}
 }

@@ -97,9 +97,9 @@ final class EffectsBuilder {
       } else if (outgoing.message().header().term() >= state.term) {
         result.add(new Effects.Outgoing(outgoing.message(), token));
       }
-      // The term has changed within this step, so drop the message. The receiver has no use for it.
-      // Also, the entries that the message acknowledges may have been replaced before they were
-      // persisted.
+      // Otherwise drop the message, because the term has changed since it was created. The receiver
+      // has no use for the message. It might also acknowledge entries that were replaced before
+      // they reached the disk.
     }
     return result;
   }

@@ -9,8 +9,8 @@ import io.cairn.consensusraft.core.Role.Leader;
  * Leader election: timeouts, pre-votes, votes.
  *
  * <p>A member that has heard from a leader within the election timeout ignores vote requests
- * (dissertation 4.2.3), unless that leader asked for the campaign. A pre-vote changes no state, so
- * a member that was cut off does not disturb the cluster when it returns (9.6).
+ * (dissertation 4.2.3), unless the leader itself told the candidate to campaign. A pre-vote changes
+ * no state, so a member that was cut off does not disturb the cluster when it returns (9.6).
  */
 final class Elections {
   private final CoreState state;
@@ -66,8 +66,8 @@ final class Elections {
       state.enterTerm(state.term, header.from());
       state.electionElapsed = 0;
     }
-    // A response that grants a pre-vote carries the term in which the candidate would campaign, not
-    // this member's current term.
+    // When granting a pre-vote, respond with the term that the candidate proposes, not with this
+    // member's current term.
     long term = granted ? header.term() : state.term;
     state.out.sendDurably(
         new Message.VoteResponse(state.header(header.from(), term), request.pre(), granted));

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param format the version of the payload's encoding
  * @param flags reserved for per-entry properties such as compression; zero today
  * @param payload the bytes that every member stores and applies
- * @param origin identifies the proposal when the entry is applied. It is the object that this
- *     process passed with the proposal, or a {@link Forwarded}, or null if the proposal is unknown.
- *     Only a {@code Forwarded} is sent to other members. The origin is not part of the entry: it is
- *     neither stored nor compared
+ * @param origin identifies the proposal when the entry is applied. For a local proposal, it is the
+ *     object that was passed with the proposal. Otherwise it is a {@link Forwarded}, or null if the
+ *     proposal is unknown. Only a {@code Forwarded} is sent to other members. The origin is not
+ *     part of the entry: it is neither stored nor compared
  */
 public record Entry(
     long index,
@@ -44,7 +44,10 @@ public record Entry(
     return new Entry(index, term, kind, CURRENT_FORMAT, (byte) 0, payload, null);
   }
 
-  /** Returns the number of bytes that this entry counts toward memory and message size limits. */
+  /**
+   * Returns the size of this entry in bytes, as counted against the limits on memory and message
+   * size.
+   */
   public int weight() {
     return payload.length() + OVERHEAD_BYTES;
   }

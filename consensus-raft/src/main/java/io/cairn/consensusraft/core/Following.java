@@ -36,8 +36,8 @@ final class Following {
 
   void onCommitNotice(Message.CommitNotice notice) {
     follow(notice.header().from());
-    // As with an append, commit only up to the notice's index. This leader may still replace the
-    // entries after that index.
+    // The log is known to match the leader's log only up to notice.index(). Do not commit beyond
+    // that index, because the leader may still replace later entries. Appends follow the same rule.
     if (state.log.term(notice.index()) == notice.term()) {
       state.commitTo(Math.min(notice.commit(), notice.index()));
     }
@@ -74,8 +74,8 @@ final class Following {
       return;
     }
     state.log.resetTo(point.index(), point.term(), state.handedOut, state.out);
-    // All entries of the old log from the snapshot's index on are invalid, even if they were
-    // durable.
+    // The old log has been discarded. Its entries from the snapshot's index on must not count as
+    // durable, even if they were synced.
     state.durability.truncatedFrom(point.index());
     state.commit = point.index();
     state.handedOut = point.index();
@@ -88,8 +88,8 @@ final class Following {
   }
 
   /**
-   * Called after entries have been applied. Acknowledges the entries that now fit within the
-   * backlog limit.
+   * Called after entries have been applied. The backlog has shrunk, so delayed acknowledgements may
+   * now be sent.
    */
   void onApplied() {
     if (state.role instanceof Follower
@@ -101,13 +101,14 @@ final class Following {
   }
 
   /**
-   * The last index up to {@code verified} that this member can acknowledge.
+   * Returns the highest index that this member may acknowledge. The result is at most {@code
+   * verified}.
    *
    * <p>A member may apply entries more slowly than it receives them, and fall ever further behind.
-   * This member therefore delays its acknowledgements. The delay slows the leader down, because a
-   * leader allows only a limited amount of unacknowledged data. At the start of a term there is no
-   * delay, however large the backlog is: a new leader can neither commit nor serve reads until a
-   * quorum has the term's first entry.
+   * To prevent this, the member delays its acknowledgements while its backlog is too large. The
+   * delay slows the leader down, because a leader allows only a limited amount of unacknowledged
+   * data. At the start of a term there is no delay, however large the backlog is: a new leader can
+   * neither commit nor serve reads until a quorum has the term's first entry.
    */
   private long lastAcknowledgeable(long verified) {
     boolean delays = state.applied < state.commit && state.termStarted();
@@ -129,9 +130,9 @@ final class Following {
   }
 
   /**
-   * Appends the entries that are missing. The log is truncated only at a conflicting entry. A
-   * delayed append may cover only an earlier part of the log, and the entries after that part may
-   * still be valid.
+   * Appends the entries that the log lacks. The log is truncated only if one of its entries
+   * conflicts with the request. A log that is merely longer than the request is left intact,
+   * because the request may be old and have arrived late.
    */
   private void appendMissing(List<Entry> entries) {
     for (Entry entry : entries) {
@@ -157,8 +158,8 @@ final class Following {
   }
 
   private void reject(long leader, long prev, long prevTerm) {
-    // Skip entries whose term is newer than the leader's term at {@code prev}, because they cannot
-    // match the leader's log.
+    // Tell the leader where to retry. Up to index prev, the leader's entries have terms of at most
+    // prevTerm. Local entries with a higher term cannot match, so the hint skips them.
     long hint = Math.max(state.commit, state.log.lastWithTermAtMost(prev, prevTerm, state.commit));
     state.out.sendDurably(
         new Message.AppendRejected(

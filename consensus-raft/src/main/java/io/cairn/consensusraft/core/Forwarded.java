@@ -2,9 +2,10 @@
 package io.cairn.consensusraft.core;
 
 /**
- * Identifies a forwarded proposal by member, restart count and sequence number. Unlike other
- * origins, this origin is sent with the entry, so the proposer can recognize its entry even after a
- * change of leader. The origin is not stored in the log.
+ * Identifies a forwarded proposal by member, restart count and sequence number. This record serves
+ * as the origin of the resulting log entry. It is the only kind of origin that is sent to other
+ * members with the entry. The proposer can therefore recognize its entry even after a change of
+ * leader. The origin is not stored in the log.
  *
  * @param member the proposer
  * @param boot the restart count of its process
@@ -12,8 +13,8 @@ package io.cairn.consensusraft.core;
  */
 public record Forwarded(long member, long boot, long sequence) {
   /**
-   * The origin of an entry that was certainly not forwarded. In contrast, an entry with a null
-   * origin may have been forwarded, because the log does not store origins across a restart.
+   * Marks an entry that is known not to have been forwarded. A null origin gives no such guarantee:
+   * the log does not store origins, so even a forwarded entry has a null origin after a restart.
    */
   public static final Forwarded NOT_FORWARDED = new Forwarded(0, 0, 0);
 }

@@ -24,17 +24,18 @@ public sealed interface Input {
   record Propose(long expectedTerm, List<Bytes> payloads, List<?> origins) implements Input {}
 
   /**
-   * A membership change to append, if this member leads and all earlier changes have been applied.
+   * Proposes a membership change. It is appended only if this member is the leader and all earlier
+   * changes have been applied.
    *
-   * @param leaves whether the change removes this member's own vote
+   * @param leaves whether the change removes this member from the voters
    */
   record ProposeChange(long expectedTerm, Bytes payload, Object origin, boolean leaves)
       implements Input {}
 
   /**
-   * Asks the leader's core to append an entry that binds a member to an incarnation of that
-   * member's data directory. Bindings do not affect the quorum, so they need not wait for a pending
-   * membership change. If the entry is lost, the core's caller proposes the binding again.
+   * Asks the leader's core to append a binding. A binding records which data directory
+   * (incarnation) a member must use. Bindings do not affect the quorum, so they need not wait for a
+   * pending membership change. If the entry is lost, the core's caller proposes the binding again.
    */
   record Bind(Bytes payload) implements Input {}
 
@@ -54,8 +55,8 @@ public sealed interface Input {
   record Persisted(long token) implements Input {}
 
   /**
-   * Sets how many bytes of committed entries may be passed to the state machine before they are
-   * durable on this member. The limit is initially 0.
+   * Sets how many bytes of committed entries the state machine may receive before they are durable
+   * on this member. The limit is initially 0.
    */
   record UnloggedLimit(int bytesMax) implements Input {}
 

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Older entries, back to {@code cut}, are only in stable storage; a follower that needs even
  * older ones gets a snapshot. Entries that are not applied yet are always part of this tail: {@code
  * base <= applied}. If there are many such entries, some of their payloads are {@linkplain #store
- * evicted}. Such an entry is called <em>stored</em>: only its term and kind are in memory until the
- * payload is read back.
+ * evicted}. An entry whose payload was evicted is called <em>stored</em>: only its term and kind
+ * are in memory until the payload is read back.
  */
 final class Log {
   // A ring buffer with entry i at index i & (ring.length - 1). Its length is a power of two.
@@ -43,17 +43,22 @@ final class Log {
    */
   private long acknowledgedBytes;
 
-  /** The last durable index that {@link #store} has considered for payload eviction. */
+  /**
+   * {@link #store} scans durable entries for payloads to evict. This is the last index that it has
+   * scanned.
+   */
   private long considered;
 
   /**
-   * The latest placeholder for a non-forwarded entry. A placeholder replaces an entry whose payload
-   * is evicted. To save memory, entries with the same term and origin share this placeholder.
+   * When an entry's payload is evicted, a placeholder replaces the entry. To save memory, the most
+   * recent placeholder is kept here and reused for entries with the same term and origin. Forwarded
+   * entries do not share placeholders.
    */
   private @Nullable Entry shared;
 
   /**
-   * The lowest index that was passed to the log writer and has since been truncated; 0 for none.
+   * The index from which the log writer must discard entries, or 0 if there is nothing to discard.
+   * A truncation sets this field if it removes entries that were already passed to the writer.
    */
   private long truncatedFrom;
 
@@ -158,9 +163,9 @@ final class Log {
   }
 
   /**
-   * Evicts payloads until the entries in memory total at most {@code bytesMax}. Only entries after
-   * {@code handedOut} that have become durable since the previous call are considered. They are the
-   * newest durable entries, so they will be needed last.
+   * Evicts payloads until the entries in memory total at most {@code bytesMax}. The newest entries
+   * will be needed last, so this method considers only entries that have become durable since the
+   * previous call. It skips entries up to {@code handedOut}.
    */
   void store(long handedOut, long durable, long bytesMax) {
     if (bytes > bytesMax) {
@@ -178,8 +183,8 @@ final class Log {
   }
 
   /**
-   * Returns the entry without its content. The origin is kept, because the origins of this member's
-   * proposals are recorded nowhere else.
+   * Returns a placeholder for the entry, without the payload. The origin of a local proposal is not
+   * stored on disk, so the placeholder must keep the origin.
    */
   private Entry stored(Entry entry) {
     Entry alike = shared;
@@ -233,8 +238,8 @@ final class Log {
   }
 
   /**
-   * Resets the log after a snapshot is installed. The outcome of proposals after {@code handedOut}
-   * is unknown.
+   * Resets the log after a snapshot is installed. Proposals in entries after {@code handedOut} are
+   * reported as dropped with an unknown outcome.
    */
   void resetTo(long index, long term, long handedOut, EffectsBuilder out) {
     for (long i = base + 1; i <= last; i++) {
@@ -308,8 +313,8 @@ final class Log {
   }
 
   /**
-   * Returns the highest index up to {@code hint} whose term is at most {@code term}, or {@code
-   * floor} if no such index is in memory.
+   * Searches backwards from index {@code hint} for an entry whose term is at most {@code term}.
+   * Returns the entry's index, or {@code floor} if no such entry is in memory.
    */
   long lastWithTermAtMost(long hint, long term, long floor) {
     long index = Math.min(hint, last);
@@ -339,7 +344,7 @@ final class Log {
   }
 
   /**
-   * Marks the entries that were read from stable storage at start as persisted. They are also
+   * Marks all entries as persisted, after they have been loaded from disk at startup. They are also
    * marked as acknowledged, because this member may have acknowledged them before it restarted.
    */
   void allPersisted() {
@@ -350,8 +355,8 @@ final class Log {
 
   /**
    * Advances the acknowledged index towards {@code index}. The acknowledged entries after {@code
-   * base} are limited to {@code bytesMax} bytes. The acknowledged index decreases only when the log
-   * is truncated.
+   * base} may total at most {@code bytesMax} bytes, so the method may stop before {@code index}.
+   * The acknowledged index decreases only when the log is truncated.
    *
    * @return the acknowledged index, but at most {@code index}
    */

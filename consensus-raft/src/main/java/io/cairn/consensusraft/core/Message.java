@@ -40,8 +40,8 @@ public sealed interface Message {
 
   /**
    * Tells a follower the commit index. The leader expects the follower's entry at {@code index} to
-   * have the given term. The follower does not respond. The next append or heartbeat detects a lost
-   * notice or a log mismatch.
+   * have the given term. The follower does not respond. If this message is lost or the logs do not
+   * match, the next append or heartbeat detects the problem.
    *
    * @param term the term of the entry at {@code index}
    */
@@ -62,8 +62,7 @@ public sealed interface Message {
   /**
    * Keeps followers from campaigning, and confirms read-index rounds.
    *
-   * @param commit the commit index for the receiver: never beyond the entries that it has
-   *     acknowledged
+   * @param commit the commit index, capped at the last entry that the receiver has acknowledged
    * @param round the newest read-index round
    */
   record Heartbeat(Header header, long commit, long round) implements Message {}

@@ -8,7 +8,7 @@ package io.cairn.consensusraft.core;
  * <caption>States</caption>
  * <tr><th>state</th><th>sends</th><th>next state</th></tr>
  * <tr><td>PROBE</td><td>one append at a time, to find where the logs agree</td><td>REPLICATE when
- * an append is accepted; SNAPSHOT when the log is compacted beyond that index</td></tr>
+ * an append is accepted; SNAPSHOT when the log is compacted beyond the probed index</td></tr>
  * <tr><td>REPLICATE</td><td>a pipeline, bounded by messages and bytes</td><td>PROBE when an append
  * is rejected or lost; SNAPSHOT when the log is compacted beyond the next entry to send</td></tr>
  * <tr><td>SNAPSHOT</td><td>nothing</td><td>REPLICATE when the follower acknowledges an index that
@@ -50,8 +50,8 @@ final class Progress {
   boolean due;
 
   /**
-   * Whether the leader may resend possibly lost entries when the next heartbeat response arrives.
-   * The flag is set only once per heartbeat interval. Every read-index round also produces a
+   * Whether the next heartbeat response allows the leader to resend entries that may have been
+   * lost. The flag is set only once per heartbeat interval. Every read-index round also produces a
    * heartbeat response, so without this limit a stalled follower would be sent the same entries
    * thousands of times a second.
    */
@@ -63,7 +63,10 @@ final class Progress {
   /** The commit index that the last append or commit notice carried. */
   long sentCommit;
 
-  /** The highest index that the follower's own clients are waiting to see committed. */
+  /**
+   * The highest index that the follower's clients are waiting for. The follower is notified
+   * promptly when this index is committed.
+   */
   long awaited;
 
   /** The newest read-index round that the follower has confirmed. */
@@ -123,8 +126,8 @@ final class Progress {
   }
 
   /**
-   * Called when the follower has acknowledged up to {@code index}; {@code cut} is where the
-   * leader's log begins.
+   * Called when the follower has acknowledged all entries up to {@code index}. The leader's log has
+   * been compacted up to {@code cut}.
    */
   void accepted(long index, long cut) {
     boolean news = index > match;

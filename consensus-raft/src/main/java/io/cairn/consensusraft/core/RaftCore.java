@@ -11,17 +11,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Raft state machine of one member: a function from a state and inputs to the next state and
- * effects.
+ * The Raft state machine of one member. Each step takes a list of inputs, updates the state, and
+ * returns the effects that the caller must carry out.
  *
  * <p>The object is mutable; {@link #copy} and {@link #fingerprint} let callers treat it as a value.
- * It is confined to the thread that steps it.
+ * Only the thread that calls {@link #step} may use the object.
  */
 @OnLane("raft")
 public final class RaftCore {
   /**
-   * The total size of the recent entries that are kept in memory even after every follower has
-   * received them.
+   * Up to this many bytes of recent entries stay in memory even after every follower has received
+   * them.
    */
   private static final int SPARE_BYTES = 512 << 10;
 
@@ -201,12 +201,12 @@ public final class RaftCore {
   }
 
   /**
-   * Handles a message with an older term. A stale leader must be told the newer term. Otherwise a
-   * member whose term grew during a partition could never rejoin: the member ignores that leader,
-   * and with pre-vote it does not campaign. A stale candidate must be told too. The candidate may
-   * be the only member with the newest log, and each campaign raises its term by only one. If the
-   * other members raised their terms equally fast, the candidate would never catch up, and no
-   * leader would be elected.
+   * Rejects a message from an older term, and tells a stale leader or candidate the current term. A
+   * leader needs to know because this member's term may have grown during a partition. Without the
+   * response, this member would be stuck: it ignores the stale leader, and pre-vote keeps it from
+   * starting an election. A candidate needs to know because it may be the only member with the
+   * newest log. Each campaign raises its term by only one. If the other members' terms grew equally
+   * fast, the candidate would never catch up, and no leader would be elected.
    */
   private void rejectOldTerm(Message message) {
     long from = message.header().from();
@@ -266,8 +266,8 @@ public final class RaftCore {
     for (long i = state.applied + 1; i <= index; i++) {
       state.applyingBytes -= state.log.entry(i).weight();
     }
-    // Never lower the applied index. A report that was sent before a snapshot was installed may
-    // carry an older index.
+    // Never lower the applied index. Installing a snapshot may have raised the index since the
+    // state machine sent this report.
     state.applied = Math.max(state.applied, index);
     forgetApplied();
     following.onApplied();
@@ -356,9 +356,10 @@ public final class RaftCore {
   }
 
   /**
-   * A membership change takes effect only once the log durably records that the change is
-   * committed. Otherwise, after a cluster shrinks from two members to one, the remaining member
-   * could restart with the old configuration. It would then need the removed member's vote.
+   * Whether the entry may be passed to the state machine. A membership change must wait until the
+   * log has durably recorded that it is committed. For example, suppose that a cluster shrinks from
+   * two members to one. Without this wait, the remaining member could restart with the old
+   * configuration, and would then need the removed member's vote.
    */
   private boolean mayHandOut(Entry entry) {
     if (entry.kind() != EntryKind.CONFIGURATION
@@ -385,9 +386,9 @@ public final class RaftCore {
       return;
     }
     leader.awaitedBy(from, state.commit);
-    // The follower sent this request in the current term, after its reads began. If the follower
-    // and this leader form a quorum, no leader of a later term can have existed when the reads
-    // began. A round of heartbeats is then unnecessary.
+    // Skip the round of heartbeats if this leader and the follower form a quorum. The request
+    // itself proves that the follower was still in this term after its reads began. So no newer
+    // leader can have been elected before those reads.
     if (state.configuration.isQuorum(state.self, from) && state.termStarted()) {
       state.out.send(
           new Message.ReadIndexResponse(state.header(from), request.request(), state.commit));
@@ -491,7 +492,7 @@ public final class RaftCore {
   }
 
   /**
-   * The index of the last entry that is both durable on this member and passed to the state
+   * The index up to which entries are durable on this member and have also been passed to the state
    * machine. The state machine must not persist the effects of later entries (O3).
    */
   public long loggedIndex() {

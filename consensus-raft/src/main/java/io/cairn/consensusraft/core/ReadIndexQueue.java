@@ -54,9 +54,9 @@ final class ReadIndexQueue {
   }
 
   /**
-   * Removes the timed-out reads in {@code oldest} from the queue. Reads in the current round are
-   * kept. Without this cleanup, expired reads would fill the queue during a long period without a
-   * leader.
+   * Removes the reads in {@code oldest} from the queue, because they have timed out. Reads in the
+   * current round are kept. Without this cleanup, the queue would fill up during a long period
+   * without a leader.
    */
   void expired(List<?> oldest) {
     int first = waiting.isEmpty() ? -1 : oldest.indexOf(waiting.getFirst());

@@ -13,14 +13,15 @@ import org.jspecify.annotations.Nullable;
  * The leader's side of Raft. This class appends proposals, replicates the log, and advances the
  * commit index.
  *
- * <p>Messages are built only after all inputs of a step, so that entries that arrived together are
- * sent as one append per follower.
+ * <p>A step processes all its inputs before it builds any messages. If several entries arrive
+ * together, each follower therefore gets them in one append.
  */
 final class Replication {
   /**
    * A leader counts as stalled once it has applied nothing for this many election timeouts. Under
-   * load, a single sync of a slow disk can take longer than one timeout. The next leader's disk is
-   * no faster, so a lower limit would cause one leadership transfer after another.
+   * load, a single sync of a slow disk can take longer than one timeout. With a lower limit, such a
+   * sync would trigger a leadership transfer. The next leader's disk is no faster, so the transfers
+   * would keep repeating.
    */
   private static final int STALL_TIMEOUTS = 5;
 
@@ -43,8 +44,8 @@ final class Replication {
         leader.quietUntil = index;
       }
     }
-    // Committing the first entry of a term commits the entries of earlier terms (Raft paper, figure
-    // 8).
+    // A leader cannot commit entries from earlier terms directly (Raft paper, figure 8). Append a
+    // no-op entry, because committing it also commits all earlier entries.
     append(leader, EntryKind.NOOP, Bytes.EMPTY, null);
     followConfiguration(leader, false);
   }
@@ -163,8 +164,9 @@ final class Replication {
         progress.mayRepeat = false;
         progress.paused = false;
         progress.due |= progress.match < state.log.last();
-        // Retry any leadership transfer to this follower. The TimeoutNow message may have been
-        // lost, or may have arrived before the follower applied a membership change.
+        // If leadership is being transferred to this follower, send TimeoutNow again. The earlier
+        // message may have been lost, or the follower may have ignored it because of an unapplied
+        // membership change.
         transferIfCaughtUp(leader, progress);
       }
     }
@@ -174,7 +176,8 @@ final class Replication {
     Progress progress = leader.find(done.to());
     if (progress != null && progress.state == Progress.State.SNAPSHOT) {
       progress.probeFrom(Math.max(progress.match, done.index()) + 1);
-      // After a failed snapshot transfer, the follower's next response starts a new transfer.
+      // If the transfer failed, pause until the follower responds again. That response starts a new
+      // transfer.
       progress.paused = done.index() == 0;
     }
   }
@@ -209,7 +212,7 @@ final class Replication {
       if (position == leader.followers.size() || leader.followers.get(position).id != member.id()) {
         Progress progress = new Progress(member.id(), state.log.last() + 1, state.settings);
         if (!active) {
-          // Right after the election, the first probe carries the leader's new entry.
+          // This member has just been elected. Include its new no-op entry in the first probe.
           progress.next = state.log.last();
         }
         progress.active = active;
@@ -223,9 +226,9 @@ final class Replication {
     if (!state.configuration.isVoter(state.self)) {
       // This leader has committed a change that removes it from the voters. It keeps leading until
       // another member takes over, but it accepts no proposals and does not count itself toward a
-      // quorum. Stepping down at once could block the election. The other members may not know that
-      // the change is committed, and so may still need this member's vote. This member would refuse
-      // the vote if its log is longer than theirs.
+      // quorum. Stepping down at once could block the election. A candidate that has not learned of
+      // the commit still uses the old configuration, so it may need this member's vote. But this
+      // member does not vote for a candidate with a shorter log.
       chooseSuccessor(leader);
     }
   }
@@ -261,9 +264,8 @@ final class Replication {
   }
 
   /**
-   * The highest index that every follower has acknowledged. After a long downtime, for example, a
-   * follower may need entries that have been evicted from memory. Such a follower is ignored,
-   * because it is served from the log on disk.
+   * Returns the highest index that every follower has acknowledged. Followers that have fallen
+   * behind the in-memory log are ignored, because the leader serves them from disk anyway.
    */
   long heldByAll() {
     long held = Long.MAX_VALUE;
@@ -302,9 +304,9 @@ final class Replication {
     if (leader.transferTo != 0 || leader.quietUntil > state.applied) {
       return DropReason.TRANSFERRING;
     }
-    // Limit the total size of pending proposals, but accept a proposal of any size if none is
-    // pending. Committed entries can count as pending too: if other members have faster disks, an
-    // entry commits before it is durable here, and stays in memory meanwhile.
+    // Limit the total size of pending proposals. If none is pending, accept a proposal of any size.
+    // Even a committed entry can still be pending: followers with faster disks can form a quorum
+    // first, and the leader keeps the entry in memory until its own write is durable.
     long weight = leader.pendingBytes + payload.length();
     return leader.pendingBytes > 0 && weight > state.settings.pendingBytesMax()
         ? DropReason.OVERLOADED
@@ -348,10 +350,10 @@ final class Replication {
             ? List.of()
             : state.log.slice(progress.next, state.settings.appendBytesMax());
     if (entries.isEmpty() && !progress.due && progress.state == Progress.State.REPLICATE) {
-      // Skip the commit notice while an append is unacknowledged, because the response triggers a
-      // step that may send more entries. Send the notice anyway if the follower's own clients are
-      // waiting. Also send it if a membership change is pending: the change may remove this
-      // follower, which gets no more messages once the leader has applied the change.
+      // While an append is in flight, a separate commit notice is usually unnecessary: the
+      // acknowledgement may trigger another append, which carries the commit index. Send the notice
+      // anyway if the follower's clients are waiting for the commit, or if a membership change is
+      // pending. The change may remove this follower, which would then get no further messages.
       if (progress.sentCommit < state.commit
           && (progress.inflight.isEmpty()
               || progress.sentCommit < progress.awaited
@@ -394,10 +396,10 @@ final class Replication {
   }
 
   /**
-   * Whether committed entries have been waiting for {@link #STALL_TIMEOUTS} election timeouts
-   * without this member applying any of them. In that case the log's disk or the storage engine is
-   * hanging. The rest of the cluster keeps working, but this member cannot respond to its clients
-   * or expire leases.
+   * Whether this member has applied nothing for {@link #STALL_TIMEOUTS} election timeouts, although
+   * committed entries are waiting. In that case the log's disk or the storage engine is hanging.
+   * The rest of the cluster keeps working, but this member cannot respond to its clients or expire
+   * leases.
    */
   private boolean isStalled(Leader leader) {
     boolean lacksCommitted = state.applied < state.commit;
@@ -419,11 +421,11 @@ final class Replication {
 
   /**
    * Returns the voter that has acknowledged the most entries, preferring voters that are
-   * replicating from this leader. Ties are broken round-robin, starting after the voter that was
-   * tried last. Retrying the same voter could fail again, because a voter with an unapplied
-   * membership change may be unable to campaign. If no voter has been tried, the search starts
-   * after this member's ID. Leadership thus moves around the cluster until it reaches a working
-   * member, instead of alternating between two members whose storage engines hang.
+   * replicating from this leader. Ties are broken round-robin by ID. The first search starts after
+   * this member, so that leadership moves around the whole cluster instead of bouncing between two
+   * members with hung storage engines. Later searches start after the target of the previous
+   * transfer. That voter could fail again, because it cannot campaign while it has an unapplied
+   * membership change.
    */
   @Nullable Progress findSuccessor(Leader leader) {
     List<Progress> followers = leader.followers;

@@ -78,9 +78,9 @@ sealed interface Role {
 
     /**
      * The index of a membership change that may remove the leader from the voters. The leader
-     * refuses commands until the change is applied. Otherwise, its log could get ahead of the other
-     * members' logs before they learn that the change is committed. They would still count on its
-     * vote, but it would refuse to vote for a member with a shorter log.
+     * refuses commands until the change is applied. Otherwise the removed leader could end up with
+     * the longest log, and would then refuse to vote for any other member. That could block the
+     * election, because candidates still using the old configuration may need its vote.
      */
     long quietUntil;
 
@@ -98,12 +98,15 @@ sealed interface Role {
 
     int heartbeatElapsed;
 
-    /** The size in bytes of this term's entries that have not been passed to the state machine. */
+    /**
+     * The size in bytes of the entries that were appended in this term but not yet passed to the
+     * state machine.
+     */
     long pendingBytes;
 
     /**
-     * The applied index when the leader last checked whether it had stalled. The value is -1 if
-     * that check found all committed entries applied.
+     * The applied index at the leader's last stall check, or -1 if all committed entries had been
+     * applied by then.
      */
     long appliedAtLastCheck = -1;
 

@@ -12,9 +12,10 @@ package io.cairn.consensusraft.core;
  * @param inflightMax unacknowledged appends per follower
  * @param inflightBytesMax entry bytes in unacknowledged appends per follower
  * @param applyBytesMax entry bytes passed to the state machine and not yet reported as applied
- * @param pendingBytesMax entry bytes of proposals that a leader has not passed to the state
- *     machine, because they are uncommitted or not yet on the leader's disk
- * @param readsMax read-index requests that wait for a round
+ * @param pendingBytesMax the limit on a leader's pending proposals, in bytes. A proposal is pending
+ *     while it waits to be committed or written to the leader's disk, before it is passed to the
+ *     state machine
+ * @param readsMax the limit on read-index requests that wait for a round of leadership confirmation
  * @param windowBytesMax bytes of applied entries kept in memory for followers that lack them
  * @param backlogBytesMax the limit on entry bytes in memory; beyond it, the content of unapplied
  *     entries is kept only in stable storage until they are applied

@@ -4,11 +4,11 @@
  * io.cairn.consensusraft.core.Effects} out, without side effects.
  *
  * <p>One {@link io.cairn.consensusraft.core.RaftCore} holds the state of one member. It has no
- * threads, no clock, no files, no network, no log output and no randomness of its own, and must
- * never get any. Time arrives as {@link io.cairn.consensusraft.core.Input.Tick}, a disk write is a
- * token that comes back as {@link io.cairn.consensusraft.core.Input.Persisted}, and only the state
- * machine understands commands. Hence a test can step a whole cluster through every order of
- * events.
+ * threads, no clock, no files, no network, no log output and no randomness of its own, and this
+ * must not change. Time arrives as {@link io.cairn.consensusraft.core.Input.Tick}. Each disk write
+ * is identified by a token, which the core receives back in {@link
+ * io.cairn.consensusraft.core.Input.Persisted} once the write is durable. Commands are opaque to
+ * the core. Hence a test can step a whole cluster through every order of events.
  *
  * <p>The code that drives the core (the shell) has these obligations:
  *

@@ -19,12 +19,12 @@ import java.util.List;
  */
 public record DirectoryEvidence(long lastIndex, List<Long> runs) {
   /**
-   * The number of recent runs that are remembered. A copy of the directory cannot be detected if it
-   * is older than all of these runs.
+   * The number of recent runs that the history records. The history cannot reveal a rollback to a
+   * copy that is older than all of these runs.
    */
   static final int RUNS_MAX = 32;
 
-  /** The value for a member that sends no history of its directory. */
+  /** The empty history, which is used if a member sends none. */
   static final DirectoryEvidence NONE = new DirectoryEvidence(-1, List.of());
 
   private static final int VERSION = 1;
@@ -61,8 +61,8 @@ public record DirectoryEvidence(long lastIndex, List<Long> runs) {
   }
 
   /**
-   * Returns the random number that identified the process {@code startsAgo} restarts ago, or 0 if
-   * it is unknown.
+   * Returns the random number that identifies a run of the process, or 0 if the number is unknown.
+   * {@code startsAgo} is 0 for the current run, 1 for the previous run, and so on.
    */
   public long run(long startsAgo) {
     return startsAgo < runs.size() ? runs.get((int) startsAgo) : 0;

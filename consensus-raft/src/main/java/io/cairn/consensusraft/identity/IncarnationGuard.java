@@ -21,12 +21,15 @@ import java.util.function.Supplier;
  * Binds members to their data directories, and records the state of each directory, so that a lost
  * or restored directory is recognized.
  *
- * <p>A leader proposes a binding when it has heard from a member that is not bound yet. In a
- * single-member cluster, binding is deferred until another member joins.
+ * <p>When the leader hears from a member that is not yet bound to a directory, the leader proposes
+ * the binding. In a single-member cluster, binding is deferred until another member joins.
  */
 @OnLane("raft")
 public final class IncarnationGuard {
-  /** The message with which a member stops after its peers refused its directory. */
+  /**
+   * Returns the error message for a member that stops because its peers have refused its data
+   * directory.
+   */
   public static String refused(long self) {
     return ("this data directory cannot be used, because the cluster has seen this member run"
             + " with another data directory or with newer data; remove the member with 'etcdctl"
@@ -36,12 +39,15 @@ public final class IncarnationGuard {
   }
 
   /**
-   * The number of ticks after which a pending binding is proposed again. Retries are needed because
-   * a leader drops proposals while it is transferring leadership or has too many in progress.
+   * The number of ticks to wait before proposing a binding again. A leader may drop the proposal
+   * during a leadership transfer, or when too many proposals are in progress.
    */
   private static final int RETRY_TICKS = 20;
 
-  /** The pause after a slow write of the peer records, as a multiple of the write's duration. */
+  /**
+   * If writing the peer records was slow and took n ticks, the next write waits for {@code
+   * PAUSE_FACTOR * n} ticks.
+   */
   private static final int PAUSE_FACTOR = 4;
 
   private record Proposed(long term, long tick) {}
@@ -52,7 +58,9 @@ public final class IncarnationGuard {
   private final Supplier<Lane> lane;
   private final Consumer<Refused> onRefusal;
 
-  /** For each member ID, the term and the tick at which its binding was last proposed. */
+  /**
+   * Maps a member ID to the time of the last proposal to bind that member to its data directory.
+   */
   private final TreeMap<Long, Proposed> proposed = new TreeMap<>();
 
   private long ticks;
@@ -61,7 +69,7 @@ public final class IncarnationGuard {
   // clears it when the write is complete.
   private final AtomicBoolean isSaving = new AtomicBoolean();
 
-  /** The number of ticks for which the latest write of the peer records has been in progress. */
+  /** The duration so far, in ticks, of the latest write of the peer records. */
   private int slowTicks;
 
   /** The tick until which writes of the peer records are paused. */
@@ -94,7 +102,7 @@ public final class IncarnationGuard {
 
   /**
    * Updates the peer records on each tick. If a member is not yet bound to its data directory, the
-   * leader also adds a proposal for that binding to {@code inputs}.
+   * leader also proposes the binding. The proposal is added to {@code inputs}.
    */
   public void tick(List<Input> inputs) {
     ticks++;
@@ -117,7 +125,7 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Schedules a write of the peer records if they have changed, which under load happens with each
+   * Schedules a write of the peer records if they have changed. Under load, they change with every
    * heartbeat. Only one write runs at a time. A slow write is followed by a pause, so that the log
    * gets priority on the disk.
    */
@@ -149,13 +157,13 @@ public final class IncarnationGuard {
    * Called when a peer refuses this member, because the peer has seen a later state of this data
    * directory, or another directory.
    *
-   * <p>One refusal by a known member stops this member. The other members may be unaware of the
-   * problem because they were disconnected. If the refusing member then failed, they would accept
-   * this member's votes. Until this member has found its cluster, a refusal by any member is
-   * enough. This covers an initial member whose directory was emptied: it knows only the other
-   * initial members, and they may all have been replaced. Once the cluster is found, refusals by
-   * unknown members count only if their number exceeds half the number of known peers. A stray
-   * member of a former cluster therefore cannot stop this member.
+   * <p>A single refusal by a known peer stops this member. Waiting for more refusals would be
+   * unsafe: the other peers may have been disconnected, and so be unaware of the problem. If the
+   * refusing peer went down, they would accept this member's votes. Until this member has found its
+   * cluster, a refusal by any member is enough. This covers an initial member whose directory was
+   * emptied: it knows only the other initial members, and they may all have been replaced. Once the
+   * cluster is found, it takes more than n/2 unknown members to stop this member, where n is the
+   * number of known peers. A stray member of a former cluster therefore cannot stop this member.
    */
   public void refusedBy(long member, PeerNetwork.Refusal refusal) {
     if (refusal == PeerNetwork.Refusal.UNWELCOME) {
@@ -190,8 +198,8 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Records and reports the refusal. This method may block the raft lane. That is deliberate: this
-   * member must not send any messages in the meantime.
+   * Records and reports that this member's data directory was refused. This method may block the
+   * raft lane. That is deliberate: this member must not send any messages in the meantime.
    */
   private void end(String why) {
     if (isRefused) {
@@ -233,8 +241,8 @@ public final class IncarnationGuard {
   }
 
   /**
-   * Names the members that refuse this member. The message is for the operator, so there is no
-   * stack trace.
+   * Explains why this member's data directory was refused. The message is for the operator, so the
+   * exception has no stack trace.
    */
   public static final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1L;

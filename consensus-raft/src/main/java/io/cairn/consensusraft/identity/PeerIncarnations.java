@@ -35,9 +35,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
    *
    * @param incarnation the ID of its data directory
    * @param boot its latest restart count
-   * @param run the random number of that run; 0 if the member sent none
+   * @param run the random number that identifies its latest process; 0 if the member sent none
    * @param acknowledged the last committed index that the member had stored durably
-   * @param acknowledgedBoot the restart count with which the member reported that index
+   * @param acknowledgedBoot the member's restart count at the time when it reported that index
    */
   record Seen(long incarnation, long boot, long run, long acknowledged, long acknowledgedBoot) {
     Seen withRun(long known) {
@@ -76,8 +76,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   private final TreeMap<Long, Seen> seen;
 
   /**
-   * This member's last {@code RUNS_MAX} runs. The key is a run's restart count, and the value is
-   * the run's random number.
+   * The last {@code RUNS_MAX} runs of this member's process. The map goes from the restart count to
+   * the random number that identifies the run.
    */
   private final TreeMap<Long, Long> runs;
 
@@ -124,10 +124,10 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /**
    * Durably records that this member's process has started again.
    *
-   * <p>An earlier start may have raised the restart count and then failed before calling this
-   * method. No peer has seen such a start, so its restart count is recorded with the current run's
-   * number. If a peer knows a different run number for that count, the peer has seen another copy
-   * of the directory.
+   * <p>A start can fail after raising the restart count but before recording its run number here.
+   * If start 5 failed in this way, start 6 records its own run number for both 5 and 6. This is
+   * safe, because start 5 never contacted a peer. If a peer knows a different run number for start
+   * 5, that number must have come from another copy of the directory.
    *
    * @param lastIndex the last index of this member's log
    * @param commitIndex the highest known commit index
@@ -164,8 +164,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Sets the applied configuration, which lists the members and the incarnation to which each is
-   * bound.
+   * Sets the applied configuration, which lists the members and binds each member to an
+   * incarnation.
    */
   public void know(Configuration configuration) {
     members = configuration;
@@ -177,9 +177,9 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   /**
-   * Checks the directory history in a peer's handshake. If the peer is accepted, this method
-   * records the peer's random run number, so that another process cannot be mistaken for the same
-   * run.
+   * Checks the history of a peer's data directory, which the peer sends in its handshake. If the
+   * check passes, this method records the peer's run number, a random number that identifies the
+   * peer's process.
    */
   @Override
   public @Nullable String refuses(long member, long incarnation, long boot, Bytes evidence) {
@@ -211,7 +211,10 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
             .formatted(member, found);
   }
 
-  /** Returns the reason why the directory is known to be outdated; null if there is none. */
+  /**
+   * Checks for evidence that the peer's data directory is an older copy. Returns a description of
+   * the evidence, or null if there is none.
+   */
   private static @Nullable String describeLoss(Seen known, long boot, DirectoryEvidence evidence) {
     if (known.boot == DISOWNED) {
       return "is an older copy, and has been refused before";
@@ -256,16 +259,19 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
 
   /**
    * Marks this member's directory as permanently outdated. Called when a peer has seen a later
-   * state of the directory. The mark is a restart count that no directory can reach. Without the
-   * mark, a later start could miss the problem: the peer might be down, or repeated restarts might
-   * have raised the count until the directory looks current.
+   * state of the directory. The directory is marked by recording an impossibly high restart count.
+   * Without the mark, a later start could miss the problem: the peer might be down, or repeated
+   * restarts might have raised the count until the directory looks current.
    */
   public void disown(long self, long incarnation) {
     met(self, incarnation, DISOWNED);
     save();
   }
 
-  /** Removes records of unknown members, except {@code newest}, if there are too many. */
+  /**
+   * Removes records of unknown members if there are too many such records. The record of {@code
+   * newest} is always kept.
+   */
   private void removeUnknownMembersExcept(long newest) {
     Configuration present = members;
     List<Long> unknownMembers =
@@ -342,9 +348,10 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
         writeChanges();
         isWriteFailing = false;
       } catch (IOException e) {
-        // The member can continue without this write. The only risk is that it overlooks an
-        // outdated directory copy after a restart. The write is retried after a tick. Log only the
-        // first failure, because on a full disk every attempt fails for the same reason.
+        // The member can continue without this write. At worst, after a restart it fails to notice
+        // that a peer is running on an outdated copy of a data directory. The write is retried
+        // after a tick. Log only the first failure, because on a full disk every attempt fails for
+        // the same reason.
         if (!isWriteFailing) {
           events.warn(
               "cannot write the file that tracks the data directories of other members",
@@ -383,7 +390,8 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   private void reportLoss(Sender sender, Seen known) {
     if (!sender.equals(runsWithLoss.put(sender.id(), sender))) {
       events.error(
-          "ignoring a member that has lost acknowledged entries; remove the member, then add it again",
+          "ignoring a member that has lost acknowledged entries; remove the member, then add it"
+              + " again",
           field("remote-peer-id", Long.toHexString(sender.id())),
           field("last-index", sender.recoveredIndex()),
           field("acknowledged-index", known.acknowledged));

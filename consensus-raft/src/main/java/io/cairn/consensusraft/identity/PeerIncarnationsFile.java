@@ -16,12 +16,13 @@ import java.util.zip.CRC32C;
 
 /**
  * The file {@code PEERS} in the log's directory. It begins with a version and the number of
- * members. Each member then has a record: ID, incarnation, boot, acknowledged index and the boot of
- * that acknowledgement (8 bytes each, big endian). The members' run numbers follow, in the same
- * order. The next part describes this member: its commit index at its last start, a count of its
- * runs, and the boot and run number of each run. The file ends with a CRC-32C. Earlier releases
- * neither write nor read the fields between the member records and the checksum. The file is
- * replaced atomically, so a crash leaves either the old or the new content.
+ * members. Each member then has a record: ID, incarnation, boot counter, acknowledged index, and
+ * the boot counter at the time of that acknowledgement (8 bytes each, big endian). The members' run
+ * numbers follow, in the same order. A run number is a random number that identifies one run of a
+ * member's process. The next part describes this member: its commit index at its last start, a
+ * count of its runs, and the boot counter and run number of each run. The file ends with a CRC-32C.
+ * Earlier releases neither write nor read the fields between the member records and the checksum.
+ * The file is replaced atomically, so a crash leaves either the old or the new content.
  */
 public final class PeerIncarnationsFile {
   private static final String NAME = "PEERS";
@@ -35,7 +36,7 @@ public final class PeerIncarnationsFile {
    * The content of the file.
    *
    * @param seen the other members, as last seen
-   * @param runs maps this member's restart counts to the random numbers that identify those runs
+   * @param runs the random ID of each run of this member's process, keyed by boot counter
    * @param committed this member's commit index at its last start
    */
   record Content(Map<Long, Seen> seen, SortedMap<Long, Long> runs, long committed) {}
@@ -48,15 +49,18 @@ public final class PeerIncarnationsFile {
     this.directory = directory;
   }
 
-  /** Whether {@code name} is the name of this file or of the temporary file that replaces it. */
+  /**
+   * Whether {@code name} refers to the {@code PEERS} file, or to the temporary file used to rewrite
+   * it.
+   */
   public static boolean owns(String name) {
     return name.equals(NAME) || name.equals(UNFINISHED);
   }
 
   /**
    * Whether this member may ever have been connected to another member. Returns true if the file
-   * lists a peer or is missing. The file is written at every startup, so a missing file has been
-   * lost and may have listed peers.
+   * lists a peer. It also returns true if the file is missing: every startup writes the file, so
+   * the file must have been lost, and its content is unknown.
    */
   public boolean mayKnowOthers() throws IOException {
     return !disk.exists(path()) || !read().seen().isEmpty();

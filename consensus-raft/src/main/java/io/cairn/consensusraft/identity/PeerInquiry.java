@@ -11,9 +11,9 @@ import io.cairn.spi.network.PeerNetwork;
  * directory.
  *
  * <p>A connection to a peer is established once the peer has accepted this member's handshake. A
- * peer refuses the handshake if it has seen a later state of the directory. This member's messages
- * must not take effect before such a refusal can arrive. Messages are therefore dropped until all
- * peers are connected, or until half an election timeout has passed. A peer that is still
+ * peer refuses the handshake if it has seen a later state of the directory. This member must give
+ * its peers time to refuse before any of its messages take effect. Messages are therefore dropped
+ * until all peers are connected, or until half an election timeout has passed. A peer that is still
  * unreachable then is assumed to be down. Dropped messages are sent again, as after a loss on the
  * network.
  */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Checks whether a member still has the data directory that it had when it cast votes and
- * acknowledged entries.
+ * Detects that a member's data directory has been replaced.
  *
- * <p>A member with an emptied or restored directory could break promises that it does not remember.
- * Members therefore record each other's restart counts and send the history of their own directory
- * when they connect. Start reading at {@link io.cairn.consensusraft.identity.PeerIncarnations}.
+ * <p>If a member's directory is emptied or restored from a copy, the member forgets votes and
+ * acknowledgements and could contradict them. To detect this, members record each other's restart
+ * counts. Each member also sends the history of its directory when it connects. Start reading at
+ * {@link io.cairn.consensusraft.identity.PeerIncarnations}.
  */
 @NullMarked
 package io.cairn.consensusraft.identity;

@@ -35,7 +35,10 @@ public final class Inbox {
     NEWS,
     /** The result of work on one of the member's own lanes. */
     REPORT,
-    /** A proposal that arrives while few proposals are queued. */
+    /**
+     * A proposal that may wait to be batched with later proposals. Waiting is allowed only while
+     * the total size of the queued proposals is below {@link Inbox#BATCH_BYTES_ENOUGH}.
+     */
     PROPOSAL,
     /** A request for a read index. */
     READ
@@ -104,8 +107,8 @@ public final class Inbox {
   }
 
   /**
-   * Queues {@code item}, which is either {@code proposal} itself or an object that contains the
-   * proposal.
+   * Queues a proposal. {@code item} is the object to queue: either {@code proposal} itself or a
+   * wrapper around it.
    */
   public Admission offer(Object item, Proposal proposal) {
     int length = proposal.payload().length();
@@ -225,8 +228,8 @@ public final class Inbox {
   }
 
   /**
-   * Adds a last item and closes the inbox, which then accepts only reports. Returns false if the
-   * inbox was already closed.
+   * Queues {@code last} and closes the inbox. A closed inbox accepts only reports from the member's
+   * own lanes. Returns false if the inbox was already closed.
    */
   public boolean close(Object last) {
     boolean wake;

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests and events that the inbox can hold, other than ordinary proposals and direct inputs
- * to the Raft core.
+ * A request or event in the inbox. Ordinary proposals and direct inputs to the Raft core do not use
+ * this type.
  */
 public sealed interface RaftRequests {
   /** A membership change. */
@@ -42,8 +42,8 @@ public sealed interface RaftRequests {
   /**
    * Reports that one of the concurrent syncs of the log has completed.
    *
-   * @param token the token of the last persist request that the sync made durable; 0 if nothing was
-   *     left to sync
+   * @param token identifies the last log write that the sync made durable; 0 if nothing was left to
+   *     sync
    */
   record Synced(int slot, long token, long nanos) implements RaftRequests {}
 

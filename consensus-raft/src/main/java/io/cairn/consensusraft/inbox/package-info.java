@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The queue of the raft lane, and the sender of messages to other members. The queue receives
+ * Queues the input of the raft lane, and sends messages to other members. The queue receives
  * proposals, reads, messages from other members, and results from other lanes.
  *
  * <p>Start reading at {@link io.cairn.consensusraft.inbox.Inbox}.

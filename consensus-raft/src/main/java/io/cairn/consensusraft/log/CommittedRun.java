@@ -28,9 +28,9 @@ public final class CommittedRun {
   /** Holds the cluster configuration as of the last applied entry. */
   @OnLane("apply")
   public static final class Membership {
-    // The apply lane writes this field, and any thread may read it. The configuration includes
-    // every data directory binding that has been applied. It may also include a binding that is
-    // about to be applied, which is harmless.
+    // The apply lane writes this field, and any thread may read it. When an entry binds a member to
+    // its data directory, this field is updated just before the entry is applied. A reader may
+    // therefore see the binding early, which is harmless.
     private volatile Configuration inForce;
 
     public Membership(Configuration inForce) {
@@ -77,7 +77,8 @@ public final class CommittedRun {
   }
 
   /**
-   * Splits committed entries into runs of ordinary entries and single membership changes.
+   * Splits committed entries into runs. Consecutive ordinary entries share a run, and each
+   * membership change gets its own.
    *
    * @param ownProposals the tracker of this process's proposals
    */
@@ -170,8 +171,8 @@ public final class CommittedRun {
   public Input apply(Membership membership) {
     Input outcome;
     if (binding != null) {
-      // Update the membership before applying the entry. A reader that sees the entry as applied
-      // must also see the binding.
+      // This entry binds a member to its data directory. Update the membership first, so that any
+      // thread that sees the entry as applied also sees the binding.
       membership.inForce = binding.apply(membership.inForce);
       machine.apply(entries);
       outcome = new Input.ConfigurationApplied(lastIndex(), membership.inForce);

@@ -78,9 +78,9 @@ public final class FetchLog {
     }
     HardState old = found.hardState();
     long commit = Math.max(old.commit(), point.index());
-    // Adopt the sender's term if it is newer. A follower assumes that its leader has all the
-    // entries that the follower knows to be committed. A leader from a term before the snapshot was
-    // committed might lack some of them, and must be rejected.
+    // A follower assumes that its leader has every committed entry. A leader from an older term
+    // might lack entries that this snapshot covers. So adopt the sender's term if it is newer,
+    // which makes this member reject such leaders.
     HardState promised =
         leaderTerm > old.term()
             ? new HardState(leaderTerm, 0, commit)

@@ -24,12 +24,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Lets a member continue alone when the majority is lost for good: all entries of its log count as
- * committed. New entries then make the member a voter and remove all other members.
+ * Lets a member continue alone after a majority of the cluster is permanently lost. All entries in
+ * the member's log are treated as committed. New entries then make the member a voter and remove
+ * all other members.
  *
- * <p>etcd discards entries that it does not know to be committed. Cairn keeps them. The last
- * entries may have been committed and acknowledged to clients without this member's knowledge.
- * Also, no other member remains whose log could conflict with those entries.
+ * <p>etcd discards entries that it does not know to be committed. Cairn keeps them, because they
+ * may have been committed and acknowledged to clients without this member's knowledge. Also, the
+ * entries cannot conflict with another log, because no other member remains.
  */
 public final class ForceNewCluster {
   private ForceNewCluster() {}
@@ -38,7 +39,7 @@ public final class ForceNewCluster {
    * Appends entries that remove all other members. Appends nothing if this member is already the
    * only member.
    *
-   * @return the entries of the log after the applied state, and the hard state that goes with them
+   * @return the log entries that have not been applied yet, and the resulting hard state
    */
   static Result removeOthers(
       Wal wal, RecoveredLog log, ConsensusOptions options, AppliedPoint applied, EventLog events)
@@ -76,11 +77,14 @@ public final class ForceNewCluster {
   }
 
   /**
-   * The hard state and the log entries from which Raft starts after a new cluster has been forced.
+   * The hard state and the log entries with which Raft starts under {@code --force-new-cluster}.
    */
   record Result(HardState hardState, List<Entry> entries) {}
 
-  /** The ids of all members that may be in the configuration at the end of the log. */
+  /**
+   * Returns the IDs of the cluster's members, assuming that every membership change in the log
+   * takes effect.
+   */
   private static Set<Long> members(RecoveredLog log, AppliedPoint applied) {
     Set<Long> members = new TreeSet<>(Long::compareUnsigned);
     members.addAll(applied.configuration().voters());

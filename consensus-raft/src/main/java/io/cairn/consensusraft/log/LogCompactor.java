@@ -10,9 +10,9 @@ import java.util.TreeMap;
 /**
  * Decides how much of the log can be compacted. The log keeps the entries that the state machine
  * could still need (C10). It also keeps entries for members that lag slightly or are receiving a
- * snapshot. While a snapshot is checked and installed, more entries may be written than the log
- * usually keeps. These entries stay until the receiver has them; otherwise the receiver would need
- * one snapshot after another.
+ * snapshot. Writes continue while a member checks and installs a snapshot. The log keeps these new
+ * entries until that member has them, even beyond the usual size limit. Otherwise the member would
+ * need another snapshot as soon as it had installed the first.
  */
 @OnLane("raft")
 public final class LogCompactor {
@@ -70,8 +70,8 @@ public final class LogCompactor {
   private Asked asked = new Asked(new LogWork.Cut(0, 0, 0), 0, 0);
 
   /**
-   * The inputs of a log compaction. A compaction with unchanged inputs is skipped, so that an idle
-   * member does not wake its log lane.
+   * The inputs of a log compaction. If they are the same as last time, the compaction is skipped,
+   * so that an idle member does not wake its log lane.
    */
   private record Asked(LogWork.Cut cut, long lastIndex, long term) {}
 
@@ -85,8 +85,8 @@ public final class LogCompactor {
   }
 
   /**
-   * Makes the log keep the entries after the current applied index for {@code member}. Called when
-   * a snapshot is being sent to that member.
+   * Called when a snapshot is being sent to {@code member}. That member will need the entries after
+   * the current applied index, so this method makes the log keep them.
    */
   public void pin(long member) {
     pinned.computeIfAbsent(member, _ -> new Pin(core.applied())).sending = true;

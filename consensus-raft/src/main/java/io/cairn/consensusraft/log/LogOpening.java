@@ -67,9 +67,7 @@ public final class LogOpening {
     }
   }
 
-  /**
-   * Reads the index of the last compacted entry from the log of a member that has not started yet.
-   */
+  /** Reads the log before the member starts, and returns the index of the last compacted entry. */
   public static long cutIndex(ConsensusOptions options, WalOptions walOptions, Disk disk) {
     WalIdentity identity =
         new WalIdentity(options.clusterId(), options.memberId(), options.incarnation());
@@ -163,8 +161,9 @@ public final class LogOpening {
   }
 
   /**
-   * Returns the applied configuration, with each member's incarnation filled in from the log. The
-   * incarnations come from the last log compaction and from later binding entries.
+   * Returns the applied configuration, with each member's incarnation filled in from the log. This
+   * method starts from the incarnations that were saved when the log was compacted, and then
+   * applies the log's binding entries.
    */
   private static Configuration bound(RecoveredLog log, AppliedPoint applied) {
     Configuration recorded = log.configuration();
@@ -234,7 +233,8 @@ public final class LogOpening {
     return ConsensusException.logLost(
         "the log does not match the storage: "
             + found
-            + "; restore both from the same point in time, or remove this member and add it again (--auto-rejoin does this automatically)",
+            + "; restore both from the same point in time, or remove this member and add it again"
+            + " (--auto-rejoin does this automatically)",
         null);
   }
 

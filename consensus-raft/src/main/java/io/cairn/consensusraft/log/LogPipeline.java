@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the tasks of the log and the state machine. In a single-member cluster, the tasks run on the
- * calling thread. Otherwise they run on separate lanes.
+ * Runs the tasks of the log and the state machine. The tasks run on the calling thread if the
+ * cluster has a single member and the log runs one sync at a time. Otherwise they run on separate
+ * lanes.
  *
  * <p>The pipeline switches between these modes only while no work is pending, so neither the log
  * nor the state machine is ever used by two threads at once. Submitting a task to a lane
@@ -34,8 +35,8 @@ public final class LogPipeline {
   private int inFlight;
 
   /**
-   * Creates the pipeline. Its lanes are created on first use, because a single-member cluster needs
-   * them only if its syncs overlap.
+   * Creates the pipeline. The lanes are created on first use, because they may never be needed: a
+   * single-member cluster uses them only to run several syncs concurrently.
    */
   public LogPipeline(
       Supplier<Lane> logLane, Supplier<Lane> applyLane, Scheduler scheduler, Inbox inbox) {
@@ -52,8 +53,9 @@ public final class LogPipeline {
   }
 
   /**
-   * Sets whether work runs on the calling thread. This mode is for a single-member cluster whose
-   * syncs do not overlap. This method has no effect while work is in flight.
+   * Chooses whether tasks run on the calling thread or on separate lanes. Pass true for a
+   * single-member cluster that runs one sync at a time. The call has no effect while tasks are in
+   * flight.
    */
   public void soleMember(boolean sole) {
     if (sole != inline && inFlight == 0) {
@@ -70,8 +72,9 @@ public final class LogPipeline {
   }
 
   /**
-   * After a delay, runs {@code write} on the log lane. {@code write} returns a sync, which then
-   * runs on the lane of {@code slot}. The pipeline must be using separate lanes.
+   * After a delay, runs {@code write} on the log lane. The result is a second task, which syncs the
+   * log. The second task runs on the sync lane selected by {@code slot}. Call this method only
+   * while the pipeline uses separate lanes.
    */
   void sync(int slot, long delayNanos, Supplier<Supplier<RaftRequests.Synced>> write) {
     while (syncLanes.size() <= slot) {
@@ -83,8 +86,9 @@ public final class LogPipeline {
           Supplier<RaftRequests.Synced> sync = write.get();
           AtomicReference<RaftRequests.Synced> result = new AtomicReference<>();
           lane.execute(() -> result.set(sync.get()));
-          // Report the result in a separate task, so that simulated time has advanced. A simulation
-          // adds a task's duration to its clock only when the next task of the same lane starts.
+          // Report the result in a separate task, so that a simulation sees the result only after
+          // the sync's duration has passed. The simulated clock does not include a task's duration
+          // until the lane starts its next task.
           lane.execute(() -> inbox.report(result.get()));
         };
     inFlight++;

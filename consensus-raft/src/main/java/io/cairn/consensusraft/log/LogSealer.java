@@ -20,8 +20,8 @@ public final class LogSealer {
   private boolean due = true;
 
   /**
-   * Creates the sealer. A seal is due from the start, because the previous process may have left
-   * unsealed entries at the end of the log.
+   * Creates the sealer. It seals the log once even if this process writes nothing, because the
+   * previous process may have left unsealed entries at the end of the log.
    */
   public LogSealer(LogWork log, LogPipeline logPipeline, TimeSource time) {
     this.log = log;

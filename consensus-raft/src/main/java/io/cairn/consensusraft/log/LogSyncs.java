@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * one at a time or overlap.
  *
  * <p>A sync covers everything that was written before it began. Syncs may therefore complete in any
- * order. The highest token of any completed sync shows how much of the log is durable.
+ * order. Writes are identified by increasing tokens. The log is durable up to the highest token
+ * that any completed sync has covered.
  */
 @OnLane("raft")
 public final class LogSyncs {
@@ -26,8 +27,8 @@ public final class LogSyncs {
   private final BitSet busySlots = new BitSet();
 
   /**
-   * The time at which the most recently scheduled overlapping sync picks up the queued writes. This
-   * time may be in the future.
+   * The start time of the most recently scheduled overlapping sync. This time may be in the future.
+   * The sync covers all writes that are queued before it starts.
    */
   private long beginsAt;
 
@@ -46,8 +47,8 @@ public final class LogSyncs {
   }
 
   /**
-   * Whether several syncs may be in flight at once. If so, even a single-member cluster needs
-   * separate lanes.
+   * Whether several syncs may be in flight at once. If so, syncs cannot run inline on the raft
+   * lane, even in a single-member cluster.
    */
   public boolean overlaps() {
     return policy.overlaps();
@@ -98,8 +99,8 @@ public final class LogSyncs {
   }
 
   /**
-   * Whether the result of a log task must be passed to the core. Returns false for a write that an
-   * overlapping sync has already reported as durable.
+   * Whether the result of a log task must be passed to the Raft core. Returns false for a write
+   * that an overlapping sync has already reported as durable.
    */
   public boolean isNews(Input outcome) {
     if (!(outcome instanceof Input.Persisted(long token))) {

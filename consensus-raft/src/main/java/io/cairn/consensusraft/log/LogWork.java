@@ -26,15 +26,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Performs the I/O on the log. An I/O error terminates the process. After such an error it is
- * unknown which part of the log is durable, and a repeated sync may succeed without having written
- * anything.
+ * Performs the I/O on the log. An I/O error terminates the process. Continuing would be unsafe,
+ * because the member cannot tell how much of the log is durable. Even a retried sync may report
+ * success without writing anything.
  */
 @OnLane("log")
 public final class LogWork {
   /**
-   * The maximum number of bytes per sync. A follower would take longer to acknowledge a larger
-   * sync. The leader would then stall, because it limits how much data may be unacknowledged.
+   * The maximum number of bytes per sync. Larger syncs would delay a follower's acknowledgements.
+   * That delay would stall the leader, which stops sending when too much data is unacknowledged.
    */
   private static final long SYNC_BYTES = 8 << 20;
 
@@ -52,14 +52,14 @@ public final class LogWork {
   private final ConcurrentLinkedQueue<Persist> queue = new ConcurrentLinkedQueue<>();
 
   /**
-   * The overlapping syncs whose completion has not yet been reported to the log. The key is the
-   * token of the last write that the sync covers.
+   * The syncs that {@link #beginSync} has started, keyed by the token of the last write that each
+   * covers. A sync is removed when its completion is reported to the log.
    */
   private final TreeMap<Long, PendingSync> unconfirmed = new TreeMap<>();
 
   /**
-   * These two tokens identify the last write that was appended and the last write for which a sync
-   * was started.
+   * appendedToken identifies the last write appended to the log. coveredToken identifies the last
+   * write for which a sync has started.
    */
   private long appendedToken;
 
@@ -92,9 +92,9 @@ public final class LogWork {
   }
 
   /**
-   * Makes queued writes durable, up to the size limit of one sync. Returns null if earlier calls
-   * have emptied the queue. The method is called once per queued write, so every write is
-   * eventually synced despite the limit.
+   * Makes queued writes durable. Returns null if earlier calls have emptied the queue. One call
+   * syncs a limited number of bytes, so it may leave writes in the queue. Those writes are not
+   * forgotten, because this method is called once for every queued write.
    */
   public @Nullable Input persist() {
     long begun = time.nanos();
@@ -116,10 +116,10 @@ public final class LogWork {
   }
 
   /**
-   * Writes all queued persist requests, and returns the sync that makes them durable. The lane of
-   * {@code slot} must run that sync.
+   * Writes all queued persist requests, and returns a task that syncs them to disk. The caller must
+   * run the task on the sync lane that {@code slot} identifies.
    *
-   * @param durableToken the highest token that the raft lane knows to be durable
+   * @param durableToken the token of the latest durable write, as far as the raft lane knows
    */
   Supplier<RaftRequests.Synced> beginSync(int slot, long durableToken) {
     Map<Long, PendingSync> completed = unconfirmed.headMap(durableToken, true);
@@ -205,8 +205,8 @@ public final class LogWork {
    * The limits for one log compaction.
    *
    * @param may the index up to which entries may be removed
-   * @param should the index after which entries should be kept for followers
-   * @param bytesMax the log size beyond which entries are no longer kept for followers
+   * @param should the preferred index to compact up to; followers may still need later entries
+   * @param bytesMax the size limit; a larger log is compacted even if followers need its entries
    */
   record Cut(long may, long should, long bytesMax) {}
 

@@ -26,8 +26,7 @@ public final class PendingInstall {
   private @Nullable ReceivedSnapshot asked;
 
   /**
-   * The snapshot that is being recorded in the log. The next field holds the token of that log
-   * write.
+   * The snapshot that is being recorded in the log. The field `token` identifies that log write.
    */
   private @Nullable ReceivedSnapshot recorded;
 

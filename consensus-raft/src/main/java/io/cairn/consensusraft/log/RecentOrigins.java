@@ -10,16 +10,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Remembers the origins of the newest log entries. An origin identifies the proposal that produced
  * an entry, and is not stored in the log. If a lagging follower needs entries that are no longer in
- * memory, the leader reads them from disk. The follower needs their origins to respond to the
- * clients that proposed those entries.
+ * memory, the leader reads them from disk and takes their origins from this class. The follower
+ * needs the origins to respond to the clients that proposed those entries.
  */
 @OnLane("log")
 final class RecentOrigins {
-  /** The maximum number of forwarded proposals that one member can have outstanding. */
+  /**
+   * The number of origins to remember. It equals the limit on one member's outstanding forwarded
+   * proposals.
+   */
   static final int COUNT = 8192;
 
-  // These arrays are ring buffers, addressed by log index. The term is stored too, so that an
-  // overwritten entry is never mistaken for a new leader's entry at the same index.
+  // These arrays are ring buffers, addressed by log index. A new leader may overwrite an entry, so
+  // the term is stored too, to tell the old entry from the new one.
   private final long[] indexes = new long[COUNT];
   private final long[] terms = new long[COUNT];
   private final @Nullable Forwarded[] origins = new Forwarded[COUNT];

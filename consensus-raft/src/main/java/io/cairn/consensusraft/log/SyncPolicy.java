@@ -16,24 +16,24 @@ import java.util.Arrays;
 @OnLane("raft")
 final class SyncPolicy {
   /**
-   * Syncs overlap only if they take longer than this. For faster syncs, the extra threads cost as
-   * much as they save.
+   * Syncs run concurrently only if a sync takes longer than this. On a faster disk, the overhead of
+   * the extra threads cancels the gain.
    */
   private static final long SLOW_NANOS = 1_000_000;
 
   /**
-   * The minimum time between the starts of two syncs. At two I/O operations per sync, this interval
-   * keeps the log within a volume's limit of 3000 IOPS.
+   * The minimum time between the starts of two syncs. At two I/O operations per sync, this keeps
+   * the log below a volume limit of 3000 IOPS.
    */
   private static final long GAP_NANOS_MIN = 700_000;
 
   /**
-   * The duration of a sync is divided by this number to get the interval at which syncs start. A
-   * write waits at most one interval for its own sync to start.
+   * Concurrent syncs start at intervals of {@code sync duration / GAPS_PER_SYNC}. A write waits at
+   * most one interval for its sync to start.
    */
   private static final int GAPS_PER_SYNC = Wal.SYNCS_MAX - 1;
 
-  /** How long syncs stay serial after overlapping them has proved slower. */
+  /** If concurrent syncs prove slower, syncs run one at a time for this long. */
   static final long RETRY_NANOS = 10_000_000_000L;
 
   static final int WINDOW = 31;
@@ -78,8 +78,8 @@ final class SyncPolicy {
       // the disk is fast.
       overlaps = window[0] >= SLOW_NANOS && now - retryAt >= 0;
     } else if (median > serialNanos + serialNanos / 2) {
-      // Overlapping does not help here: serial syncs have the same latency with fewer I/O
-      // operations.
+      // Concurrent syncs do not help on this disk. Running one sync at a time gives the same
+      // latency with fewer I/O operations.
       overlaps = false;
       retryAt = now + Scale.nanos(RETRY_NANOS);
     } else if (median < Math.max(SLOW_NANOS, serialNanos / 2)) {

@@ -20,9 +20,10 @@ import java.util.TreeMap;
  * Proposals that other members forward to this member while it is the leader.
  *
  * <p>Each member numbers its proposals and sends each number once. The leader ignores a proposal
- * unless its number exceeds all earlier numbers from that member. The leader sends no refusal,
- * because the outcome of such a proposal is uncertain. So a proposal enters this log at most once,
- * and only the highest number of each running member has to be remembered.
+ * unless its number exceeds all earlier numbers from that member. So a proposal enters this log at
+ * most once, and the leader has to remember only one number per running member. The leader sends no
+ * refusal for an ignored proposal, because it cannot tell whether that proposal was appended
+ * earlier.
  */
 @OnLane("raft")
 public final class ForwardedProposals {
@@ -33,7 +34,8 @@ public final class ForwardedProposals {
   private final int payloadBytesMax;
   private final long recoveredTerm;
 
-  // The next expected sequence number of each member that has ever forwarded a proposal.
+  // Tracks which sequence number is expected next from each member. A member has an entry once it
+  // has forwarded a proposal.
   private final TreeMap<Long, Window> windows = new TreeMap<>();
 
   /**
@@ -102,8 +104,8 @@ public final class ForwardedProposals {
     try {
       change = ChangeFormat.decode(payload);
     } catch (IllegalArgumentException e) {
-      // A newer release has proposed a kind of membership change that this member cannot decode.
-      // Refuse the change, because every member must be able to apply it.
+      // A member running a newer release has proposed a kind of membership change that this member
+      // cannot decode. Refuse the change, because every member must be able to apply it.
       refuse(origin, Refusal.CHANGE_REFUSED);
       return;
     }

@@ -7,11 +7,11 @@ import io.cairn.spi.consensus.Proposal;
 /**
  * A proposal that was made by this process and is not in the local log.
  *
- * @param origin the proposal, or a membership change that contains the proposal
- * @param deadline when the proposal times out for its caller
+ * @param origin the proposal itself, or the membership change request that wraps it
+ * @param deadline the time at which the caller gets a timeout
  */
 public record PendingProposal(Object origin, long deadline) {
-  /** Returns the number of bytes that the proposal counts toward size limits. */
+  /** Returns the proposal's size in bytes, as used for the size limits. */
   public int weight() {
     return origin instanceof RaftRequests.Change change
         ? change.proposal().payload().length()

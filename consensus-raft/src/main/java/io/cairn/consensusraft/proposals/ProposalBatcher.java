@@ -28,8 +28,9 @@ public final class ProposalBatcher {
   private static final int BATCHES_MAX = 3;
 
   /**
-   * The limit on uncommitted batches while syncs overlap. This limit is higher than the normal
-   * limit, because a batch that waited for a commit would miss the next sync.
+   * The maximum number of uncommitted batches while several syncs run concurrently. The normal
+   * limit is too low in that mode: a new batch would wait for an earlier batch to commit, and would
+   * miss the next sync.
    */
   private static final int OVERLAPPING_BATCHES_MAX = 32;
 
@@ -72,10 +73,7 @@ public final class ProposalBatcher {
     }
   }
 
-  /**
-   * Whether new proposals are being held back because the limit on uncommitted batches has been
-   * reached.
-   */
+  /** Whether new proposals must wait because too many batches are still uncommitted. */
   public boolean isOn() {
     return ends.size() >= batchesMax;
   }

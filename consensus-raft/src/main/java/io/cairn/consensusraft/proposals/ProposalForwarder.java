@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The proposals that this process has forwarded to the leader of a term.
  *
- * <p>Each proposal is sent once, to one leader, with a unique number. The number identifies the
- * proposal when the leader replicates its entry to this member. The terms of the log never
- * decrease: once an entry of a later term is committed, no further entry of an earlier term will
- * be. An outstanding proposal from an earlier term is then known to be lost. However, if an entry
- * of the proposal's term has arrived without an origin, that entry may be the proposal, so the
- * outcome remains unknown.
+ * <p>Each proposal is sent once, to one leader, with a unique number. When the leader replicates
+ * the resulting entry, this member recognizes its proposal by that number. The terms of the log
+ * never decrease: once an entry of a later term is committed, no further entry of an earlier term
+ * will be. An outstanding proposal from an earlier term is then known to be lost. There is one
+ * exception. If an entry arrives without a proposal number, it could have come from any outstanding
+ * proposal of its term. The outcome of all those proposals then remains unknown.
  */
 @OnLane("raft")
 public final class ProposalForwarder {
@@ -45,9 +45,9 @@ public final class ProposalForwarder {
     final long term;
 
     /**
-     * Whether this proposal may have been applied without being recognized. The flag is set when an
-     * entry of the proposal's term is applied without a known origin, or when a snapshot replaces
-     * entries that this member has not seen.
+     * Whether this proposal may already have been applied unnoticed. The flag is set when an entry
+     * from the proposal's term is applied and does not say which proposal it came from. The flag is
+     * also set when the member skips entries by installing a snapshot.
      */
     boolean uncertain;
 
@@ -86,7 +86,10 @@ public final class ProposalForwarder {
     return sent.isEmpty();
   }
 
-  /** Whether this member forwarded the proposal since its last restart. */
+  /**
+   * Whether the proposal was forwarded by this process, rather than by another member or before a
+   * restart.
+   */
   boolean isOwn(Forwarded forwarded) {
     return forwarded.member() == self && forwarded.boot() == boot;
   }
@@ -132,8 +135,8 @@ public final class ProposalForwarder {
   }
 
   /**
-   * Removes and returns the forwarded proposal that produced a replicated entry. Returns null if
-   * another process forwarded the proposal, or if its outcome is already known.
+   * Given the origin of a replicated entry, removes and returns the matching proposal. Returns null
+   * if the proposal came from another process, or if its outcome is already known.
    */
   @Nullable PendingProposal take(Forwarded forwarded) {
     return isOwn(forwarded) ? take(forwarded.sequence()) : null;
@@ -164,9 +167,9 @@ public final class ProposalForwarder {
   }
 
   /**
-   * Called when {@code entry} is committed. Outstanding proposals from earlier terms cannot be
-   * committed after this entry, so they are moved to {@code back}. A proposal that may already have
-   * been applied is not moved.
+   * Called when {@code entry} is committed. From then on, outstanding proposals from earlier terms
+   * can never be committed. This method moves them to the queue {@code back}, except for any that
+   * may already have been applied.
    */
   public void handedOut(Entry entry, Deque<PendingProposal> back) {
     if (entry.origin() == null && mayBeProposed(entry.kind())) {
@@ -199,8 +202,8 @@ public final class ProposalForwarder {
   }
 
   /**
-   * Called when a snapshot has replaced entries that this member did not see. Any forwarded
-   * proposal may be among those entries.
+   * Called when this member has skipped log entries by installing a snapshot. Any forwarded
+   * proposal may be among the skipped entries.
    */
   void passedOver() {
     sent.values().forEach(proposal -> proposal.uncertain = true);

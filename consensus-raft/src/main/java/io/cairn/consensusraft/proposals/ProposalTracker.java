@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  * <table>
  * <caption>The states of a proposal</caption>
  * <tr><th>state</th><th>next state</th></tr>
- * <tr><td>waiting: in no log</td><td>the local log, when this member leads; sent, when another
+ * <tr><td>waiting: not yet in any log</td><td>in the local log, when this member leads; sent, when
+ * another
  *     member leads; dropped at its deadline</td></tr>
  * <tr><td>held: refused temporarily</td><td>waiting, at the next tick or change of leader</td></tr>
  * <tr><td>sent to the leader of a term ({@link ProposalForwarder})</td><td>applied, when its entry
@@ -41,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * the proposal's entry has not arrived; dropped with an unknown outcome at its deadline</td></tr>
  * <tr><td>in the local log (the core holds it)</td><td>applied; displaced, when another leader's
  *     entry replaces it; dropped with an unknown outcome at its deadline</td></tr>
- * <tr><td>displaced</td><td>applied, when a leader restores its entry; dropped as certainly lost,
- * when another entry is committed at its index</td></tr>
+ * <tr><td>displaced</td><td>applied, when a leader restores its entry; dropped and reported as
+ * lost, when another entry is committed at its index</td></tr>
  * </table>
  */
 @OnLane("raft")
@@ -62,8 +63,8 @@ public final class ProposalTracker {
   private final Deque<PendingProposal> held = new ArrayDeque<>();
 
   /**
-   * The deadlines of the proposals that were passed to the current step of the core. A proposal
-   * keeps its original deadline if the core refuses it and it is queued again.
+   * The deadlines of the proposals that the core is processing in its current step. If the core
+   * refuses a proposal, the proposal is queued again with its original deadline.
    */
   private final IdentityHashMap<Object, Long> unparked = new IdentityHashMap<>();
 
@@ -266,8 +267,8 @@ public final class ProposalTracker {
         end(lost.origin, DropReason.TIMED_OUT);
       }
     }
-    // Entries that were passed to the state machine need no deadline, because they get their
-    // response when they are applied.
+    // Once an entry has been passed to the state machine, its proposer will get a response when the
+    // entry is applied. The deadline can therefore be dropped.
     while (!deadlines.isEmpty() && deadlines.getFirst().lastIndex <= core.handedOut()) {
       deadlines.removeFirst();
     }

@@ -9,14 +9,14 @@ import io.cairn.spi.environment.Scale;
 import java.util.List;
 
 /**
- * Lets committed commands be applied before this member's own log has synced them (C1), so that a
- * slow disk does not delay the member's clients.
+ * Allows this member to apply committed commands before it has synced them to its own log (C1). A
+ * slow local disk then does not delay the member's clients.
  */
 @OnLane("raft")
 final class EarlyApply {
   /**
-   * The maximum total size of the entries that are applied before they are durable. Such entries
-   * stay in memory until they are durable.
+   * Entries that are applied early must stay in memory until they are durable. This constant limits
+   * their total size.
    */
   private static final int UNLOGGED_BYTES_MAX = 4 << 20;
 
@@ -31,8 +31,8 @@ final class EarlyApply {
   }
 
   /**
-   * Adds an input that tells the core whether it may apply entries before they are locally durable.
-   * The input is added only when the state machine's setting has changed.
+   * Asks the state machine whether it accepts entries that are not yet durable on this member. If
+   * that setting has changed, this method adds a notification for the core to {@code inputs}.
    */
   void addConsent(List<Input> inputs) {
     if (isAllowed != machine.appliesBeforeLogged()) {

@@ -17,12 +17,12 @@ import java.util.List;
 /**
  * Shortens the first election timeout after a start.
  *
- * <p>A newly started member waits one to two election timeouts for a leader. Once it is connected
- * to a majority, most of that wait is useless, because a leader in that majority would send a
- * heartbeat soon. As in etcd, the timer is then fast-forwarded to two ticks before the shortest
- * timeout. This happens only once after each start, because in later elections, the previous leader
- * may still be alive. The random part of the timeout stays, so that members that start together do
- * not campaign together.
+ * <p>A newly started member waits one to two election timeouts for a leader. Once the member is
+ * connected to a majority, it need not wait that long: if one of those members is the leader, a
+ * heartbeat will arrive soon. As in etcd, the timer is then fast-forwarded to two ticks before the
+ * shortest timeout. This happens only once after each start, because in later elections, the
+ * previous leader may still be alive. The random part of the timeout is not skipped. Otherwise
+ * members that start together would all campaign at once.
  */
 @OnLane("raft")
 final class ElectionTickAdvance {
@@ -62,8 +62,8 @@ final class ElectionTickAdvance {
   }
 
   /**
-   * Adds extra ticks to {@code inputs} if the timeout can be shortened. {@code inputs} must already
-   * hold the tick that has just passed.
+   * Adds extra ticks to {@code inputs} if the timeout can be shortened. The caller must already
+   * have added the regular tick to {@code inputs}.
    */
   void tick(List<Input> inputs) {
     if (over) {

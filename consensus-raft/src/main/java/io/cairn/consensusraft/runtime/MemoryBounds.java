@@ -9,8 +9,8 @@ package io.cairn.consensusraft.runtime;
  *
  * @param inflightBytes the limit on unacknowledged entries per follower
  * @param pendingBytes the limit on proposals that a leader has not passed to the state machine
- * @param backlogBytes the limit on entries whose content stays in memory until the member applies
- *     them; entries in flight from the leader are not counted
+ * @param backlogBytes the limit on payloads that wait in memory to be applied. Entries still in
+ *     flight from the leader are not counted
  */
 record MemoryBounds(int inflightBytes, int pendingBytes, long backlogBytes) {
   private static final int MIB = 1 << 20;

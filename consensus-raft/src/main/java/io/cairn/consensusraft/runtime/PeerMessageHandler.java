@@ -16,8 +16,8 @@ import io.cairn.spi.network.PeerNetwork;
 import java.util.List;
 
 /**
- * Passes messages and connection events from other members to the core. They are ignored if this
- * member is stopping or its peers have refused it.
+ * Passes messages and connection events from other members to the Raft core. All input is ignored
+ * once this member is stopping or has been refused by its peers.
  */
 @OnLane("raft")
 final class PeerMessageHandler {

@@ -91,8 +91,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
   // Written once by start(); until then requests wait in the inbox.
   private volatile @Nullable RaftLoop loop;
 
-  // The history of this member's data directory, which is sent to its peers. Written once by
-  // start(), read by the network.
+  // The encoded history of the data directory. This member sends the history to its peers. Written
+  // once by start(), read by the network.
   private volatile Bytes evidence = Bytes.EMPTY;
 
   // Written once by start(), read by any thread.
@@ -277,8 +277,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
                 electionNanos,
                 sizes.kept()));
     peerMessageReceiver.begin(records);
-    // This runs on the calling thread, before the lane starts, so that all committed entries are
-    // applied when start returns.
+    // Run the first step on the calling thread, before the lane starts. All committed entries have
+    // then been applied by the time start() returns.
     started.begin();
     loop = started;
     inbox.drained(Inbox.WakeUpPolicy.NONE);
@@ -304,8 +304,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
             records.committed());
     recordRun(
         records, opened.found().lastIndex(), opened.found().hardState().commit(), opened::close);
-    // Read from the log which data directory belongs to each member. If the state machine has lost
-    // its state, the log holds the only copy of this information.
+    // The configuration identifies each member's data directory. Take the configuration from the
+    // log, because the state machine may have lost its own copy.
     records.know(Objects.requireNonNullElse(opened.found().configuration(), Configuration.EMPTY));
     SnapshotFetch fetch =
         new SnapshotFetch(
@@ -320,8 +320,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
   }
 
   /**
-   * Records this start of the process, and prepares the directory's history for handshakes. If that
-   * fails, the open log is closed.
+   * Adds this startup to the data directory's history, and encodes the history for handshakes with
+   * peers. On failure, this method closes {@code openLog}.
    */
   private void recordRun(PeerIncarnations records, long lastIndex, long commit, Closeable openLog) {
     PeerIncarnations.Run run =
@@ -505,8 +505,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
         defaults.readsMax(),
         sizes.kept().memoryBytes(),
         backlogBytes,
-        // The limit on unapplied entries must let a member catch up after being offline. Such a
-        // member receives at most the entries that the leader has retained.
+        // A member that was offline may have to receive all entries that the leader has retained.
+        // So the limit on unapplied entries must be at least the log retention limit.
         Math.max(backlogBytes, sizes.kept().bytes()));
   }
 

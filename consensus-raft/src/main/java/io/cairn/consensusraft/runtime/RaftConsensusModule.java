@@ -18,7 +18,7 @@ public interface RaftConsensusModule {
     return new RaftPlugin();
   }
 
-  /** Lets the distribution's own modules inject the consensus engine. */
+  /** Makes the consensus engine available for injection in the distribution's own modules. */
   @Provides
   static Consensus consensus(PluginContext context) {
     return context.get(Consensus.class);

@@ -149,7 +149,7 @@ final class RaftLoop {
   /** The log's files, the lanes that work on the log, and the committed configuration. */
   record Log(LogWork work, LogPipeline pipeline, CommittedRun.Membership membership) {}
 
-  /** The clock, the event log, and the observer of a simulation. */
+  /** The clock, the event log and, in simulations, an observer of the Raft core. */
   record Surroundings(TimeSource time, EventLog events, @Nullable CoreObserver observer) {}
 
   /** The components that exchange messages and snapshots with other members. */
@@ -168,7 +168,7 @@ final class RaftLoop {
    * @param payloadBytesMax the largest proposal that fits into the log
    * @param requestTimeoutNanos how long proposals and reads wait
    * @param electionNanos how long a transfer of leadership may take
-   * @param kept the entries that stay in the log for other members
+   * @param kept how much of the log is retained so that other members can catch up
    */
   record Limits(
       long boot,
@@ -221,9 +221,9 @@ final class RaftLoop {
 
   /**
    * Decides which events need not wake the lane. Results from the state machine can wait unless
-   * more committed entries are queued for it. Proposals can wait while a batch is forming. Reads
-   * can wait while a read-index round is in flight. While the member is stopping, every event wakes
-   * the lane.
+   * more committed entries are ready to be applied. Proposals can wait while a batch is forming.
+   * Reads can wait while a read-index round is in flight. While the member is stopping, every event
+   * wakes the lane.
    */
   private void updateWakeUpPolicy() {
     boolean mayDefer = stopping == null;
@@ -236,7 +236,7 @@ final class RaftLoop {
 
   /** Called when a heartbeat interval has passed. */
   void tick() {
-    // Also process the deferred events that did not wake the lane.
+    // Some events are queued without waking the lane. Process them at every tick.
     drain(true);
     if (stopped) {
       return;
@@ -357,7 +357,7 @@ final class RaftLoop {
   }
 
   /**
-   * Runs a step of the core with the inputs {@code first}. A step may produce new inputs, so this
+   * Passes the given inputs to the Raft core in one step. A step may produce new inputs, so this
    * method runs further steps until no inputs are left.
    */
   private void run(List<Input> first) {
@@ -400,8 +400,9 @@ final class RaftLoop {
     if (begunAnewAt != 0) {
       ownProposals.overtakenBy(begunAnewAt);
     }
-    // Publish the status before sending any message that would let another member respond to
-    // clients. See tryReadIndex.
+    // Publish the status before sending messages. A member that receives the messages may
+    // acknowledge a write to its client at once. A later read on this member must see that write,
+    // and tryReadIndex takes the read index from the published status.
     notifyStateMachine(statusPublisher.update(effects.role()));
     proposalBatcher.stepped(effects.role(), syncs.overlaps());
     slowDisk.stepped(effects.role(), core.durableIndex(), time);
@@ -416,8 +417,9 @@ final class RaftLoop {
     if (persist != null) {
       logSealer.persisting();
       syncs.persist(persist);
-      // Proposals need a deadline only if log work runs on another lane. Otherwise, their entries
-      // are applied before the next events are processed.
+      // If another lane writes the log, the proposals must wait for that lane, so start their
+      // timeout. If this lane writes the log, no timeout is needed: the proposals are applied
+      // before the next events are processed.
       if (!logPipeline.isInline()) {
         ownProposals.watch(persist.entries());
       }

@@ -21,7 +21,10 @@ public record RaftSizes(
     int appendBytesMax,
     int inflightMax,
     long backlogBytesMax) {
-  /** Creates an instance in which only the heap size limits the unapplied entries in memory. */
+  /**
+   * Creates an instance without a fixed backlog limit. The memory for unapplied entries then
+   * depends only on the heap size.
+   */
   public RaftSizes(WalOptions wal, LogCompactor.Kept kept, int appendBytesMax, int inflightMax) {
     this(wal, kept, appendBytesMax, inflightMax, Long.MAX_VALUE);
   }

@@ -7,10 +7,11 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.TimeSource;
 
 /**
- * Detects that the leader consistently syncs its log much later than a majority of the members.
+ * Detects a slow disk on the leader. The disk is slow if a majority of the members consistently
+ * sync their logs long before the leader does.
  *
- * <p>While the leader's log lags, every commit needs a full quorum of other members, and membership
- * changes wait for the leader's disk. A disk that is becoming slow may also stop altogether.
+ * <p>While its log lags, the leader does not count towards the quorum for a commit. Membership
+ * changes must wait for the leader's disk. A disk that is becoming slow may also stop altogether.
  * Nothing is reported if all disks are equally slow, because a leadership transfer would gain
  * nothing.
  */
@@ -23,14 +24,14 @@ final class SlowDiskWatch {
   private static final long LAG_NANOS = 20_000_000;
 
   /**
-   * The number of ticks for which the disk must stay slow. Ticks are counted instead of time, so
-   * that a pause of the process does not count.
+   * The number of ticks for which the disk must stay slow before leadership is transferred. If
+   * elapsed time were used instead, a paused process could be mistaken for a slow disk.
    */
   static final int SLOW_TICKS = 50;
 
   /**
-   * The minimum number of ticks between two leadership transfers. A transfer that fails blocks
-   * writes for a while.
+   * The minimum number of ticks between two leadership transfers. The pause is needed because
+   * writes are blocked for a while each time a transfer fails.
    */
   private static final int REST_TICKS = 600;
 

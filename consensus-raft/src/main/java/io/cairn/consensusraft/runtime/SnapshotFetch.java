@@ -64,7 +64,10 @@ final class SnapshotFetch implements SnapshotOutcomes {
   private boolean stopped;
   private int ticksUntilRequest;
 
-  /** The header of the highest-term heartbeat received since the last periodic snapshot request. */
+  /**
+   * The header of the heartbeat with the highest term. Only heartbeats received since the last
+   * periodic snapshot request are considered.
+   */
   private Message.@Nullable Header leader;
 
   private long asked;

@@ -25,8 +25,8 @@ final class StatusPublisher {
   private long readableFrom = Consensus.NO_INDEX;
 
   /**
-   * The most recent commit index at which the cluster had other members. Another member may have
-   * acknowledged any entry up to this index to a client.
+   * The commit index as of the last time that the cluster had more than one member. Another member
+   * may already have sent clients the results of entries up to this index.
    */
   private long commitWithOtherVoters;
 
@@ -40,8 +40,9 @@ final class StatusPublisher {
   private volatile long readable = Consensus.NO_INDEX;
   private volatile ConsensusStatus status;
 
-  // The indexes that other members have acknowledged while this member leads, as an immutable array
-  // of alternating IDs and indexes. Written by the raft lane, read by any thread.
+  // While this member leads, the index that each other member has acknowledged. The array is
+  // immutable and has the form [id, index, id, index, ...]. Written by the raft lane, read by any
+  // thread.
   private volatile long[] acknowledged = {};
 
   StatusPublisher(RaftCore core) {
@@ -92,7 +93,8 @@ final class StatusPublisher {
   }
 
   /**
-   * Publishes the state of the core after a step, before any message of the step is sent.
+   * Publishes the state of the Raft core after a step. Must be called before the step's messages
+   * are sent.
    *
    * @return the leader, if it has changed
    */
@@ -139,10 +141,10 @@ final class StatusPublisher {
     if (!role.ready() || !core.configuration().isSoleVoter(core.self())) {
       readable = Consensus.NO_INDEX;
     } else if (core.applied() >= readableFrom) {
-      // A sole member publishes each result before it responds, so a read can use the published
-      // state. However, a learner or a recently removed member may have acknowledged an entry to a
-      // client before this member has applied the entry. If that is possible, the read waits for
-      // the commit index.
+      // If this is the only member, a read can use the published state, because each result is
+      // published before the response is sent. But a learner or a recently removed member may have
+      // applied an entry before this member, and already sent the result to a client. Whenever that
+      // is possible, the read must wait until the commit index has been applied.
       readable = isSole && core.applied() >= commitWithOtherVoters ? core.applied() : role.commit();
     }
   }

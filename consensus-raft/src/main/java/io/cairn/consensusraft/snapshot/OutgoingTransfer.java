@@ -34,8 +34,8 @@ final class OutgoingTransfer {
   private long unacknowledgedBytes;
 
   /**
-   * The last frame that was sent. It is resent after a timeout if there are no unacknowledged parts
-   * to resend.
+   * The last frame that was sent. A timeout normally resends the unacknowledged parts. If there are
+   * none, this frame is resent instead.
    */
   private Bytes last;
 

@@ -15,9 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Receives snapshots, one at a time. A transfer from the leader of a later term replaces an earlier
- * transfer. A complete snapshot is passed to the raft lane, and its transfer can no longer be
- * aborted.
+ * Receives snapshots, one at a time. If the leader of a later term starts a transfer, the transfer
+ * in progress is abandoned. Once a snapshot is complete, it is passed to the raft lane and the
+ * transfer cannot be aborted.
  */
 @OnLane("snapshot")
 final class SnapshotReceiver {

@@ -34,8 +34,8 @@ final class SnapshotSender {
 
   /**
    * The maximum number of unacknowledged bytes; with more in flight, the network's queues would
-   * drop frames. The limit matters when values are large, because a part always holds at least one
-   * whole record.
+   * drop frames. Limiting the number of parts is not enough: records are never split, so a large
+   * value makes a large part.
    */
   static final long UNACKNOWLEDGED_BYTES_MAX = 8 << 20;
 
@@ -250,7 +250,10 @@ final class SnapshotSender {
     }
   }
 
-  /** Reports a failure after a delay, because the leader retries as soon as it is notified. */
+  /**
+   * Reports a failure after a delay. The leader retries as soon as it learns of the failure, so the
+   * delay spaces out the attempts.
+   */
   private void failLater(long member) {
     scheduler.after(PAUSE_NANOS, lane.get(), () -> outcomes.sent(member, 0));
   }
@@ -295,8 +298,8 @@ final class SnapshotSender {
   }
 
   /**
-   * Whether a silent receiver may still be working. The receiver may be processing a part, or
-   * checking and installing the complete snapshot. Checking and installing have no timeout.
+   * Whether an unresponsive receiver may just be busy. The receiver has {@link #PART_NANOS_MAX} to
+   * process a part, and unlimited time to verify and install the complete snapshot.
    */
   private static boolean mayBeWorking(OutgoingTransfer outgoingTransfer, long silentNanos) {
     return outgoingTransfer.ended

@@ -125,7 +125,8 @@ public final class SnapshotTransfers {
   /**
    * Called when a received snapshot is not needed.
    *
-   * @param reached whether this member has reached the snapshot's position without the snapshot
+   * @param reached whether this member has already caught up to the snapshot's position by other
+   *     means
    */
   public void ignored(ReceivedSnapshot receivedSnapshot, boolean reached) {
     lane.execute(() -> {

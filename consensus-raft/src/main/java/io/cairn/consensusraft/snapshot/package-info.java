@@ -3,12 +3,12 @@
  * Transfers snapshots between members, part by part, on a dedicated lane and channel, so that
  * neither storage nor network can delay a heartbeat.
  *
- * <p>A transfer begins when the leader announces itself. The receiver reports how far an earlier
- * transfer got. The leader then sends the parts, with a few in flight at a time, followed by the
- * index and term of the state. The receiver checks the whole snapshot, hands it to the raft lane,
- * and responds when the snapshot is installed. Lost parts are sent again, and a vanished peer is
- * abandoned. Either side can restart a transfer, even under a different leader. The transfer then
- * resumes from the receiver's position. docs/cluster-protocol.md has the messages.
+ * <p>The leader first announces the transfer. The receiver reports how far an earlier transfer got.
+ * The leader then sends the parts, with a few in flight at a time, followed by the index and term
+ * of the state. The receiver checks the whole snapshot, hands it to the raft lane, and responds
+ * when the snapshot is installed. Lost parts are sent again. If the peer stops responding, the
+ * transfer is abandoned. Either side can restart a transfer, even under a different leader. The
+ * transfer then resumes from the receiver's position. docs/cluster-protocol.md has the messages.
  *
  * <p>The package never interprets a part. It knows nothing of logs and terms, except that a
  * transfer from the leader of a later term replaces an earlier transfer. Start reading at {@link

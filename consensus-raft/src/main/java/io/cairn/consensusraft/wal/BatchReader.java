@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * Reads batches from a buffer that holds either a whole segment or a byte range at a known offset
- * in the segment.
+ * Reads batches from a buffer. The buffer holds a whole segment, or a part of a segment starting at
+ * a known offset.
  */
 final class BatchReader {
   /** Receives the frames of a batch. */
@@ -57,8 +57,8 @@ final class BatchReader {
   }
 
   /**
-   * Returns the position up to which the log was durable when the batch at offset {@code at} was
-   * written.
+   * Each batch records how much of the log was durable when the batch was written. Returns that log
+   * position for the batch at offset {@code at}.
    */
   Position durable(int at) {
     return new Position(
@@ -113,7 +113,7 @@ final class BatchReader {
   }
 
   /**
-   * Passes each frame to {@code target}, in order. The batch starts at offset {@code at} and must
+   * Passes each frame of the batch at offset {@code at} to {@code target}, in order. The batch must
    * be intact.
    */
   void read(int at, Frames target) {

@@ -17,8 +17,8 @@ final class BatchWriter {
   private int frames;
 
   BatchWriter(int initialBytes) {
-    // The buffer grows only when a frame is added, so it must initially fit the headers that
-    // precede the first frame.
+    // The buffer grows only when a frame is added. The segment header and the batch header are
+    // written before the first frame, so both must fit into the initial buffer.
     buffer = allocate(Math.max(initialBytes, WalFormat.FIRST_BATCH + WalFormat.BATCH_HEADER_BYTES));
   }
 
@@ -64,7 +64,8 @@ final class BatchWriter {
     buffer.putLong(at + WalFormat.FRAME_INDEX, index);
     // The upper 32 bits are zero. They are reserved for the ID of the payload's encryption key.
     buffer.putLong(at + WalFormat.FRAME_KIND, kind | (format & 0xffL) << 8 | (flags & 0xffL) << 16);
-    // Zero the last word first, so that its unused bytes are zero after the payload is copied.
+    // The payload is padded with zeros to a multiple of 8 bytes. Zero the frame's last 8 bytes
+    // first, and then copy the payload over them.
     if ((length & 7) != 0) {
       buffer.putLong(at + size - 8, 0);
     }

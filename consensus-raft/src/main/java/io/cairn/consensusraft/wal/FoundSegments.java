@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The segments that were found when the log was opened. Their files are open. The segments in use
- * have consecutive numbers. Later segments are preallocated, and segments before a gap are
- * obsolete.
+ * are numbered consecutively, and may be followed by preallocated segments. If the numbering has a
+ * gap, the segments before the gap are obsolete.
  */
 final class FoundSegments implements AutoCloseable {
   private final Disk disk;
@@ -58,7 +58,8 @@ final class FoundSegments implements AutoCloseable {
     }
     DiskFile file = disk.open(path);
     segments.put(sequence, new Segment(sequence, path, file, WalFormat.salt(identity, sequence)));
-    // A segment is renamed to its final name only after it has its full size.
+    // Segment files are preallocated to their full size before they get their final name, so a file
+    // of any other size is damaged.
     if (file.size() != options.segmentBytes()) {
       throw new WalDamagedException(
           path,
@@ -94,10 +95,10 @@ final class FoundSegments implements AutoCloseable {
    * segments before a gap are treated as obsolete. Recovery later checks that the remaining
    * segments hold every entry after the compacted index.
    *
-   * <p>Segments are prepared in order, and each is durable before the next is prepared. The log
-   * never recycles the segment that it writes to. A gap just before a prepared segment therefore
-   * means that a segment in use was lost. If the newest segments are all missing, the loss is
-   * detected because the last remaining segment is marked as continued.
+   * <p>A gap after the last used segment means that a file was lost. A crash cannot cause such a
+   * gap: each segment is durable before the next is created, and the active segment is never
+   * recycled. Losing all of the newest segments leaves no gap. In that case, the header of the last
+   * remaining segment reveals the loss, because it says that the log continues.
    */
   private void passGap() throws IOException {
     long newest = used.isEmpty() ? 0 : used.lastKey();

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastIndex the last index in the log, {@code cutIndex} if there is none
  * @param configuration the newest recorded membership, or null if none was recorded. Only its
  *     incarnations are used, because the state machine has a newer member list
- * @param entries the entries after the requested index; the last ones may lack their content, which
- *     stays on disk
+ * @param entries the entries after the requested index; the payloads of the newest entries may have
+ *     been left on disk
  * @param bindings all entries of kind BINDING, at any index
  * @param tornBytes the length of an unfinished write that was removed
  */

@@ -41,7 +41,9 @@ final class Replay {
     this.contentBytesMax = contentBytesMax;
   }
 
-  /** Sets the index of the entry just before the first segment that will be read. */
+  /**
+   * Sets the starting point of the replay: the first segment begins with entry {@code index + 1}.
+   */
   void beginAfter(long index) {
     lastIndex = index;
   }
@@ -88,8 +90,8 @@ final class Replay {
         runs.clear();
         entries.clear();
         contentBytes = 0;
-        // Discard the bindings collected so far. Those that were committed are in the snapshot's
-        // configuration.
+        // Discard the binding entries collected so far. The snapshot's configuration already
+        // includes every committed binding.
         bindings.clear();
       }
       case WalFormat.SEAL -> {} // The batch header holds the durable position.
@@ -129,7 +131,7 @@ final class Replay {
     }
   }
 
-  /** Returns the index that locates entries in the segment files. */
+  /** Returns the lookup table for finding entries in the segment files. */
   RunIndex runs() {
     return runs;
   }

@@ -14,8 +14,9 @@ import java.util.List;
  * scans from the start of the entry's run.
  */
 final class RunIndex {
-  // The target size of an indexed run of entries. Indexing every batch would make the index too
-  // large under a single busy client. Indexing only whole segments would make reads slow.
+  // The index stores one position for about this many bytes of log. One position per batch would
+  // make the index too large, because a single busy client produces many small batches. One
+  // position per segment would make reads slow.
   private static final int RUN_BYTES = 128 << 10;
 
   /**
@@ -63,8 +64,8 @@ final class RunIndex {
     }
     Run last = runs.peekLast();
     if (last != null && last.last >= index) {
-      // Truncate and close this run of entries, because the entries from this index on have been
-      // replaced.
+      // The entries from index onward have been replaced. Remove them from the run, and close the
+      // run to further entries.
       last.last = index - 1;
       last.closed = true;
     }

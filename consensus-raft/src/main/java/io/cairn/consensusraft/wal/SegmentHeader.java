@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The header of a segment in use. Each segment stores two copies of its header.
  *
- * @param previousEnd where the log ended in the previous segment when this segment was started
+ * @param previousEnd the end of the previous segment's data, at the time this segment was started
  * @param chain the last checksum of the previous segment
  * @param previousIndex the last index of the log at that time; 0 if it was not recorded
  * @param isContinued whether the log has moved on to the next segment, whose file must then exist

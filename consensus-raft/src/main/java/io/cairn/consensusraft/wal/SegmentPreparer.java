@@ -34,8 +34,9 @@ final class SegmentPreparer {
   private static final String SPARE_PREFIX = "spare-";
 
   /**
-   * The number of bytes written to a new file between two syncs. When the log is synced, the file
-   * system also waits for the dirty data of other files. This limit keeps that wait short.
+   * The number of bytes to write between syncs while filling a new file. A sync of the log also has
+   * to wait for the dirty pages of other files, so the new file must not accumulate many dirty
+   * pages.
    */
   private static final int CHUNK_BYTES = 1 << 20;
 
@@ -60,8 +61,8 @@ final class SegmentPreparer {
   // Written by the log's lane, read by metrics on any thread.
   private final AtomicLong stalls = new AtomicLong();
 
-  // The lock that is held while a segment is created. The background lane normally creates
-  // segments, but the log does so if no segment is ready.
+  // The lock that is held while a segment is created. Normally the background lane creates
+  // segments. If none is ready when the log needs one, the log creates the segment itself.
   private final Object making = new Object();
   private final Deque<String> spares = new ArrayDeque<>();
   private long nextSequence;
@@ -190,8 +191,8 @@ final class SegmentPreparer {
       if (closed) {
         continue; // The next start recycles this segment during recovery.
       }
-      // One spare file in addition to the prepared segments is enough: the log is compacted about
-      // as fast as it grows.
+      // Limit the number of spare files to {@code readyMin + 1}. More are not needed, because
+      // compaction frees old segments about as fast as the log fills new ones.
       if (spares.size() + renamed.size() > options.readyMin()) {
         disk.remove(segment.path());
       } else {
@@ -199,13 +200,13 @@ final class SegmentPreparer {
         disk.rename(segment.path(), spare);
         renamed.add(spare);
       }
-      // Sync the directory after each segment. Otherwise a crash could restore an older segment but
-      // not its successor, and leave a gap in the log.
+      // Sync the directory after each rename or removal. Otherwise a crash could bring back an old
+      // segment without the segment that follows it, which would leave a gap in the log.
       disk.syncDirectory(options.directory());
     }
-    // Make the files available for reuse only after the sync. Until the new names are durable, a
-    // crash may restore the old names. Those segments would then lack their headers, because
-    // reusing a file overwrites its headers.
+    // Make the files available for reuse only after the renames are durable. Reusing a file
+    // overwrites its headers. If a crash then undid the rename, the log would contain a segment
+    // without headers.
     spares.addAll(renamed);
   }
 
@@ -238,8 +239,8 @@ final class SegmentPreparer {
     for (String spare = spares.poll(); spare != null; spare = spares.poll()) {
       try (DiskFile file = disk.open(spare)) {
         if (file.size() == options.segmentBytes()) {
-          // Only the headers need erasing. Old batches will fail their checksums, which were salted
-          // with a different sequence number.
+          // Only the headers need erasing. The file gets a new sequence number, and checksums are
+          // salted with that number, so the old batches will fail their checksums.
           zero(file, WalFormat.FIRST_BATCH);
           return spare;
         }

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps a separate file handle for each sync that may be in flight.
  *
- * <p>Linux reports a failed write-back once to each handle that was open when the failure was first
- * reported. If concurrent syncs shared a handle, one sync could receive the error while another
- * reported success for the lost data. All handles of a segment are therefore opened before any of
- * them is used.
+ * <p>Linux reports a failed write-back only once per handle. A handle that is opened after the
+ * first report does not see the failure at all. If concurrent syncs shared a handle, one sync could
+ * receive the error while another reported success for the lost data. All handles of a segment are
+ * therefore opened before any of them is used.
  *
  * <p>An idle slot keeps its handle. Each slot can therefore hold one deleted segment open. The
  * segment's disk space stays allocated until the slot is used again.

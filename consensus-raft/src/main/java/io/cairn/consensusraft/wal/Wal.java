@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.LongAdder;
  * An open write-ahead log.
  *
  * <p>{@link #append} adds records to a buffer, and {@link #sync} flushes the buffer with one write
- * and one sync. Everything before a completed sync survives a power failure. Any suffix of the
- * later writes may be lost.
+ * and one sync. Everything before a completed sync survives a power failure. Later writes may be
+ * cut off at any point.
  *
  * <p><b>Threads.</b> Only one thread, the log lane, uses the log at a time. <b>Failure.</b> An
  * {@link IOException} is fatal: the content of the disk is unknown, and the process must exit.
@@ -127,8 +127,8 @@ public final class Wal implements AutoCloseable {
    *
    * @param background the lane that prepares segments
    * @param after the index after which entries are needed
-   * @param contentBytesMax the limit on the bytes of entries that are loaded. Further commands are
-   *     recovered without their content, which must be read on demand
+   * @param contentBytesMax how many bytes of entries to load into memory. Beyond this limit, a
+   *     command's content stays on disk and must be read on demand
    * @throws WalDamagedException if data that had been durable is missing
    */
   public static Wal open(
@@ -165,8 +165,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Returns the index of the last compacted entry, or 0 if there is none. The log is not opened for
-   * use.
+   * Returns the index of the last compacted entry, or 0 if there is none. This method only inspects
+   * the log, and does not leave it open.
    *
    * @throws WalDamagedException if data that had been durable is missing
    */
@@ -192,9 +192,9 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Releases the {@linkplain #recovered recovered} entries. Call this method after reading them.
-   * After a crash the entries can take tens of megabytes, and this object lives as long as the
-   * member.
+   * Releases the {@linkplain #recovered recovered} entries. Call this method after reading them, or
+   * they stay in memory for as long as the member runs. After a crash they can take tens of
+   * megabytes.
    */
   public void releaseRecovered() {
     recovered = recovered.withoutEntries();
@@ -205,7 +205,7 @@ public final class Wal implements AutoCloseable {
     SnapshotPoint snapshot = persist.snapshot();
     HardState state = persist.hardState();
     boolean stateChanged = state.term() != hardState.term() || state.vote() != hardState.vote();
-    // A request without a snapshot or entries is used to record the commit index.
+    // If the request has neither a snapshot nor entries, its purpose is to record the commit index.
     boolean recordsCommit = snapshot == null && persist.entries().isEmpty();
     InvariantViolation.check(
         persist.truncateFrom() == 0 || !persist.entries().isEmpty(),
@@ -261,7 +261,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Writes the buffer, and returns a sync for another thread to run. The log must not be empty.
+   * Writes the buffer, and returns a task that syncs the file. Another thread runs the task. The
+   * log must not be empty.
    *
    * @param slot a number below {@link #SYNCS_MAX} that is not in use by another sync
    */
@@ -298,7 +299,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Records that the whole log is durable, unless the last record says so already.
+   * Syncs the log and appends a seal record, which marks the whole log as durable. Does nothing if
+   * the log is already sealed.
    *
    * @param commitIndex the current commit index
    */
@@ -345,8 +347,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Returns the index up to which the log must be compacted so that about {@code bytes} bytes of
-   * segments remain.
+   * Returns the index at which to compact the log. After that compaction, the remaining segments
+   * take about {@code bytes} bytes.
    */
   public long endBefore(long bytes) {
     if (segments.isEmpty()) {
@@ -385,7 +387,8 @@ public final class Wal implements AutoCloseable {
   public List<Entry> read(long from, long bytesMax) throws IOException {
     if (from <= cutIndex || from > lastIndex()) {
       throw new IllegalArgumentException(
-          "cannot read entry %d: the log holds entries %d to %d".formatted(from, cutIndex + 1, lastIndex()));
+          "cannot read entry %d: the log holds entries %d to %d"
+              .formatted(from, cutIndex + 1, lastIndex()));
     }
     write();
     return new WalReader(segments).read(runs.from(from), from, bytesMax);
@@ -450,7 +453,8 @@ public final class Wal implements AutoCloseable {
       throws IOException {
     int size = WalFormat.frameBytes(payload.length());
     boolean entry = WalFormat.isEntry(kind);
-    // An entry and its replacement never share a batch, so that readers find the right entry.
+    // If this entry replaces an earlier one, start a new batch. With two entries for the same index
+    // in one batch, a reader could pick the wrong one.
     boolean replaces = entry && index <= runs.last(index - 1);
     if (batchOpen
         && (replaces
@@ -488,8 +492,8 @@ public final class Wal implements AutoCloseable {
     Position end = Position.NOWHERE;
     if (previous != null) {
       end = new Position(previous.sequence(), offset);
-      // Record in the previous segment that the log continues. Otherwise a log that has lost its
-      // newest files would appear complete.
+      // Mark the previous segment as having a successor. Without the mark, recovery could not
+      // detect that the newest segment files are missing.
       SegmentHeader.markContinued(previous);
       // A segment may be used only if all earlier segments are durable; otherwise a crash could
       // leave a gap.
@@ -511,8 +515,8 @@ public final class Wal implements AutoCloseable {
   }
 
   /**
-   * Returns the sequence number of the oldest segment that must be kept if the log is compacted up
-   * to {@code index}.
+   * Returns the sequence number of the oldest segment that would survive a compaction up to {@code
+   * index}.
    */
   private long keptFrom(long index) {
     long keep = current().sequence();

@@ -14,8 +14,8 @@ final class WalFormat {
   static final int HEADER_BYTES = 512;
 
   /**
-   * The offset of the first batch. Two copies of the header precede it, so that one lost sector
-   * cannot make a used segment look unused.
+   * The offset of the first batch, which follows two copies of the segment header. With a single
+   * copy, losing one sector could make the segment look as if it had never been written.
    */
   static final int FIRST_BATCH = 2 * HEADER_BYTES;
 
@@ -48,8 +48,8 @@ final class WalFormat {
   static final int SNAPSHOT = 18;
 
   /**
-   * The frame kind whose content is ignored. Such a frame either marks the log as durable (a seal)
-   * or pads a batch.
+   * A frame whose content is ignored. It is written either to mark the log as durable (a seal), or
+   * to pad a batch.
    */
   static final int SEAL = 19;
 
@@ -80,7 +80,7 @@ final class WalFormat {
     return salt;
   }
 
-  /** Starts a checksum with the salt and the offset of the data. */
+  /** Resets {@code crc}, and feeds it the salt and the data's offset. */
   static void seed(CRC32C crc, ByteBuffer scratch, long salt, long offset) {
     crc.reset();
     scratch.clear().putLong(salt).putLong(offset).flip();

@@ -21,7 +21,9 @@ public record WalOptions(String directory, int segmentBytes, int readyMin) {
     }
   }
 
-  /** Returns the default options: segments of 16 MiB, two of which are preallocated. */
+  /**
+   * Returns the default options: each segment has 16 MiB, and two spare segments are preallocated.
+   */
   public static WalOptions in(String directory) {
     return new WalOptions(directory, 16 << 20, 2);
   }

@@ -17,8 +17,8 @@ import java.util.List;
 @OnLane("log")
 final class WalReader {
   /**
-   * The number of bytes read at a time. Batches can be small, and reading each one separately would
-   * take most of the time.
+   * The number of bytes read at a time. Batches can be small, so a separate read for each batch
+   * would be slow.
    */
   private static final int PIECE_BYTES = 256 << 10;
 

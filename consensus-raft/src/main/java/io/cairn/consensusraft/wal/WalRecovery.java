@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads a log from its files, and decides for every invalid record whether it had been
+ * Reads a log from its files, and determines whether any invalid record had already been
  * acknowledged.
  *
  * <p>The segments in use form a sequence without gaps, in which each segment records where the
@@ -25,8 +25,8 @@ final class WalRecovery implements AutoCloseable {
   private final Replay replay;
 
   /**
-   * The content of the loaded segment. The buffer is allocated, at the size of a segment, when the
-   * first segment is loaded.
+   * The content of the loaded segment. This buffer is as large as a segment, and is allocated on
+   * first use.
    */
   private ByteBuffer content = ByteBuffer.allocate(0);
 
@@ -36,7 +36,7 @@ final class WalRecovery implements AutoCloseable {
   /** The highest position that any record in the log reports as durable. */
   private Position claimedDurable = Position.NOWHERE;
 
-  /** The end of the last batch found by the latest call of {@link #claimIn}. */
+  /** A second result of {@link #claimIn}: the offset at which the last scanned batch ends. */
   private int lastSign;
 
   private Position end = Position.NOWHERE;
@@ -167,9 +167,9 @@ final class WalRecovery implements AutoCloseable {
     while (dirtyEnd > at && content.getLong(dirtyEnd - 8) == 0) {
       dirtyEnd -= 8;
     }
-    // In a recycled segment, batches from the file's previous use follow the end of the log. They
-    // do not indicate a torn write. Batches written since the recycling could be mistaken for the
-    // log's next batch, so erase everything up to the end of the last such batch.
+    // There may be batches beyond the end of the log. If they date from before the file was
+    // recycled, they are harmless and do not indicate a torn write. If they were written since,
+    // they could be mistaken for a continuation of the log, so erase them all.
     if (lastSign > at) {
       tornBytes += lastSign - at;
       overwrite(segment, at, Math.min(dirtyEnd, lastSign));

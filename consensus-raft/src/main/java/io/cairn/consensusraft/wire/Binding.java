@@ -27,7 +27,8 @@ public record Binding(long member, long incarnation) {
   }
 
   /**
-   * Returns the configuration after this binding. Only the first binding of a member takes effect.
+   * Returns the configuration with this binding applied. If the member is already bound, the
+   * configuration is unchanged.
    */
   public Configuration apply(Configuration before) {
     Configuration.Member present = before.find(member);

@@ -33,7 +33,10 @@ public sealed interface PeerMessage {
 
   /** Why a proposal was refused. The codes are part of the wire format and must never change. */
   enum Refusal {
-    /** The receiver is not the leader in the term for which the proposal was forwarded. */
+    /**
+     * The proposal was addressed to the leader of a particular term, and the receiver is not that
+     * leader.
+     */
     NOT_LEADER(1),
     /** The leader is transferring leadership or has only just been elected. */
     NOT_NOW(2),

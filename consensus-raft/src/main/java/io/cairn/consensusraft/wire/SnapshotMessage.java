@@ -16,8 +16,8 @@ public sealed interface SnapshotMessage {
   record Wanted(long transfer) implements SnapshotMessage {}
 
   /**
-   * Acknowledges {@link Wanted}. The acknowledgement means only that the leader runs a version that
-   * supports the request.
+   * Acknowledges {@link Wanted}. This shows only that the leader's version understands the request;
+   * it does not promise a snapshot.
    */
   record Noted(long transfer) implements SnapshotMessage {}
 

@@ -55,8 +55,7 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--auto-compaction-mode=revision --auto-compaction-retention=1k",
               1,
-              "invalid --auto-compaction-retention: time: invalid"
-                  + " duration \"1k\""),
+              "invalid --auto-compaction-retention: time: invalid" + " duration \"1k\""),
           new Mistake(
               "--trusted-ca-file=ca --election-timeout=60000 --cert-file=crt"
                   + " --listen-metrics-urls=https://127.0.0.1:1",
@@ -104,9 +103,7 @@ final class ConfigurationMistakesTest {
               "--election-timeout[400ms] must be at least 5 times"
                   + " --heartbeat-interval[100ms]"),
           new Mistake(
-              "--election-timeout=60000",
-              1,
-              "--election-timeout[60000ms] must be at most 50000ms"),
+              "--election-timeout=60000", 1, "--election-timeout[60000ms] must be at most 50000ms"),
           new Mistake(
               "--initial-cluster=a",
               1,
@@ -148,7 +145,8 @@ final class ConfigurationMistakesTest {
           new Mistake(
               "--listen-peer-urls=unix://",
               2,
-              "invalid value \"unix://\" for flag -listen-peer-urls: the URL lacks the path of the Unix socket: unix://"),
+              "invalid value \"unix://\" for flag -listen-peer-urls: the URL lacks the path of the"
+                  + " Unix socket: unix://"),
           new Mistake(
               "--initial-cluster=a=http://a:1 --discovery-srv=x",
               1,

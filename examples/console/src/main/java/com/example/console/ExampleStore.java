@@ -21,7 +21,7 @@ public final class ExampleStore implements AutoCloseable {
     this.server = server;
   }
 
-  /** Runs until the reader presses Enter. */
+  /** Runs until the user presses Enter. */
   public static void main(String[] arguments) throws StartException, IOException {
     try (ExampleStore store = open(Path.of("example.data"))) {
       IO.println("Open " + store.console() + " in a browser. Press Enter to stop the store.");
@@ -61,7 +61,7 @@ public final class ExampleStore implements AutoCloseable {
         "config/log.xml",
         "<log level=\"info\"><file name=\"web.log\"><keep>7 days</keep></file></log>");
 
-    // This entry exists as long as its instance renews the lease.
+    // The key below registers a service instance. It expires unless its lease is renewed.
     var leases = server.store().lease();
     long lease = leases.grant(Caller.LOCAL, 0, DAY_SECONDS).toCompletableFuture().join().id();
     put(new PutRequest(utf8("instances/web-1"), utf8("10.0.0.7:443"), lease, false, false, false));

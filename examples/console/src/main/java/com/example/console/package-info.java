@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A program that shows its data in a browser, by the console of the store that it embeds.
+ * A program that embeds a store and uses the store's console to show its data in a browser.
  *
- * <p>It must never know how the console works: only where it is. Start reading at {@link
- * com.example.console.ExampleStore}.
+ * <p>The program needs only the console's address, and must not depend on the console's internals.
+ * Start reading at {@link com.example.console.ExampleStore}.
  */
 @NullMarked
 package com.example.console;

@@ -5,7 +5,10 @@ import io.cairn.distribution.Main;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The server's process, with the flags, environment and signals of the default distribution. */
+/**
+ * The server's entry point. It handles flags, environment variables and signals as the default
+ * distribution does.
+ */
 public final class SmallMain {
   private SmallMain() {}
 

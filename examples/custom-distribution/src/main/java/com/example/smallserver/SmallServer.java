@@ -24,12 +24,12 @@ import jakarta.inject.Singleton;
       RaftConsensusModule.class
     })
 public interface SmallServer {
-  /** A server for a configuration, not started, that logs to {@code log}. */
+  /** Creates a server from {@code config}, without starting it. It logs to {@code log}. */
   static Server of(ServerConfig config, EventLog log) {
     return DaggerSmallServer.factory().create(config, log).server();
   }
 
-  /** The server, not started. */
+  /** Returns the server, which has not been started yet. */
   Server server();
 
   /** Makes the component for a configuration. */

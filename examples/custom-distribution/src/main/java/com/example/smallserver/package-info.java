@@ -2,8 +2,8 @@
 /**
  * A custom distribution: etcd's API over gRPC, Raft, LMDB, and nothing else in the binary.
  *
- * <p>The list of modules in {@link com.example.smallserver.SmallServer} defines its content; it
- * must never need to know their internals.
+ * <p>{@link com.example.smallserver.SmallServer} lists the modules to include. This package must
+ * never depend on the internals of those modules.
  */
 @NullMarked
 package com.example.smallserver;

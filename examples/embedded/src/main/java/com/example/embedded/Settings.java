@@ -7,7 +7,7 @@ import io.cairn.client.Keys;
 import io.cairn.client.Mirror;
 import java.util.Optional;
 
-/** A configuration cache that follows a prefix. */
+/** Caches the settings under a key prefix, and keeps them up to date. */
 final class Settings implements AutoCloseable {
   private final Mirror mirror;
 

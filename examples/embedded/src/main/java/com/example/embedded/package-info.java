@@ -2,8 +2,9 @@
 /**
  * A program with an embedded store, in its own JVM.
  *
- * <p>It must never know the store's parts: only the server's options and the services of {@code
- * io.cairn.spi.store}. Start reading at {@link com.example.embedded.Greeting}.
+ * <p>The program must not depend on the store's internals. It uses only the server's options and
+ * the services of {@code io.cairn.spi.store}. Start reading at {@link
+ * com.example.embedded.Greeting}.
  */
 @NullMarked
 package com.example.embedded;

@@ -7,7 +7,10 @@ import java.nio.file.*;
 import java.util.*;
 import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 
-/** Verifies passwords against a file of {@code htpasswd -B}, which is read at each login. */
+/**
+ * Verifies passwords against a file created with {@code htpasswd -B}. The file is read at each
+ * login.
+ */
 public final class HtpasswdLogin implements LoginPlugin {
   @Override
   public PluginDescriptor descriptor() {

@@ -10,7 +10,10 @@ import io.cairn.networkgrpc.GrpcPeerNetworkModule;
 import io.cairn.spi.plugin.Plugin;
 import java.util.Set;
 
-/** A storage backend, a consensus engine, a peer network and a transport. */
+/**
+ * A distribution with only four plugins: a storage backend, a consensus engine, a peer network and
+ * a transport.
+ */
 public final class MinimalDistribution implements Distribution {
   @Component(
       modules = {

@@ -20,7 +20,7 @@ public final class Presence {
 
   private final Client etcd;
 
-  /** Keeps the registrations in the store to which {@code etcd} is connected. */
+  /** Creates a registry of instances that stores its data through the client {@code etcd}. */
   public Presence(Client etcd) {
     this.etcd = etcd;
   }
@@ -39,7 +39,7 @@ public final class Presence {
     return lease;
   }
 
-  /** Starts the time to live of a registration again. */
+  /** Renews a registration, which restarts its time to live. */
   public void renew(long lease) throws ExecutionException, InterruptedException {
     etcd.getLeaseClient().keepAliveOnce(lease).get();
   }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A program that keeps in a store which instances of a service are there.
+ * A program that uses a store to track the running instances of a service.
  *
- * <p>It knows jetcd only, and nothing of Cairn: its tests bring the store. Start reading at {@link
- * com.example.presence.Presence}.
+ * <p>The program depends only on jetcd, not on Cairn. Its tests provide the store. Start reading at
+ * {@link com.example.presence.Presence}.
  */
 @NullMarked
 package com.example.presence;

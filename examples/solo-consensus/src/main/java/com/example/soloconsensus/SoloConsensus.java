@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes, syncs and applies batches of proposals on one lane. Each start begins a new term.
  *
- * <p>The lane holds this object's lock while it works, so that {@link #stop} waits for it (C12).
+ * <p>The lane holds this object's lock while it works, so that {@link #stop} waits for the work to
+ * finish (C12).
  */
 final class SoloConsensus implements Consensus {
   private record Running(SoloLog log, StateMachine machine) {}
@@ -160,7 +161,7 @@ final class SoloConsensus implements Consensus {
 
   private synchronized void commit() {
     Running now = running;
-    // Proposals that arrive before the recovered entries are applied wait for lead().
+    // Leave new proposals queued until lead() has applied the recovered entries.
     if (now == null || status.appliedIndex() < status.committedIndex()) {
       return;
     }

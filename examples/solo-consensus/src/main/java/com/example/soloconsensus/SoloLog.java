@@ -14,8 +14,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in one file. A record consists of a length, a checksum and an entry. The first invalid
- * record is taken for a torn write, and ends the log.
+ * A log in one file. A record consists of a length, a checksum and an entry. Recovery stops at the
+ * first invalid record, and assumes that it is a torn write.
  */
 final class SoloLog implements Closeable {
   private static final String PATH = "solo.log";
@@ -23,7 +23,10 @@ final class SoloLog implements Closeable {
   private static final int HEADER_BYTES = 2 * Long.BYTES + 1;
   private static final byte COMMAND = -1;
 
-  /** A command, or a change whose context is the payload. */
+  /**
+   * A log entry, which holds a command or a configuration change. For a change, {@code payload}
+   * holds the change's context bytes.
+   */
   record Entry(long index, long term, Bytes payload, @Nullable ConfigurationChange change) {}
 
   private final DiskFile file;
@@ -41,7 +44,8 @@ final class SoloLog implements Closeable {
     List<Entry> unapplied = new ArrayList<>();
     for (Entry entry = read(); entry != null; entry = read()) {
       if (entry.index() > appliedIndex) {
-        // After a failed sync, the system may return data that is not on the disk.
+        // Write the entry again. After a failed sync, a read may return cached data that never
+        // reached the disk.
         unapplied.add(append(entry.term(), entry.payload(), entry.change()));
       } else {
         advance(entry);
@@ -117,7 +121,10 @@ final class SoloLog implements Closeable {
     return new Entry(lastIndex + 1, term, payload, change);
   }
 
-  /** A sole member is added once, and can only be updated afterwards. */
+  /**
+   * Encodes the kind of a change. With a single member there are only two kinds: adding the member
+   * and updating it.
+   */
   private static byte code(ConfigurationChange.Kind kind) {
     return (byte) (kind == ConfigurationChange.Kind.ADD_VOTER ? 0 : 1);
   }

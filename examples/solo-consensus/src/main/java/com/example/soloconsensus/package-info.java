@@ -3,7 +3,7 @@
  * A consensus engine for a cluster of one member. An entry is committed once it is synced to the
  * member's log file.
  *
- * <p>The engine keeps the rules of {@code io.cairn.spi.consensus} in the simplest way. It never
+ * <p>The engine follows the rules of {@code io.cairn.spi.consensus} in the simplest way. It never
  * truncates its log, so the file grows without bound. Start with {@link
  * com.example.soloconsensus.SoloConsensus}.
  */

@@ -5,7 +5,10 @@ import io.cairn.spi.store.Bytes;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A key of the map that all tables share. Keys are ordered by table, and then as S1 requires. */
+/**
+ * A key in the single map that holds all tables. Keys are sorted by table first, and within a table
+ * in the order that S1 requires.
+ */
 record Place(String table, Bytes key) implements Comparable<Place> {
   /**
    * The entries of a table from {@code from} (inclusive) to {@code to} (exclusive). An empty {@code

@@ -13,13 +13,13 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * Keeps all tables in one map that never changes once it is visible: a commit changes a copy, which
- * then replaces the map (S2, S3).
+ * Keeps all tables in one map. A map is never modified once readers can see it. Instead, a commit
+ * modifies a copy and then publishes the copy (S2, S3).
  */
 final class ToyEngine implements StorageEngine {
   private final ToyFile file;
 
-  /** Written under the lock of this, read by any thread. */
+  /** Written while holding this engine's monitor, and read by any thread. */
   private volatile NavigableMap<Place, Bytes> entries;
 
   ToyEngine(StorageOptions options) {
@@ -47,7 +47,7 @@ final class ToyEngine implements StorageEngine {
     });
   }
 
-  /** The caller may write to its arrays afterwards, so stored bytes are copied. */
+  /** Applies a mutation. Keys and values are copied, because the caller may reuse its arrays. */
   private static void apply(Mutation mutation, String table, NavigableMap<Place, Bytes> next) {
     switch (mutation) {
       case Mutation.Put(var _, Bytes key, Bytes value) -> {
@@ -66,8 +66,8 @@ final class ToyEngine implements StorageEngine {
   }
 
   /**
-   * Runs a commit or a barrier. If it fails, the engine closes, and earlier views remain usable
-   * (S7). {@link #close} waits for it (S11).
+   * Runs a commit or a barrier. If the work fails, the engine closes, but views that are already
+   * open remain usable (S7). {@link #close} waits for the work to finish (S11).
    */
   private synchronized void attempt(Runnable work) {
     requireOpen();

@@ -34,8 +34,9 @@ import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
 
 /**
- * The file with all data as of the last barrier, in gzip format, which ends with a checksum. A new
- * file is written, synced, and renamed over the old one, so a complete file always exists (S4).
+ * The file that holds all data as of the last barrier. It is a gzip file, so it ends with a
+ * checksum. A new file is written, synced, and renamed over the old one, so a complete file always
+ * exists (S4).
  */
 record ToyFile(Path directory, Path content, DirectoryLock lock) {
   /** Locks the directory for one engine (S9). */
@@ -94,7 +95,10 @@ record ToyFile(Path directory, Path content, DirectoryLock lock) {
     return Bytes.of(in.readNBytes(in.readInt()));
   }
 
-  /** Only the checksum is wanted, because compression would slow every barrier. */
+  /**
+   * Uses the gzip format only for its checksum. Compression is off, because it would slow every
+   * barrier.
+   */
   private static final class UncompressedGzip extends GZIPOutputStream {
     UncompressedGzip(OutputStream file) throws IOException {
       super(file, 64 << 10);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 
-/** A map that never changes, so the view is stable (S2). */
+/** A view of a map. The map never changes, so the view is stable (S2). */
 final class ToyView implements StorageView {
   private final NavigableMap<Place, Bytes> entries;
   private volatile boolean closed;
@@ -52,7 +52,7 @@ final class ToyView implements StorageView {
     closed = true;
   }
 
-  /** A cursor. Before the first call of {@link #next} it has an empty entry (S5). */
+  /** A cursor. Its key and value are empty until {@link #next} is first called (S5). */
   private static final class Walk implements Cursor {
     private final Iterator<Map.Entry<Place, Bytes>> entries;
     private Map.Entry<Place, Bytes> present = Map.entry(new Place("", Bytes.EMPTY), Bytes.EMPTY);

@@ -60,8 +60,8 @@ public final class AuthFacade implements AuthService {
     this.access = access;
     this.authenticator = authenticator;
     this.log = new AuthLog(context.log());
-    // The queue gets 1/512 of the heap. The size is derived from the value cache's budget, which is
-    // a quarter of the heap.
+    // The login queue gets 1/512 of the heap. The value cache's budget is a quarter of the heap, so
+    // divide that budget by 128.
     this.loginQueue = new LoginQueue(context.options().memory().cacheBytes() / 128);
   }
 
@@ -137,8 +137,9 @@ public final class AuthFacade implements AuthService {
   }
 
   /**
-   * Checks the caller's credentials. A failed check is repeated after a read barrier, because
-   * authentication may just have been disabled.
+   * Checks the caller's credentials. The check can fail because authentication was just disabled
+   * and this member has not applied that change yet. So a failed check is repeated after a read
+   * barrier.
    */
   @Override
   public CompletableFuture<?> authorizeLargeRequest(Caller caller) {
@@ -302,7 +303,8 @@ public final class AuthFacade implements AuthService {
             StoreFutures.relay(
                 context.proposer().propose(new Command.Auth(request), identity, caller), applied));
     if (denial != null) {
-      // The command will be denied, so release its memory now. Administrators may need that memory.
+      // The caller lacks permission, so the command will be denied. Release its memory reservation
+      // early, so that it cannot crowd out commands from administrators.
       release.run();
     }
     return StoreFutures.then(

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the number of logins that replicate their tokens concurrently. Further logins wait in a
+ * Limits how many logins may be replicating a token at the same time. Further logins wait in a
  * queue.
  *
  * <p>After an election all clients may log in at once. If a thousand tokens were proposed together,
@@ -84,9 +84,8 @@ final class LoginQueue {
   }
 
   /**
-   * Starts queued logins up to the limit. A call returns at once if another call is already in this
-   * loop. This prevents recursion, because a login that completes immediately calls this method
-   * again.
+   * Starts queued logins up to the limit. A login that completes immediately calls this method
+   * again. To avoid recursion, the method returns at once if it is already running.
    */
   private void startNext() {
     for (Runnable next = next(true); next != null; next = next(false)) {

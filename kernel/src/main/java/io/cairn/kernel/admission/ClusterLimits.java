@@ -21,8 +21,8 @@ import java.util.function.ToLongFunction;
  *
  * <p>The other members are asked for their limits every five seconds while this member receives
  * writes. A member's last reported limits stay in force until the member is removed, because that
- * member must be able to catch up after an outage. A member that has never responded, such as one
- * of an older release, is ignored.
+ * member must be able to catch up after an outage. A member is ignored if it has never responded,
+ * for example because it runs an older release.
  */
 @ThreadSafe
 final class ClusterLimits {
@@ -52,8 +52,8 @@ final class ClusterLimits {
     known.put(context.options().memberId(), own);
     this.indexBytes = smallest(MemoryLimits::indexBytes);
     this.leases = smallest(MemoryLimits::leases);
-    // Only tests run a member without a limit. In those tests all members have the same
-    // configuration, so the other members are never asked for their limits.
+    // The index size is unlimited only in tests, where all members have the same configuration. In
+    // that case, mark the limits as fresh, so that the other members are never asked for theirs.
     isFresh.set(own.indexBytes() == Long.MAX_VALUE);
   }
 

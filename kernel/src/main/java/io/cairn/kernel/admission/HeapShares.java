@@ -10,15 +10,15 @@ import io.cairn.spi.memory.ClientMemory;
  * than the budget.
  *
  * <p>Leases and users come first, because they are replicated and cannot be evicted. Clients come
- * second: once leases and users take more than half of the client limit, that limit shrinks, down
- * to a quarter of its initial value. The value cache comes last, and shrinks when either of the
- * others needs the memory.
+ * second. Suppose that their memory limit is initially L. Once leases and users take more than L/2,
+ * the limit shrinks by the excess, down to a minimum of L/4. The value cache comes last, and
+ * shrinks when either of the others needs the memory.
  */
 @ThreadSafe
 public final class HeapShares {
   /**
-   * The client memory limit is divided into this many steps. The size of the replicated state is
-   * rounded down to a whole step.
+   * The memory used by leases and users is rounded down to a multiple of {@code clientBytesMax /
+   * STEPS}, so that the limits are not adjusted on every small change.
    */
   private static final int STEPS = 64;
 

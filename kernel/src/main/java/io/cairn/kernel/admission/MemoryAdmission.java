@@ -28,23 +28,23 @@ import java.util.concurrent.atomic.LongAdder;
  * leases is at its limit. Deletions, revocations and compactions are never refused, and no alarm is
  * raised: writes resume as soon as there is memory again.
  *
- * <p>Tombstones that were written at the compact revision survive the compaction, and are counted
- * at only a quarter of their size. Otherwise the index could stay full forever after "delete
- * everything, then compact": removing the tombstones requires a compaction at a newer revision, and
- * only a put can create that revision.
+ * <p>A compaction keeps the tombstones that were written at the compact revision itself. Only a
+ * quarter of their size counts toward the limit. Otherwise the index could stay full forever after
+ * "delete everything, then compact". Removing the tombstones takes a compaction at a newer
+ * revision. With no keys left, only a put can create a newer revision, and the full index would
+ * block every put.
  */
 @ThreadSafe
 public final class MemoryAdmission {
-  /** The lowest possible limit on the number of leases, regardless of the available memory. */
+  /** At least this many leases are allowed, even if little memory is available. */
   public static final int LEASES_MIN = 10_000;
 
   /** The heap memory that the leader uses for a lease with no attached keys. */
   static final int LEASE_BYTES = 288;
 
   /**
-   * In-flight writes are not counted if they add at most this many bytes to the index. The
-   * uncounted writes add up to a few megabytes at most, because the number of waiting proposals is
-   * limited.
+   * In-flight writes that add at most this many bytes to the index do not count toward its limit.
+   * Together they add only a few megabytes, because the number of waiting proposals is limited.
    */
   private static final long UNCOUNTED_BYTES_MAX = 256;
 
@@ -60,7 +60,7 @@ public final class MemoryAdmission {
   private final Refusals refusedPuts;
   private final Refusals refusedGrants;
 
-  // Set by the thread that schedules a count of tombstones, and cleared when the count begins.
+  // Whether a task to count the tombstones has been scheduled but has not started yet.
   private final AtomicBoolean isCountDue = new AtomicBoolean();
 
   // The background lane writes this field, and request threads read it.
@@ -147,8 +147,8 @@ public final class MemoryAdmission {
   }
 
   /**
-   * Counts the cost of an admitted write until {@code outcome} completes, and returns {@code
-   * outcome}.
+   * Counts an admitted write against the index limit while the write is in flight, that is, until
+   * {@code outcome} completes. Returns {@code outcome}.
    */
   public <R> CompletableFuture<R> inFlight(long cost, CompletableFuture<R> outcome) {
     if (cost > UNCOUNTED_BYTES_MAX) {

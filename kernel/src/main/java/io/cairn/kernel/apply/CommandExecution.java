@@ -196,8 +196,9 @@ final class CommandExecution {
   }
 
   /**
-   * Checks the permission to attach keys to leases. A user that attaches a key to a lease could
-   * also revoke the lease, and so must be allowed to write the lease's other keys.
+   * Checks whether the user may attach keys to the leases that {@code operation} names. The user
+   * needs write permission on all keys that are already attached to such a lease, just as for
+   * revoking the lease.
    */
   private void refuseToAttach(AccessView access, Identity identity, Operation operation) {
     switch (operation) {

@@ -11,9 +11,7 @@ import io.cairn.spi.metrics.MetricSink;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/**
- * Measures and logs how long it takes to free the records that compactions have made unreadable.
- */
+/** Measures and logs how long it takes to free compacted records. */
 @ThreadSafe
 final class CompactionMetrics {
   private static final double NANOS_PER_MILLI = 1e6;

@@ -21,20 +21,20 @@ import org.jspecify.annotations.Nullable;
  * Deletes the records that compaction has made unreadable, in small steps (pieces) between batches
  * of entries.
  *
- * <p>A piece delays applying for a fraction of a millisecond. On an idle member there is no pause
- * between pieces. While writes arrive, compaction is throttled to 125% of the write rate. A higher
- * rate would slow writes, because the engine's work to free a record is about a tenth of the total
- * cost of a put. The throttled rate suffices even if every write is followed by a compaction. While
- * a client waits for a physical compaction, records are freed at least as fast as in etcd, and
- * retained records are skipped quickly. When the engine falls behind, compaction waits for it.
+ * <p>A piece blocks the apply lane for a fraction of a millisecond. On an idle member there is no
+ * pause between pieces. While writes arrive, compaction is throttled to 125% of the write rate. A
+ * higher rate would slow writes, because freeing a record in the engine costs about a tenth as much
+ * as a whole put. The throttled rate suffices even if every write is followed by a compaction.
+ * While a client waits for a physical compaction, records are freed at least as fast as in etcd,
+ * and retained records are skipped quickly. When the engine falls behind, compaction waits for it.
  *
  * <p>If the compact revision is raised during a pass over the index, the new value is used only by
  * the next pass; otherwise frequent compactions would keep any pass from reaching the end. Records
- * that are pinned by a response in progress are left for a later pass ({@link RevisionPins}). When
- * a pass has freed anything, a durability barrier follows soon, so that the engine can return the
- * space even without further writes. The progress of compaction is local, and applying never
- * depends on it. A member that was stopped during a pass starts the compaction again after its
- * restart.
+ * that are pinned by a response in progress are left for a later pass ({@link RevisionPins}). A
+ * pass that frees records is soon followed by a durability barrier. The barrier lets the engine
+ * release the space even if no more writes arrive. Each member compacts at its own pace. Its
+ * progress never affects the result of applying an entry. A member that was stopped during a pass
+ * starts the compaction again after its restart.
  */
 @ThreadSafe
 public final class Compactor {
@@ -44,20 +44,21 @@ public final class Compactor {
   private static final long PAUSE_NANOS = 2_000_000;
 
   /**
-   * Each throttling pause lets compaction free at least this many more records, even if there are
-   * no writes. This equals 25 000 records per second.
+   * After each pause, the rate limit ({@link #allowance}) lets compaction free at least this many
+   * more records, even if there were no writes. The resulting minimum rate is 25 000 records per
+   * second.
    */
   private static final long FREED_PER_PAUSE_MIN = 50;
 
   /**
-   * Replaces {@link #FREED_PER_PAUSE_MIN} while a client waits for the compaction. The value equals
-   * 100 000 records per second, etcd's default rate.
+   * The value used instead of {@link #FREED_PER_PAUSE_MIN} while a client waits for the compaction.
+   * It corresponds to 100 000 records per second, etcd's default rate.
    */
   private static final long FREED_PER_PAUSE_MIN_AWAITED = 200;
 
   /**
-   * The maximum number of compaction steps between two pauses while a client waits for the
-   * compaction. The rate limit still applies.
+   * While a client waits for the compaction, up to this many steps may run without a pause. The
+   * rate limit still applies.
    */
   private static final int PIECES_PER_TURN_AWAITED = 8;
 
@@ -71,8 +72,8 @@ public final class Compactor {
   private static final long QUEUED_MAX = 50_000;
 
   /**
-   * How long compaction pauses if responses in progress have pinned all the records that remain to
-   * be freed.
+   * How long compaction pauses when all remaining records are pinned. Responses in progress pin the
+   * records that they need.
    */
   private static final long PINNED_PAUSE_NANOS = 100_000_000;
 
@@ -88,7 +89,8 @@ public final class Compactor {
   private long compactRevision;
 
   /**
-   * The compaction that set the current compact revision, or null if this process did not apply it.
+   * The latest compaction, which set the current compact revision. It is null unless the compaction
+   * was applied by this process.
    */
   private @Nullable AppliedCompaction applied;
 
@@ -102,8 +104,9 @@ public final class Compactor {
   private AppliedCompaction.Witness witness = applied -> CompletableFuture.completedFuture(null);
 
   /**
-   * The highest compact revision up to which records may be freed. The witness is notified when
-   * this value rises, provided that this process applied the compaction.
+   * The compact revision up to which records may be freed. When the value rises, {@link #witness}
+   * is notified before the records are freed. There is no notification for a compaction that this
+   * process did not apply itself, such as one recovered at startup.
    */
   private long witnessed = -1;
 
@@ -113,7 +116,7 @@ public final class Compactor {
 
   /**
    * The number of records that the rate limit allows to be freed now. If a compaction step frees
-   * more, the value becomes negative, and later pauses make up for the excess.
+   * more, the value becomes negative, and compaction pauses until the value is positive again.
    */
   private long allowance;
 
@@ -254,8 +257,8 @@ public final class Compactor {
     AppliedCompaction latest;
     boolean awaited;
     synchronized (this) {
-      // Check again whether there is work to do. A snapshot with no records to free may have been
-      // installed in the meantime.
+      // Check again whether there is work to do. A snapshot may have been installed in the
+      // meantime, and it may already be fully compacted.
       running = compacted < compactRevision;
       if (stopped || !running) {
         return;
@@ -322,9 +325,9 @@ public final class Compactor {
   }
 
   /**
-   * Returns whether the last several compaction pauses have passed without a write. If there were
-   * recent writes, this method raises the number of records that may be freed. A single pause
-   * without writes does not count as idle, because the writers may just be waiting for a CPU.
+   * Returns whether the member is idle, which means that no write has arrived for several
+   * compaction pauses. One pause is not enough, because the writers may just be waiting for a CPU.
+   * If the member is busy, this method also increases {@link #allowance}.
    */
   private boolean isIdle(ReplicatedState state, long freedMin) {
     long revision = state.revision();
@@ -346,7 +349,8 @@ public final class Compactor {
     List<Waiter> ready = new ArrayList<>();
     synchronized (this) {
       if (begun != restarts) {
-        // Start again, because a snapshot has replaced the state that this pass compacted.
+        // A snapshot was installed during this pass, so the pass compacted an obsolete state. Start
+        // again.
         lane.execute(this::piece);
         return;
       }

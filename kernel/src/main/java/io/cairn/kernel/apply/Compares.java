@@ -14,14 +14,14 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates the comparisons of transactions on the newest state of an index. Only comparisons of
- * values read the stored records; the index has everything else.
+ * Evaluates a transaction's comparisons against the newest state of the key index. A value
+ * comparison has to read the stored records. All other comparisons need only the index.
  */
 @OnLane("owner")
 public final class Compares {
   /**
-   * The maximum number of records per lookup. Speed matters, because no member can apply entries
-   * during its lookup. Batching is much faster than single lookups, but the batch must be limited
+   * The maximum number of records fetched in one batch. Fetching must be fast, because it delays
+   * the applying of entries, and batches are much faster than single lookups. The limit is low
    * because each record may be very large.
    */
   static final int READ_AT_ONCE = 16;

@@ -49,15 +49,15 @@ import org.jspecify.annotations.Nullable;
 @OnLane("apply")
 public final class KeySpace {
   /**
-   * The number of records per read. Memory is reserved after each read, because the sizes of the
-   * records are unknown until then.
+   * The number of records that are read at a time. Their sizes are not known in advance, so their
+   * memory is reserved only after they have been read.
    */
   private static final int READ_AT_ONCE = 16;
 
   /**
-   * The number of bytes that a transaction may read without reserving memory. This exceeds the
-   * usual maximum size of a value, so that a failed compare-and-swap returns the current value even
-   * if other requests hold all the memory.
+   * The number of bytes that a transaction may read without reserving memory. The allowance is
+   * larger than the usual size limit for a value. A failed compare-and-swap can therefore return
+   * the current value even when other requests hold all the memory.
    */
   private static final int UNCHARGED_READ_BYTES = 2 << 20;
 
@@ -142,8 +142,8 @@ public final class KeySpace {
   }
 
   /**
-   * The revision that a read sees. Once the current entry has changed something, this is the
-   * revision that the entry creates.
+   * The revision that reads within the current entry see. It is {@code revision} until the entry
+   * makes its first change, and {@code revision + 1} afterwards.
    */
   long visibleRevision() {
     return nextSub == 0 ? revision : revision + 1;
@@ -237,9 +237,9 @@ public final class KeySpace {
     @Nullable Bytes previous = null;
     if ((put.prevKv() && room != null) || put.ignoreValue() || put.ignoreLease()) {
       previous = current(key);
-      // If the same transaction has already deleted the key, ignoreValue and ignoreLease have
-      // nothing to keep. They then yield an empty value and no lease. etcd refuses most such
-      // transactions, and crashes on the others.
+      // previous is null if the same transaction has already deleted the key. In that case,
+      // ignoreValue stores an empty value, and ignoreLease attaches no lease. etcd refuses most
+      // such transactions, and crashes on the others.
       if (previous != null) {
         KeyValue kv = KeyValueFormat.decode(previous);
         value = put.ignoreValue() ? kv.value() : value;
@@ -304,8 +304,8 @@ public final class KeySpace {
           InvariantViolation.check(delete(key), "a key that was found can be deleted");
         }
         deleted += keys.size();
-        // The last key of this batch has been deleted, so the next scan can start there without
-        // returning that key again.
+        // Start the next scan at the last key of this batch. That key has just been deleted, so the
+        // scan will not return it again.
         keys = firstKeys(new KeyRange(keys.getLast(), range.end()));
       }
     }

@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds the state from an engine: the stored indexes and revisions, the registries, and the key
- * index from the history of keys.
+ * Rebuilds the in-memory state from an engine. Recovery reads the applied index, the revisions and
+ * the registries, and builds the key index from the history of keys.
  *
  * <p>The history is divided into revision ranges, which the lanes load in parallel. The checksum of
  * every record is verified. Records beyond the stored revision belong to an entry that was only
@@ -68,9 +68,9 @@ public final class Recovery {
   private record Ahead(IndexLoader loader, HistoryPart part) {}
 
   /**
-   * Creates a recovery that fills {@code index} and {@code registries}. Both must be empty, unless
-   * the index was loaded from an image. Such an index is already published at the engine's
-   * revision, so no records are read.
+   * Creates a recovery that fills {@code index} and {@code registries}. Normally both must be
+   * empty. The exception is an index that was loaded from an image. That index is already up to
+   * date with the engine, so recovery reads no records.
    *
    * @param lanes the lanes that load parts of the history while the caller waits. If there are
    *     none, the caller's thread loads everything
@@ -87,12 +87,12 @@ public final class Recovery {
   }
 
   /**
-   * Reads the next batch of records while later records are still being written to the engine, so
-   * that {@link #run} has less to do.
+   * Loads the next batch of records early, while the engine is still being filled. This leaves less
+   * work for {@link #run}.
    *
-   * <p>Reading ahead requires a recovery that was created without additional lanes. Records must be
-   * written in order and never removed. When writing ends, no record may be newer than the engine's
-   * stored revision.
+   * <p>This object must have been created with an empty list of lanes. The code that fills the
+   * engine must write the records in order, and must not remove any. Once the engine is complete,
+   * no record may be newer than the engine's stored revision.
    *
    * @param bytesMax the size limit of the batch; at least one record is read
    * @param witness the callback that is later passed to {@link #run(BiConsumer)}
@@ -113,8 +113,8 @@ public final class Recovery {
   /**
    * Loads the state.
    *
-   * @param witness receives the key and the content of every record: in key order if there are no
-   *     lanes, otherwise on several lanes at a time
+   * @param witness receives the key and the content of every record. If this recovery uses lanes,
+   *     they call the witness concurrently. Otherwise the records arrive in key order
    * @throws StorageException if the engine fails, or a record is damaged
    * @throws IllegalStateException if the engine has a layout that this version does not read
    */

@@ -64,7 +64,7 @@ public final class ReplicatedState implements StateMachine {
    */
   public static final String DECODE_AGAIN = "apply.decode-again";
 
-  /** The registries that commands read and change, in addition to the key space. */
+  /** The replicated state other than the key space. Commands read and change these registries. */
   public record Registries(
       LeaseRegistry leases, MemberRegistry members, AlarmRegistry alarms, AccessControl access) {
 
@@ -104,7 +104,7 @@ public final class ReplicatedState implements StateMachine {
 
   private List<Mutation> mutations = new ArrayList<>();
 
-  /** The current entry's changes to tables other than the key history. */
+  /** The mutations that the current log entry has produced, excluding those of the key history. */
   private final List<Mutation> entryRows = new ArrayList<>();
 
   /** The total size of the commands that were applied since the state was last published. */
@@ -314,8 +314,8 @@ public final class ReplicatedState implements StateMachine {
   }
 
   /**
-   * Whether {@code compaction} can continue. It must be the latest compaction and belong to the
-   * current state.
+   * Whether {@code compaction} can continue. It cannot continue once another compaction has started
+   * or a snapshot has been installed.
    */
   synchronized boolean isTrimming(IndexCompaction compaction) {
     return compaction == trimming;
@@ -401,8 +401,8 @@ public final class ReplicatedState implements StateMachine {
       traces.applied(envelope.requestId());
     }
     if (command instanceof Command.LeaseRevoke) {
-      // The lease service reports the lease as gone even before this entry is published. Reads that
-      // start afterwards must not find the lease's keys.
+      // Make new linearizable reads wait until this entry is published. Otherwise a client could
+      // learn that the lease is gone, and then still read the lease's keys.
       statePublisher.expose(entry.index());
     }
     long compactRevision = keys.compactRevision();
@@ -436,9 +436,9 @@ public final class ReplicatedState implements StateMachine {
   }
 
   /**
-   * Appends {@code rows} to {@code mutations}, and removes earlier mutations of the same rows. Each
-   * grant of a permission rewrites its whole role, so a batch of grants would otherwise hold one
-   * copy of the role per grant.
+   * Appends {@code rows} to {@code mutations}. If a user or role is written again, its earlier put
+   * is removed. Granting a permission rewrites the whole role, so a batch of 100 grants would
+   * otherwise hold 100 copies of the role.
    */
   private static void supersede(List<Mutation> mutations, List<Mutation> rows) {
     Set<Bytes> written = new TreeSet<>();

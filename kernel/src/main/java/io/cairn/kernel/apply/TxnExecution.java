@@ -80,8 +80,9 @@ final class TxnExecution {
   }
 
   /**
-   * Checks a revision. The check reproduces a quirk of etcd: here a negative revision does not mean
-   * the latest revision, and is compared like any other number.
+   * Rejects a revision that is in the future or has been compacted. Revision 0 means the latest
+   * revision. A negative revision has no special meaning here, so it can be rejected as compacted.
+   * etcd has the same quirk.
    */
   private void checkRevision(long revision) {
     if (revision > keys.revision()) {

@@ -46,8 +46,9 @@ public final class ArchiveKeys {
     }
 
     /**
-     * Derives the AES key of one object. A separate key per object keeps AES-GCM within its usage
-     * limits, however many objects there are.
+     * Derives the AES key of one object. AES-GCM can safely encrypt only a limited amount of data
+     * with one key. With a separate key per object, that limit does not restrict the number of
+     * objects.
      */
     SecretKeySpec ofObject(String name) {
       return new SecretKeySpec(derive("object " + name), "AES");

@@ -19,8 +19,8 @@ public sealed interface Item {
   record RowChange(Mutation mutation) implements Item {}
 
   /**
-   * Marks that replaying the preceding items produces the state at {@code point}. The cluster had
-   * reached that point at the time {@code millis}.
+   * Marks a position in the archive. Replaying all earlier items produces the state at {@code
+   * point}. The cluster reached this state at or before the time {@code millis}.
    */
   record Reached(Point point, long millis, long compactRevision) implements Item {}
 
@@ -28,8 +28,8 @@ public sealed interface Item {
   record SnapshotPart(Bytes part) implements Item {}
 
   /**
-   * The only item in the final object of a base. {@code count} says how many of the base's objects
-   * contain key records.
+   * Marks the end of a base, and is stored in an object of its own. {@code count} is the number of
+   * objects in the base that contain key records.
    */
   record RecordParts(int count) implements Item {}
 }

@@ -22,8 +22,8 @@ final class ObjectBuffer {
   private int end = START;
 
   /**
-   * Creates a buffer. It grows beyond {@code usualBytesMax} only as much as is needed to fit an
-   * item.
+   * Creates a buffer that normally grows to at most {@code usualBytesMax}. If an item needs more
+   * space, the buffer grows just enough to hold the item.
    */
   ObjectBuffer(int usualBytesMax) {
     this.usualBytesMax = usualBytesMax;

@@ -35,9 +35,9 @@ final class ObjectEnvelope {
   private static final int FIXED_BYTES = 36;
 
   /**
-   * The number of bytes encrypted per call to the cipher. Java uses the processor's AES-GCM
-   * instructions only in methods that are called often, so encrypting a whole object in one call
-   * would be twenty times slower.
+   * The number of bytes encrypted per call to the cipher. Java starts using the processor's AES-GCM
+   * instructions only after the cipher has been called many times. Many small calls are therefore
+   * twenty times faster than one call for the whole object.
    */
   private static final int SLICE_BYTES = 4 << 10;
 

@@ -11,8 +11,8 @@ import java.util.stream.LongStream;
 
 /**
  * A base (snapshot) or a delta (set of changes) in an archive. It consists of numbered parts and a
- * final object, which is written last. The name of the final object holds all components of this
- * record, so a listing is enough to plan a restore.
+ * final object, which is written last. All fields of this record are encoded in the final object's
+ * name, so a restore can be planned from object names alone.
  *
  * @param from the point to which a delta applies; equal to {@code to} for a base and for a start
  *     marker
@@ -21,10 +21,16 @@ import java.util.stream.LongStream;
  * @param parts the number of objects before the final one
  */
 public record Segment(Kind kind, Point from, Point to, long millis, long bytes, int parts, Id id) {
-  /** The directory that holds the final object of each base. */
+  /**
+   * The directory for base segments. Only the object that completes a segment is stored here; the
+   * numbered parts are in {@link #PARTS}.
+   */
   public static final String BASES = "bases/";
 
-  /** The directory that holds the final object of each segment that is not a base. */
+  /**
+   * The directory for all segments other than bases. Only the object that completes a segment is
+   * stored here; the numbered parts are in {@link #PARTS}.
+   */
   public static final String DELTAS = "deltas/";
 
   /** The directory that holds the numbered parts of all segments. */
@@ -124,8 +130,8 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
   }
 
   /**
-   * Returns the object name for part {@code number} of this segment. Passing {@link #parts} gives
-   * the name of the final object.
+   * Returns the object name for part {@code number} of this segment. If {@code number} equals
+   * {@link #parts}, the result is the name of the segment's final object.
    */
   public String objectName(int number) {
     return number < parts ? id.partName(number) : name();

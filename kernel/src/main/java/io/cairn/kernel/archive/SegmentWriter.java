@@ -75,7 +75,7 @@ public final class SegmentWriter {
     parts++;
   }
 
-  /** Uploads the buffered object as the segment's final object, which completes the segment. */
+  /** Completes the segment by uploading the buffered data as its last object. */
   public Segment finish(Segment.Kind kind, Point from, Point to, long millis) throws IOException {
     Segment segment = new Segment(kind, from, to, Math.max(0, millis), bytes, parts, id);
     upload(segment.name());

@@ -54,7 +54,8 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
       if (NAME.matcher(found.getFirst()).matches()) {
         names.add(found.getFirst());
       }
-      // '0' is the character after '/', so the next listing begins after this directory.
+      // Skip the rest of this directory. '0' follows '/' in ASCII, so "dir0" sorts after every name
+      // that starts with "dir/".
       after = found.getFirst() + "0";
     }
   }
@@ -65,8 +66,8 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
   }
 
   /**
-   * Lists the objects of {@code directory} whose names, relative to that directory, sort after
-   * {@code after}.
+   * Lists the objects in {@code directory}, starting after the name {@code after}. That name is
+   * relative to the directory.
    */
   public void list(String directory, String after, Predicate<String> visitor) throws IOException {
     store.list(
@@ -76,8 +77,8 @@ public record Timeline(ObjectStore store, String name, ArchiveKeys keys) {
   }
 
   /**
-   * Lists the segments in {@code directory} whose last log index is at least {@code index}, in
-   * order of that last index.
+   * Lists the segments in {@code directory} that end at or after log index {@code index}, sorted by
+   * end index.
    */
   public void listSegments(String directory, long index, Predicate<Segment> visitor)
       throws IOException {

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The format of an archive: the names of its objects, their envelope, and their content. The page
- * {@code docs/archive-format.md} specifies it.
+ * The format of an archive: the names of its objects, their envelope, and their content. The format
+ * is specified in {@code docs/archive-format.md}.
  *
  * <p>This package does not know when objects are written ({@code io.cairn.kernel.archiver}) or how
- * they become a store again ({@code io.cairn.kernel.replay}). Start at {@link
+ * a store is restored from them ({@code io.cairn.kernel.replay}). Start at {@link
  * io.cairn.kernel.archive.Segment}.
  */
 @NullMarked

@@ -69,8 +69,8 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
   }
 
   /**
-   * Whether the history in {@code view} includes the newest archived position and agrees with the
-   * newest archived record.
+   * Whether the archive and {@code view} have the same history. The view must have reached the
+   * newest archived position, and must agree with the newest archived record.
    */
   boolean isPartOf(StorageView view) {
     StoredNumbers stored = StoredNumbers.of(view);
@@ -83,8 +83,9 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
       return true;
     }
     Bytes key = archived.at().encode();
-    // If the engine lacks the archived record, the histories match only if the record is old enough
-    // to have been compacted away.
+    // If the engine lacks the archived record, the callback below does not run and this initial
+    // value is the result. A missing record counts as a match only if compaction could have removed
+    // it.
     boolean[] matches = {archived.at().main() <= stored.compactRevision()};
     view.get(
         Tables.REVISIONS,

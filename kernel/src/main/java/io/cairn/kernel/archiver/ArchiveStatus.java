@@ -76,8 +76,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
 
   @Override
   public synchronized List<Problem> problems() {
-    // Unauthenticated clients may read the health report, so it does not quote the object store's
-    // error.
+    // Leave the object store's error out of the health report, because unauthenticated clients can
+    // read the report.
     if (leading && !failing.isEmpty()) {
       return List.of(
           new Problem(
@@ -132,8 +132,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   }
 
   /**
-   * Records that the archive was found to contain {@code base} and an unbroken chain of deltas from
-   * that base to {@code point}.
+   * Records that the archive can be restored up to {@code point}: it contains the snapshot {@code
+   * base} and all deltas from there to {@code point}.
    */
   synchronized void based(Segment base, Point point) {
     baseMillis = base.millis();
@@ -144,8 +144,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   }
 
   /**
-   * Records that no base in the archive is linked to the newest delta by an unbroken chain of
-   * deltas.
+   * Records that the newest delta cannot be restored. Either the archive has no complete base, or a
+   * delta after the base is missing.
    */
   synchronized void unbased() {
     basedIndex = Long.MAX_VALUE;

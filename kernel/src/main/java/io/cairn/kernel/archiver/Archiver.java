@@ -158,8 +158,8 @@ public final class Archiver {
 
     private void findHead(Timeline timeline) throws IOException {
       ArchiveEnd end = ArchiveEnd.find(timeline, sources.state().appliedIndex());
-      // After this read barrier, the member has applied every entry that any earlier leader could
-      // have archived.
+      // Wait for a read barrier first. It ensures that this member has applied all entries archived
+      // by earlier leaders.
       worker.when(flushCommitted(), () -> resume(timeline, end), this::begin);
     }
 

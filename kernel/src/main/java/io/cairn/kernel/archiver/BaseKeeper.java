@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Decisions are based only on a listing of the archive, so this class also notices objects that
  * have disappeared. The archive needs a complete base that uses the current encryption key. An
- * unbroken chain of deltas must lead from that base to the newest delta. A base is uploaded if
- * there is no such base. A base is also uploaded if the deltas take much longer to restore than a
- * new base would, or if the existing base is old and the store has changed.
+ * unbroken chain of deltas must lead from that base to the newest delta. If no base qualifies, a
+ * new one is uploaded. A new base is also uploaded if it would be much quicker to restore than the
+ * deltas. Finally, a base is replaced when it reaches an age limit, provided that the store has
+ * changed since the base was taken.
  */
 @OnLane("archive-base")
 final class BaseKeeper {
@@ -38,13 +39,14 @@ final class BaseKeeper {
   private static final long BASE_AGE_MILLIS_MAX = TimeUnit.DAYS.toMillis(1);
 
   /**
-   * The overhead of one request, expressed as the number of bytes that a restore could download in
-   * the same time.
+   * The fixed cost of one request to the object store, in bytes. A request's overhead is assumed to
+   * take as long as downloading this many bytes.
    */
   private static final long REQUEST_BYTES = 128 << 10;
 
   /**
-   * The cost of restoring the deltas triggers a new base only if the cost is at least this high.
+   * The lowest threshold for the deltas' restore cost, in bytes. A new base is uploaded when the
+   * cost exceeds both this value and twice the size of the current base.
    */
   private static final long COST_MIN = 1L << 30;
 
@@ -82,16 +84,17 @@ final class BaseKeeper {
   }
 
   /**
-   * Returns how much restore cost, in bytes, new deltas may add before {@link #wake} is due again.
+   * Returns how often {@link #wake} should be called: each time that new deltas add this many bytes
+   * to the {@linkplain #costOf cost of a restore}.
    */
   static long costBetweenSurveys() {
     return Scale.bytes(COST_MIN) / 4;
   }
 
   /**
-   * Starts deleting expired objects without waiting for the first {@link #wake}. If the object
-   * store is full, that call never comes, because it follows only a successful upload of a delta.
-   * Any thread may call this method.
+   * Starts deleting expired objects. Deletion cannot wait for the first {@link #wake}, which
+   * follows the upload of a delta: if the object store is full, no upload succeeds until space is
+   * freed. Any thread may call this method.
    */
   void start() {
     lane.execute(() -> worker.after(FIRST_EXPIRY_NANOS, this::expireOnly));
@@ -133,8 +136,8 @@ final class BaseKeeper {
     Point head = status.head();
     List<Segment> bases = listBases();
     status.verified(timeline.verifiedMillis());
-    // The last base in the list is the newest, even if two bases have the same index, because the
-    // newer one's name sorts later.
+    // The list is sorted by name, which puts the newest base last even if two bases have the same
+    // index.
     Optional<String> reason =
         bases.isEmpty()
             ? Optional.of("the timeline has no base")

@@ -23,15 +23,15 @@ import org.jspecify.annotations.Nullable;
 @OnLane("archive-base")
 final class BaseUpload implements AutoCloseable {
   /**
-   * How long the upload of an object is retried. A limit is needed because a view of the engine
-   * stays open while the last parts of the snapshot are uploaded.
+   * How long a failed upload is retried. The last parts of the snapshot are read from a view of the
+   * engine, and endless retries would keep that view open.
    */
   private static final long RETRY_NANOS_MAX = TimeUnit.MINUTES.toNanos(2);
 
   /**
-   * Limits the growth of a base once its upload falls behind client writes. From then on, the base
-   * may grow by at most this factor. The upload can still finish if the clients' write rate is at
-   * most 5/6 of the upload rate.
+   * A base backup keeps growing while clients write, so a slow upload might never finish. Once the
+   * upload falls behind the writes, the backup may grow by at most this factor before the upload
+   * fails. The factor is sufficient if clients write at no more than 5/6 of the upload rate.
    */
   private static final int GROWTH_MAX = 4;
 
@@ -40,8 +40,8 @@ final class BaseUpload implements AutoCloseable {
   private final SnapshotSource snapshot;
 
   /**
-   * The first snapshot part after the key-value records. It is held back until all records have
-   * been uploaded.
+   * The first snapshot part that follows the key-value records. It is held back in this field until
+   * all records have been uploaded.
    */
   private @Nullable Bytes firstLaterPart;
 
@@ -106,14 +106,14 @@ final class BaseUpload implements AutoCloseable {
   }
 
   /**
-   * Abandons the base because of {@code failure}, and tries to delete the parts that were already
-   * uploaded.
+   * Abandons this base backup because of {@code failure}, and tries to delete the parts that were
+   * already uploaded.
    */
   void abandon(Exception failure) {
     close();
     try {
-      // A failed upload of the final object may still have created it. Once that upload may have
-      // begun, the parts must be kept.
+      // Keep the parts if the upload of the final object may have begun. The final object may exist
+      // even if its upload reported a failure, and it would be unusable without the parts.
       if (!finishing) {
         out.deleteParts();
       }
@@ -133,12 +133,14 @@ final class BaseUpload implements AutoCloseable {
       part = snapshot.next();
     } catch (IllegalStateException replaced) {
       broken = true;
-      throw new IOException("a snapshot replaced the store during an upload to the archive", replaced);
+      throw new IOException(
+          "a snapshot replaced the store during an upload to the archive", replaced);
     }
 
     Bytes present = Objects.requireNonNull(part);
     if (SnapshotReader.isRecordPart(present)) {
-      // The snapshot reflects the store at the time when its last records are read.
+      // The snapshot reflects the store at the time when its last records were read. Any part could
+      // hold the last records, so update the timestamp each time.
       millis = sources.wallMillis();
       requireProgress(present.length());
     } else if (recordParts < 0) {

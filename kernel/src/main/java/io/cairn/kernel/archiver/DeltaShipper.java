@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * Uploads deltas, twice a second while there are new entries.
  *
  * <table>
- *   <caption>The kind of delta that follows the newest archived delta (the head)</caption>
+ *   <caption>How the kind of the next delta is chosen. The head is the newest archived
+ * delta.</caption>
  *   <tr><th>the member still has</th><th>kind</th></tr>
  *   <tr><td>the records and the journal since the head</td><td>changes</td></tr>
  *   <tr><td>the records only, as after a crash</td><td>jump</td></tr>
@@ -50,8 +51,8 @@ final class DeltaShipper {
   private @Nullable Segment head;
 
   /**
-   * The restore cost, in bytes, of recently uploaded deltas. The count starts at the last check for
-   * whether a new base is needed.
+   * A running total of what the uploaded deltas would cost to restore, in bytes. When the total
+   * reaches a threshold, it is reset, and the archiver checks whether a new base backup is needed.
    */
   private long cost = BaseKeeper.costBetweenSurveys();
 
@@ -177,7 +178,7 @@ final class DeltaShipper {
   }
 
   /**
-   * Uploads a jump. A jump is a delta that contains all of the engine's leases and users, and the
+   * Uploads a delta of kind JUMP. It contains a full copy of the leases and users, plus the new key
    * records up to the engine's applied index.
    */
   private @Nullable Segment jump(Segment last) throws IOException {

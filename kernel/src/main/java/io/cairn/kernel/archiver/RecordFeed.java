@@ -36,14 +36,17 @@ final class RecordFeed implements AutoCloseable {
    */
   private static final long URGENT_HELD_NANOS_MAX = TimeUnit.SECONDS.toNanos(3);
 
-  /** The value of {@link #sub} that means that all records of the revision have been copied. */
+  /** A special value of {@link #sub}: all records of the revision have been copied. */
   private static final int ALL = Integer.MAX_VALUE;
 
   /** The result of copying. */
   enum Outcome {
     /** All records have been copied. */
     COPIED,
-    /** Some records have left the recent log but are not in the engine yet. */
+    /**
+     * Some records cannot be copied yet: they have been dropped from the recent log, but have not
+     * reached the engine.
+     */
     NOT_YET,
     /** Compaction has removed some records. */
     FREED
@@ -184,10 +187,11 @@ final class RecordFeed implements AutoCloseable {
 
   private StorageException missingRecord() {
     return new StorageException.Damaged(
-        "table 'revisions' lacks a record of revision %d or %d".formatted(firstMissing(), firstMissing() + 1));
+        "table 'revisions' lacks a record of revision %d or %d"
+            .formatted(firstMissing(), firstMissing() + 1));
   }
 
-  /** Returns the first revision that may not have been copied completely. */
+  /** Returns the lowest revision that may still have records to copy. */
   private long firstMissing() {
     return sub == ALL ? main + 1 : main;
   }

@@ -11,18 +11,18 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Deletes a timeline's expired objects. It keeps the newest complete base that precedes the
- * retention period, and all later objects. These objects are needed to restore to a point within
- * the period.
+ * Deletes a timeline's expired objects. Every point in the retention period must stay restorable.
+ * This class therefore keeps the last complete base backup taken before the period began, and all
+ * later objects.
  */
 @OnLane("archive-base")
 final class Retention {
   private static final int DELETIONS_MAX = 2000;
 
   /**
-   * The grace period for orphaned parts. A part is orphaned if its segment has no final object. An
-   * orphan is deleted if it is at least this much older than the oldest retained base, measured
-   * from the start of each upload. The period allows for slow uploads and clock skew between
+   * The grace period before an orphaned part is deleted. A part is orphaned if its segment has no
+   * final object. The part's upload must have started at least this long before the upload of the
+   * oldest retained base backup. This margin allows for slow uploads and for clock skew between
    * members.
    */
   private static final long ORPHAN_MILLIS = TimeUnit.DAYS.toMillis(1);
@@ -53,8 +53,8 @@ final class Retention {
    * @param horizonMillis the beginning of the retention period
    */
   boolean deleteSome(List<Segment> bases, long horizonMillis) throws IOException {
-    // Keep all bases from the first one within the retention period onward, regardless of their
-    // timestamps. A later base can look expired if a member with a slow clock wrote it.
+    // Stop at the first base that is within the retention period. All later bases are kept even if
+    // they look expired, because a member with a slow clock may have written them.
     int kept = (int) bases.stream().takeWhile(base -> base.millis() <= horizonMillis).count() - 1;
     while (kept >= 0 && !isComplete(bases.get(kept))) {
       kept--;
@@ -105,8 +105,8 @@ final class Retention {
   }
 
   /**
-   * Deletes a segment. The final object is deleted first, so that every segment that a reader finds
-   * is complete.
+   * Deletes a segment. Readers find a segment by its final object. That object is deleted first, so
+   * that a reader never finds a partly deleted segment.
    */
   private void delete(Segment segment) throws IOException {
     for (int number = segment.parts(); number >= 0; number--) {

@@ -11,8 +11,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs the steps of one archiving activity on a lane, for one term of leadership. At most one step
- * is scheduled at a time. A step that fails is reported and retried with backoff.
+ * Runs one of the archiver's activities as a series of steps on a lane. A worker lasts for one term
+ * of leadership. At most one step is scheduled at a time. A step that fails is reported and retried
+ * with backoff.
  */
 @OnLane("archive or archive-base")
 final class Worker {
@@ -58,8 +59,8 @@ final class Worker {
               if (failure == null) {
                 run(next);
               } else {
-                // Retry without reporting an archive failure, because the cause may be a loss of
-                // quorum.
+                // The stage may have failed because the cluster lost its quorum. The archive is not
+                // at fault in that case, so retry without reporting a failure.
                 after(Scale.nanos(RETRY_NANOS_MIN), retry);
               }
             }));

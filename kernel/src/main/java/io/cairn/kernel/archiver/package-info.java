@@ -2,7 +2,7 @@
 /**
  * The continuous backup of a cluster: the leader uploads what it has applied to an object store.
  *
- * <p>The archiver uploads the changes that entries have made, so a restore does not have to execute
+ * <p>The archiver uploads the effects of log entries, so a restore does not have to execute
  * requests. Only applied entries are archived, and all members apply the same entries. It is
  * therefore harmless if two leaders upload overlapping ranges.
  *

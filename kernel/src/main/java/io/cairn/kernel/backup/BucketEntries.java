@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("caller")
 public final class BucketEntries {
   /**
-   * The maximum depth of a tree. The limit is generous, because a branch page has at least two
-   * children, and usually more than a hundred.
+   * The maximum depth of a tree. Real trees are far shallower, because a branch page has at least
+   * two children, and usually more than a hundred.
    */
   private static final int DEPTH_MAX = 32;
 

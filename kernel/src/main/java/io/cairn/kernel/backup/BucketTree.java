@@ -12,8 +12,8 @@ import java.util.List;
  * they fill, children before parents. So at most one page per level is held in memory.
  *
  * <p>Every branch has at least two children, because bbolt cannot merge a single-child branch when
- * entries are deleted later. So the last child of a full branch moves to the next branch, which
- * then starts with two children.
+ * entries are deleted later. When a new child does not fit into a branch, the next branch therefore
+ * starts with two children: the full branch's last child and the new child.
  */
 @OnLane("owner")
 final class BucketTree {
@@ -73,7 +73,7 @@ final class BucketTree {
     return 0;
   }
 
-  /** The page number after the last page written. */
+  /** Returns the number of the next page to be written. */
   long nextPage() {
     return nextPage;
   }

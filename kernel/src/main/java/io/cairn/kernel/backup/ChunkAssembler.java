@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Splits a backup file into chunks for sending, and computes the file's digest. */
 @OnLane("owner")
 final class ChunkAssembler implements PageOutput {
-  /** The chunk size of etcd, which is also the buffer size of its clients. */
+  /** The chunk size that etcd uses. etcd's clients use buffers of the same size. */
   static final int CHUNK_BYTES = 32 * 1024;
 
   private final MessageDigest digest = DatabaseReader.sha256();

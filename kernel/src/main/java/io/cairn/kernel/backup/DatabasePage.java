@@ -9,8 +9,7 @@ import java.nio.ByteOrder;
 
 /**
  * A leaf page or branch page in a bbolt database that is being read. The page's content is
- * untrusted: every offset and length is checked against the page, and every page number against the
- * database.
+ * untrusted: every offset, length and page number is bounds-checked.
  *
  * <p>The page's elements and its first {@link #HELD_BYTES} bytes are held in memory. The remaining
  * keys and values are read on demand, so a huge declared page size does not cause a huge
@@ -95,8 +94,8 @@ final class DatabasePage {
   }
 
   /**
-   * Parses the inline leaf page of a small bucket. The page is stored in the bucket's value, after
-   * the root page number.
+   * Parses the leaf page of a small bucket. bbolt stores such a page inline: it is part of the
+   * bucket's value, and comes after the root page number.
    */
   static DatabasePage inline(DatabaseReader database, String where, Bytes page) throws IOException {
     ByteBuffer held = page.asByteBuffer().slice().order(ByteOrder.LITTLE_ENDIAN);

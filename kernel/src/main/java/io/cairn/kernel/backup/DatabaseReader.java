@@ -177,8 +177,8 @@ public final class DatabaseReader {
   /** Returns the valid meta page with the higher transaction number. */
   private static Pages.Meta newest(DatabaseBytes file, long content) throws IOException {
     List<Pages.Meta> valid = new ArrayList<>();
-    // The second meta page is one page after the first. The page size is unknown if the first meta
-    // page is invalid, so try all sizes.
+    // The offset of the second meta page equals the page size. If the first meta page is invalid,
+    // the page size is unknown, so try every possible size.
     for (long at = 0; at <= PAGE_BYTES_MAX; at = Math.max(PAGE_BYTES_MIN, at * 2)) {
       if (at + Pages.HEADER_BYTES + Pages.META_BYTES <= content) {
         ByteBuffer page = read(file, at, Pages.HEADER_BYTES + Pages.META_BYTES);

@@ -54,7 +54,7 @@ final class DatabaseWriter implements AutoCloseable {
     return measured && buckets.size() == sources.size();
   }
 
-  /** Processes further entries with a total size of about {@code bytes} bytes. */
+  /** Processes the next entries, and stops once their total size reaches {@code bytes}. */
   void step(long bytes) {
     for (long rest = bytes; rest > 0 && !isFinished(); ) {
       BucketTree into = tree;
@@ -63,7 +63,8 @@ final class DatabaseWriter implements AutoCloseable {
         tree = new BucketTree(measured ? out : PageOutput.NONE, nextPage);
         entries = sources.get(buckets.size()).entries().get();
       } else if (from.next()) {
-        // Call each accessor once: every call copies the entry, and most calls also verify it.
+        // Call key() and value() only once each. Every call copies the entry, and most calls also
+        // verify it.
         Bytes key = from.key();
         Bytes value = from.value();
         into.add(key, value);

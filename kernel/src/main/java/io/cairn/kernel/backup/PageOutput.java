@@ -8,12 +8,12 @@ interface PageOutput {
       new PageOutput() {
         @Override
         public void write(byte[] bytes, int offset, int length) {
-          // The caller only counts pages.
+          // Discard the bytes, because the caller needs only the page count.
         }
 
         @Override
         public void zeros(long count) {
-          // The caller only counts pages.
+          // Discard the bytes, because the caller needs only the page count.
         }
       };
 

@@ -47,8 +47,9 @@ public final class AttributesPublisher {
   /**
    * Creates a publisher that runs on {@code lane}.
    *
-   * @param knowsCluster whether this member has a list of members, for log messages
-   * @param unreached describes the members without a connection, for log messages
+   * @param knowsCluster whether this member knows the cluster's membership; used only in log
+   *     messages
+   * @param unreached describes the members that cannot be reached; used only in log messages
    */
   public AttributesPublisher(
       Command.MemberAttributes attributes,
@@ -70,8 +71,8 @@ public final class AttributesPublisher {
   /**
    * Starts publishing.
    *
-   * @return a future that completes when the cluster has applied the attributes, which shows that
-   *     this member can serve
+   * @return a future that completes when the cluster has applied the attributes. Completion proves
+   *     that this member can serve requests
    */
   public CompletableFuture<Void> start() {
     lane.execute(this::publish);
@@ -79,9 +80,9 @@ public final class AttributesPublisher {
   }
 
   /**
-   * Proposes the attributes again as soon as a snapshot has been installed. If the snapshot covers
-   * the entry of the pending proposal, this member never applies that entry, and the proposal can
-   * only time out.
+   * Proposes the attributes again after a snapshot has been installed. The snapshot may already
+   * include the pending proposal's entry. This member would then never apply the entry, and would
+   * wait until the proposal timed out.
    */
   public void snapshotInstalled() {
     lane.execute(() -> {
@@ -154,8 +155,9 @@ public final class AttributesPublisher {
   }
 
   /**
-   * Whether the failure means that this member has stopped, so that retrying is useless. This also
-   * covers a removed member, because {@link RemovalDetector} stops it.
+   * Whether the failure means that this member has stopped, so that retrying is useless. Removal
+   * from the cluster needs no separate check, because {@link RemovalDetector} stops a removed
+   * member.
    */
   private static boolean isOver(Throwable failure) {
     return failure instanceof StoreException refusal && refusal.reason() instanceof Reason.Stopped;

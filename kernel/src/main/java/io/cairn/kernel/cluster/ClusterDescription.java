@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The description of the cluster that a member returns to any client of its peer URL. The main user
- * is a member that is about to join and does not know the ids yet.
+ * A description of the cluster, which any caller can request at a member's peer URL. Its main
+ * purpose is to give a joining member the cluster and member ids.
  *
  * <p>The description is encoded as a protobuf message with these field numbers: 1 the layout's
  * version, 2 cluster id, 3 member (repeated: 1 id, 2 {@link MemberFormat}), 4 former member's id
@@ -26,8 +26,8 @@ import java.util.List;
 public record ClusterDescription(
     long clusterId, long memberId, Membership membership, JoinMode joinMode) {
   /**
-   * The description of a cluster that has not been founded yet. An initial member without a data
-   * directory returns it while waiting for the other initial members.
+   * The description of a cluster that has not been founded yet. An initial member returns this
+   * description while it has no data directory and is waiting for the other initial members.
    */
   public static final ClusterDescription UNFOUNDED = new ClusterDescription(0, 0, Membership.EMPTY);
 

@@ -276,8 +276,9 @@ public final class ClusterFacade implements ClusterService {
   }
 
   /**
-   * Proposes a change, and retries while consensus refuses it because another change is pending or
-   * the leader is new. A refused change had no effect, so retrying is safe.
+   * Proposes a membership change. Consensus refuses the change if another change is pending or the
+   * leader is new, and this method then retries. Retrying is safe, because a refused change has no
+   * effect.
    */
   CompletableFuture<Membership> propose(Caller caller, MemberChange change) {
     CompletableFuture<Membership> result = new CompletableFuture<>();

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Decides whether the leader may admit a joining process and remove the member that the process
  * replaces.
  *
- * @param membership the members, as of a read index
+ * @param membership the member list, obtained by a linearizable read
  * @param self the leader
  * @param modes the join modes that other members have just reported
  * @param damaged the voters that have found damage in their engines; may include the leader
@@ -51,15 +51,15 @@ record JoinChecks(
         return manual(shown(other));
       }
     }
-    // A damaged voter counts as unhealthy only if the request removes a voter. A request that only
-    // adds a member is not affected: rebuilding the damaged voter requires a majority, which may be
-    // reachable only with the new member.
+    // A damaged voter counts as unhealthy only if the request removes a voter. Adding a member must
+    // remain possible: the damaged voter can be rebuilt only if the cluster has a majority, which
+    // may require the new member.
     String unhealthy = refusalForHealth(others, old != null && !old.learner());
     if (unhealthy != null) {
       return unhealthy;
     }
-    // A learner may always be replaced. Otherwise two learners that have lost their data would each
-    // block the replacement of the other.
+    // Members join one at a time, but a request that replaces a learner is exempt from this rule.
+    // Otherwise, if two learners lost their data, each would block the other's replacement.
     if (old == null || !old.learner()) {
       for (Member other : others) {
         if (other.learner() && modes.get(other.id()) != JoinMode.LEARNER) {
@@ -81,8 +81,8 @@ record JoinChecks(
   }
 
   /**
-   * The refusal message for a cluster in which {@code member} permits no automatic membership
-   * changes.
+   * Returns the message for a join that is refused because {@code member} runs without {@code
+   * --auto-rejoin}.
    */
   static String manual(String member) {
     return ("member %s runs without --auto-rejoin; set that option on all members, or use 'etcdctl"
@@ -92,8 +92,8 @@ record JoinChecks(
   }
 
   /**
-   * Returns a refusal unless the healthy voters form a majority. The voter that is being replaced
-   * counts toward the total number of voters.
+   * Returns null if a majority of the voters is healthy, and otherwise the reason to refuse the
+   * join. A voter that is being replaced still counts as a voter, but never as healthy.
    */
   private @Nullable String refusalForHealth(List<Member> others, boolean removesVoter) {
     List<Member> voters = others.stream().filter(other -> !other.learner()).toList();

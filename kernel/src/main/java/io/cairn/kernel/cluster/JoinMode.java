@@ -6,18 +6,16 @@ import java.util.stream.Stream;
 /** How a member takes part in automatic membership changes. */
 public enum JoinMode {
   /**
-   * Only an operator changes the membership. Members of releases that do not support automatic
-   * changes are treated as having this mode.
+   * Only an operator changes the membership. This mode is also assumed for a member whose release
+   * does not support automatic changes.
    */
   MANUAL(0),
   /**
-   * The member admits other members while it is the leader. If it is a learner, it asks to be
-   * promoted.
+   * A leader in this mode admits new members. A learner in this mode asks to be promoted to voter.
    */
   VOTER(1),
   /**
-   * The member admits other members while it is the leader. If it is a learner, it does not ask for
-   * promotion.
+   * A leader in this mode admits new members. A learner in this mode does not ask to be promoted.
    */
   LEARNER(2);
 

@@ -23,9 +23,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
- * The leader's side of an automatic join: it removes the member that the caller replaces, and adds
- * the caller as a learner. Both are ordinary membership changes. The leader keeps no state between
- * requests, so after a failure at any step the caller's next request continues the join.
+ * Handles automatic join requests on the leader. If the caller replaces an old member, that member
+ * is removed. The caller is then added as a learner. Both steps are ordinary membership changes.
+ * The leader keeps no state between requests; if a step fails, the caller's next request continues
+ * the join.
  */
 @ThreadSafe
 final class JoinService implements PeerNetwork.JoinResponder {
@@ -46,8 +47,8 @@ final class JoinService implements PeerNetwork.JoinResponder {
   // completes the request clears it.
   private final AtomicBoolean isBusy = new AtomicBoolean();
 
-  // Refusals are not logged before this time. The lane that logs a refusal updates the field. A
-  // race causes at most an extra log line.
+  // Limits how often refusals are logged: the next warning is suppressed until this time. Several
+  // lanes may update the field, but a race causes at most an extra log line.
   private volatile long quietUntilNanos;
 
   JoinService(
@@ -142,8 +143,9 @@ final class JoinService implements PeerNetwork.JoinResponder {
     if (refusal != null) {
       return refused(refusal);
     }
-    // Set the entry's learner limit to the number of learners expected after this join. If another
-    // leader admits a learner first, the entry exceeds its limit and has no effect.
+    // Guard against concurrent joins. The log entry includes a maximum number of learners, which is
+    // set to the number expected after this join. If another leader admits a learner first, this
+    // entry exceeds its maximum and has no effect.
     MemberChange add =
         MemberChange.add(request.id(), request.peerUrls(), true, checks.learnersAfter(request));
     return now.findMember(request.replaces())
@@ -162,8 +164,8 @@ final class JoinService implements PeerNetwork.JoinResponder {
   }
 
   /**
-   * Proposes the removal without retrying, because the checks may no longer hold at a later
-   * attempt.
+   * Proposes the removal of {@code old}. A failed proposal is not retried, because the safety
+   * checks for this join could be out of date by then.
    */
   private CompletableFuture<Membership> remove(Member old) {
     return context

@@ -26,14 +26,14 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Obtains a member id for a process that has no usable log. The process asks the leader to admit it
- * under a new id, in place of the member with the same peer URLs. The request is retried until it
- * succeeds.
+ * Obtains a member id for a process that has no usable log. The process asks the leader for
+ * admission under a new id. The new member replaces the member that has the same peer URLs. The
+ * request is retried until it succeeds.
  *
- * <p>The new id has never been used for a vote or an acknowledgement: it is random, and is kept
- * only in this object until it appears in the member list. The caller then creates exactly one data
- * directory for the id. If the process crashes before creating the directory, its next run
- * generates another id and replaces the unused learner.
+ * <p>No process can have voted or acknowledged entries under the new id. The id is random, and is
+ * stored only in this object until the leader adds the member. The caller then creates exactly one
+ * data directory for the id. If the process crashes before creating the directory, an unused
+ * learner remains in the member list. The next run generates another id and replaces that learner.
  */
 @OnLane("join")
 public final class Joiner {
@@ -54,18 +54,19 @@ public final class Joiner {
   public record Ids(long clusterId, long memberId, List<Member> members) {}
 
   /**
-   * What the process knows about itself.
+   * Describes the process that wants to join.
    *
-   * @param contacts the peer URLs of other members; for an initial member, those of all other
-   *     initial members
+   * @param contacts the peer URLs of other members. An initial member lists all other initial
+   *     members here
    * @param clusterId the cluster that the process's directory belongs to; 0 if that is unknown
    * @param formerId the process's previous member id; 0 if that is unknown
-   * @param founder the process's ids as an initial member; empty if the process must not found a
-   *     cluster
-   * @param takesAddedId whether the process takes the id of an added member that has never started
-   * @param respectsRemoval if true, the process does not join when {@code formerId} has been
-   *     removed and not replaced. False if an earlier run of this process may have requested the
-   *     removal
+   * @param founder the process's ids as an initial member; empty if the process must not bootstrap
+   *     a cluster
+   * @param takesAddedId whether the process may take an unused id. An id is unused if its member
+   *     was added but has never started
+   * @param respectsRemoval whether the process stays out of the cluster if {@code formerId} was
+   *     removed without a replacement. Pass false if an earlier run of this process may have
+   *     requested the removal
    */
   public record Candidate(
       List<String> peerUrls,
@@ -106,8 +107,8 @@ public final class Joiner {
   private boolean mayReturn;
 
   /**
-   * The peer URLs of the voters, taken from the latest responses. They are contacted too, because
-   * the configured contacts may not include the leader.
+   * The peer URLs of the voters, taken from the latest responses. The joiner tries these URLs in
+   * addition to the configured contacts, which may not include the leader.
    */
   private List<String> learnedUrls = List.of();
 
@@ -159,8 +160,8 @@ public final class Joiner {
   }
 
   /**
-   * Asks {@code contacts} once per election timeout whether {@code member} has been removed, and
-   * completes the future {@code removed} if so. Polling stops when that future is done. A member
+   * Completes the future {@code removed} when a contact reports that {@code member} has been
+   * removed. The contacts are polled once per election timeout, until the future is done. A member
    * with an open engine uses {@link RemovalDetector} instead.
    */
   @OnLane("any")

@@ -42,9 +42,9 @@ public final class MemberIds {
 
   /**
    * Derives a restored cluster's id from the ids of its founding members and the digest of the
-   * restored content. Unlike in etcd, the id depends on the content. So a restored member refuses
-   * peers with different content or no content. It also refuses the members of the original
-   * cluster.
+   * restored content. etcd does not include the content. Including it makes a restored member
+   * refuse peers that were restored from different content or started empty. The member also
+   * refuses the members of the original cluster.
    */
   public static long ofRestoredCluster(List<Long> memberIds, Bytes contentDigest) {
     ByteBuffer ids = ByteBuffer.allocate(memberIds.size() * Long.BYTES + contentDigest.length());

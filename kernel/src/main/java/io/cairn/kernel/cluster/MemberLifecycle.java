@@ -14,9 +14,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the background tasks of membership: it passes peer URLs to the network, publishes this
- * member's attributes, serves requests for the description of the cluster, agrees on versions while
- * this member leads, and detects that this member has been removed.
+ * Runs the background tasks for cluster membership. They pass peer URLs to the network, publish
+ * this member's attributes, serve the cluster description, and detect this member's removal. On the
+ * leader, they also negotiate versions.
  */
 @ThreadSafe
 public final class MemberLifecycle {
@@ -124,8 +124,8 @@ public final class MemberLifecycle {
     agreement.start();
     CompletableFuture<Void> published = attributesPublisher.start();
     SelfPromotion wanted = promotion;
-    // Wait for the promotion. A learner refuses writes, and many clients do not try another member
-    // after that refusal.
+    // Startup is not complete until the learner has been promoted. A learner refuses writes, and
+    // many clients would not retry on another member.
     return wanted == null ? published : published.thenCompose(_ -> wanted.start());
   }
 

@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  * {@link #membership}.
  *
  * <p>In the registry's table, the key of a member's row is a prefix followed by the member id (8
- * bytes, big endian). The prefix {@code m} holds the member. The prefix {@code r} marks a removed
- * member and has an empty value. The prefix {@code a} holds the published release: the level (4
- * bytes), then the version. The keys {@code version}, {@code downgrade} and {@code level} hold the
- * values that the cluster has agreed on.
+ * bytes, big endian). A row with prefix {@code m} describes a member. A row with prefix {@code r}
+ * marks a removed member and has an empty value. A row with prefix {@code a} records which release
+ * the member runs: the feature level (4 bytes), then the version. The keys {@code version}, {@code
+ * downgrade} and {@code level} hold the values that the cluster has agreed on.
  */
 @OnLane("apply")
 public final class MemberRegistry {

@@ -49,8 +49,8 @@ public record Membership(
   }
 
   /**
-   * Creates the membership of a cluster at the first feature level, in which no member has
-   * published its release.
+   * Creates a membership at the oldest feature level. No member has announced yet which release it
+   * runs.
    */
   public Membership(
       List<Member> members, List<Long> removed, String clusterVersion, String downgradeTarget) {
@@ -58,8 +58,8 @@ public record Membership(
   }
 
   /**
-   * The highest feature level that all members support. Until every member has published its
-   * release, this is the cluster's current level.
+   * The highest feature level that all members support. If a member has not yet announced which
+   * level it supports, the result is the cluster's current level.
    */
   public int commonLevel() {
     return releases.size() < members.size()

@@ -89,9 +89,9 @@ public final class RemovalDetector implements MemberRegistry.Listener {
   }
 
   /**
-   * Stops this member once another member has become the leader or has applied the removal. Until
-   * then this member's vote may be needed, because members that have not applied the removal still
-   * count this member as a voter.
+   * Stops this removed member once its vote is not needed, that is, once another member is the
+   * leader or has applied the removal. Stopping earlier could block an election, because each peer
+   * counts this member as a voter until that peer applies the removal.
    */
   private void leaveOnceReplaced() {
     if (stopped || departed.isDone()) {

@@ -14,10 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Asks the leader for promotion once this learner has stable connections and has caught up. The
- * learner initiates the promotion, so no progress has to be stored, and the attempts continue after
- * a restart of either member. The learner first queries the members' join modes. It proceeds only
- * if the leader responds and every response permits automatic changes.
+ * Asks the leader for promotion once this learner has stable connections and has caught up. Because
+ * the learner keeps asking, the promotion needs no stored state to survive a restart of the learner
+ * or the leader. The learner first asks the members for their join modes. It proceeds only if the
+ * leader responds, and all responding members permit automatic changes.
  */
 @ThreadSafe
 final class SelfPromotion {
@@ -31,8 +31,8 @@ final class SelfPromotion {
   // Set once when the kernel stops; checked at the beginning of each attempt.
   private volatile boolean stopped;
 
-  // The members that were in manual join mode at the previous attempt. Only one attempt uses the
-  // field at a time. The access happens on whichever lane completes the join mode query.
+  // The members that reported manual join mode in the previous attempt. Attempts may access this
+  // field from different lanes, but they never overlap.
   private volatile List<String> lastManual = List.of();
 
   SelfPromotion(
@@ -48,7 +48,8 @@ final class SelfPromotion {
    * Starts requesting promotion. Call this method after this member's attributes have been
    * published.
    *
-   * @return a future that completes, possibly on a lane, when this member is not a learner
+   * @return a future that completes, possibly on a lane, when this member has been promoted, or at
+   *     once if it is not a learner
    */
   CompletableFuture<Void> start() {
     if (isLearner()) {
@@ -107,8 +108,8 @@ final class SelfPromotion {
       schedule();
       return;
     }
-    // Pass a read barrier first, to ensure that this learner has applied all entries committed so
-    // far.
+    // First wait on a read barrier, which ensures that this learner has applied all entries
+    // committed so far.
     var _ =
         context
             .barrier()

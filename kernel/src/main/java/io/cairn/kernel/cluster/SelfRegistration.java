@@ -14,13 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Maintains the membership of a cluster with a shared log. A member adds itself and replaces an
- * unresponsive member with the same peer URL. The leader removes voters that have been unresponsive
- * for a long time.
+ * Maintains the membership of a cluster with a shared log. Each member adds itself. If an
+ * unresponsive member has the same peer URL, the new member takes its place. The leader removes
+ * voters that have been unresponsive for a long time.
  *
  * <p>A member that replaces a learner becomes a learner itself. This rule lets the operator add a
  * learner in the same way as with Raft. It also ensures that a learner remains a learner after
- * losing its data. An unresponsive learner is not removed, because it would return as a voter.
+ * losing its data. The leader does not remove an unresponsive learner: if that learner came back,
+ * it would add itself as a voter.
  */
 @OnLane("background")
 final class SelfRegistration {
@@ -85,8 +86,9 @@ final class SelfRegistration {
     } else if (present == null && rival != null && rival.learner() && sharesUrl(rival)) {
       change(MemberChange.add(self, List.of(), true, now.learners().size() + 1));
     } else if (present == null) {
-      // A rival cannot be removed while it is the last voter. So if there is a rival, join without
-      // peer URLs first, and set the URLs after the rival has been removed.
+      // Add this member before removing the rival (see findRival). The rival may be the only voter,
+      // and the only voter cannot be removed. The rival may also still use this member's peer URLs,
+      // so join without URLs and set them after the removal.
       change(MemberChange.add(self, rival == null ? peerUrls : List.of(), false, 0));
     } else if (rival != null) {
       then(remove(rival), this::takeNextStep, this::register);
@@ -99,9 +101,9 @@ final class SelfRegistration {
   }
 
   /**
-   * Finds a rival: a member that must be removed before this member can register. The rival is a
-   * member that has one of this member's peer URLs or, failing that, the longest-silent member of a
-   * full cluster.
+   * Finds a rival: a member that must be removed before this member can register. Normally the
+   * rival is a member with the same peer URL. Otherwise, if the cluster is full, it is the member
+   * that has been unresponsive the longest.
    */
   private Optional<Member> findRival(Membership now) {
     List<Member> others = now.members().stream().filter(member -> member.id() != self).toList();

@@ -12,16 +12,16 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A view of peer health that treats members with damaged engines as disconnected. Although such a
- * member keeps its connections while it rebuilds its engine, it does not vote. It needs a majority
- * of the other members to return to service.
+ * A view of peer health that treats members with damaged engines as disconnected. Such a member
+ * stays connected while it rebuilds its engine, but does not vote. It can return to service only if
+ * the other members form a majority.
  */
 record SoundPeers(PeerHealth health, Set<Long> damaged) implements PeerHealth {
   private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
-   * Asks the connected voters whether their engines are undamaged. A voter that does not respond is
-   * judged by its connection alone.
+   * Asks each connected voter whether its engine is intact. If a voter does not respond, its engine
+   * is assumed to be intact.
    */
   static CompletableFuture<SoundPeers> ask(
       List<Member> voters, PeerHealth health, PeerCalls calls) {

@@ -15,9 +15,9 @@ import io.cairn.spi.store.HeaderResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains the cluster-wide versions while this member is the leader. It sets the cluster's API
- * version if there is none yet, and raises the feature level once every member has published that
- * it supports the next level.
+ * Maintains the cluster-wide versions while this member is the leader. This task sets the cluster's
+ * API version if there is none yet. It also raises the feature level once all members have
+ * announced support for the next level.
  */
 @ThreadSafe
 public final class VersionAgreement {
@@ -39,7 +39,7 @@ public final class VersionAgreement {
    * Creates a task that checks the versions on {@code lane} after each change of the leader or of
    * the members.
    *
-   * @param unaskedLevel the newest feature level to which the cluster is raised automatically
+   * @param unaskedLevel the highest feature level that may be enabled automatically
    */
   public VersionAgreement(
       MemberRegistry members,

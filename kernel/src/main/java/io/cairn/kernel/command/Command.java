@@ -47,12 +47,12 @@ public sealed interface Command<R> {
   /**
    * Revokes a lease and deletes its keys.
    *
-   * @param decidedInTerm the term in which a leader found the lease expired; the command has no
-   *     effect in any other term, because a new leader restarts the TTL of all leases. 0 for a
-   *     client's request
-   * @param grantIndex the entry that granted the expired lease. The index distinguishes that lease
-   *     from a later lease with the same id. 0 for a client's request, which revokes whichever
-   *     lease has the id
+   * @param decidedInTerm the term in which a leader decided that the lease had expired. The command
+   *     has no effect in any other term, because a new leader restarts the TTL of all leases. 0 for
+   *     a client's request
+   * @param grantIndex the log index at which the expired lease was granted. It distinguishes that
+   *     lease from a later lease with the same id. 0 for a client's request, which revokes
+   *     whichever lease has the id
    */
   record LeaseRevoke(long id, long decidedInTerm, long grantIndex)
       implements Command<HeaderResult> {
@@ -66,11 +66,11 @@ public sealed interface Command<R> {
    * Records the remaining TTL of leases, so that a new leader does not reset the leases to their
    * full TTL.
    *
-   * @param decidedInTerm the term in which a leader measured the times; the command has no effect
-   *     in any other term, because a later leader may have renewed the leases. 0 if the command has
-   *     no conditions
-   * @param newestGrant the index of the latest grant among these leases. A lease with a later grant
-   *     is a different lease with a reused id, so the command does not affect it
+   * @param decidedInTerm the term in which a leader measured the TTLs. The command has no effect in
+   *     any other term, because a later leader may have renewed the leases. 0 if the command has no
+   *     conditions
+   * @param newestGrant the log index at which the newest of these leases was granted. If a later
+   *     lease reuses an id, the command does not affect that lease
    */
   record LeaseCheckpoint(List<Remaining> leases, long decidedInTerm, long newestGrant)
       implements Command<HeaderResult> {
@@ -85,8 +85,8 @@ public sealed interface Command<R> {
     }
 
     /**
-     * Whether this checkpoint, when applied in {@code term}, affects the lease that was granted at
-     * {@code grantIndex}.
+     * Whether this checkpoint affects a lease. {@code term} is the term in which the checkpoint is
+     * applied, and {@code grantIndex} is the log index at which the lease was granted.
      */
     public boolean appliesTo(long term, long grantIndex) {
       return decidedInTerm == 0 || (decidedInTerm == term && grantIndex <= newestGrant);
@@ -97,8 +97,9 @@ public sealed interface Command<R> {
   }
 
   /**
-   * Sets the id of the cluster's timeline in an archive. The command is encoded as a checkpoint of
-   * lease 0, which never exists. So the command is a no-op on members of older releases.
+   * Sets the id of the cluster's timeline in an archive. For compatibility, the command is encoded
+   * as a lease checkpoint with lease ID 0. No lease has that ID, so members that run an older
+   * release ignore the command.
    */
   record ArchiveTimeline(long id) implements Command<HeaderResult> {}
 

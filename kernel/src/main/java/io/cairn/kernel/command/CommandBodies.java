@@ -107,8 +107,9 @@ final class CommandBodies {
   }
 
   /**
-   * Returns the checkpoint's rows. If the checkpoint is conditional, its term and newest grant come
-   * first, as two rows with lease ID 0. Older releases ignore those rows (decision 027).
+   * Returns the checkpoint's rows. A conditional checkpoint starts with two extra rows, both with
+   * lease ID 0. They hold {@code decidedInTerm} and {@code newestGrant}. Older releases ignore
+   * those rows (decision 027).
    */
   private static List<LeaseCheckpoint.Remaining> rowsOf(LeaseCheckpoint checkpoint) {
     List<LeaseCheckpoint.Remaining> rows = new ArrayList<>();
@@ -315,9 +316,9 @@ final class CommandBodies {
     return new MemberAttributes(id, name, urls, version, level);
   }
 
-  // Enum constants are encoded with etcd's numbers. UNKNOWN gets a number that etcd is unlikely to
-  // use. If etcd would refuse a request for its unknown value, Cairn refuses the request before
-  // encoding it.
+  // The number that encodes the UNKNOWN constant of an enum. The other constants use etcd's
+  // numbers, and etcd is unlikely to assign this one. UNKNOWN is encoded only where etcd accepts
+  // unknown values. Elsewhere, Cairn refuses the request first, as etcd does.
 
   static final int UNKNOWN = 127;
 

@@ -19,8 +19,8 @@ public final class FeatureLevel {
   public static final int ACCESS_CONTROL = 2;
 
   /**
-   * The level that adds support for callers whose credentials grant roles. A cluster switches to
-   * this level when the first such caller makes a request.
+   * The level that lets a caller's credentials carry roles. A cluster switches to this level on the
+   * first request with such credentials.
    */
   public static final int CREDENTIAL_ROLES = 3;
 

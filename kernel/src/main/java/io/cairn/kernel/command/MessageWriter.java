@@ -90,7 +90,7 @@ final class MessageWriter {
     bytes(field, Bytes.utf8(value));
   }
 
-  /** Begins a message of {@code size} bytes, whose fields the caller writes next. */
+  /** Begins a nested message of {@code size} bytes. The caller then writes the message's fields. */
   void open(int field, int size) {
     tag(field, DELIMITED);
     at = WireCursor.writeVarint(out, at, size);

@@ -157,7 +157,10 @@ final class OperationCodec {
     }
   }
 
-  /** The encoded size of the field that holds an operation in a branch of a transaction. */
+  /**
+   * Returns the encoded size of {@code op} as an element of a transaction's success or failure
+   * branch.
+   */
   private static int branchSize(Operation op) {
     return op instanceof Operation.Missing ? 0 : messageSize(kind(op), size(op));
   }

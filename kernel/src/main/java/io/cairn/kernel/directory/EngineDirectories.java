@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * Manages the directories {@code member/engine-<n>}. The file {@code member/CURRENT} names the
  * directory in use.
  *
- * <p>A file {@code member/engine-<n>.complete} next to a directory means that the directory's
- * engine holds a complete snapshot. The file contains the index of that snapshot. After the
- * engine's barrier, the file is written, synced and renamed. Only then does the log record that the
- * snapshot is installed. Startup can therefore tell three cases apart:
+ * <p>The marker file {@code member/engine-<n>.complete} means that engine n holds a complete
+ * snapshot. The file contains the index of that snapshot. Once the engine is durable, the marker is
+ * written, synced and renamed into place. Only then does the log record that the snapshot is
+ * installed. Startup can therefore tell three cases apart:
  *
  * <table>
  *   <caption>An engine other than the one in use</caption>
@@ -32,10 +32,10 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>yes</td><td>yes</td><td>it is the member's state, and becomes the one in use</td></tr>
  * </table>
  *
- * <p>Engines with a smaller number than the engine in use are obsolete and are removed, as are the
- * leftover files of an {@link EngineSwap} that was not completed. An obsolete engine that is marked
- * as damaged is left to {@link DamageMarks}. No engine is obsolete while the engine in use is
- * missing.
+ * <p>Engines numbered below the engine in use are obsolete. Startup removes them, along with any
+ * files left by an interrupted {@link EngineSwap}. If an obsolete engine is marked as damaged,
+ * {@link DamageMarks} handles it instead. If the engine in use is missing, the older engines are
+ * kept.
  *
  * <p><b>Threads.</b> {@link #open} is called at startup. After that, the rules of {@link
  * EngineHome} apply. The apply lane and the snapshot lane never run these methods concurrently: the
@@ -99,9 +99,9 @@ public final class EngineDirectories implements EngineHome {
       putInUse(complete);
     }
     boolean isInDoubt = listing.isInDoubt(current);
-    // Skip the cleanup if CURRENT may name the wrong engine. Clean up anyway if the named engine is
-    // marked as damaged, because its rebuild needs the next engine's directory to receive a
-    // snapshot.
+    // If CURRENT may name the wrong engine, skip the cleanup below. Make an exception for an engine
+    // that is marked as damaged: it will be rebuilt from a snapshot, and the code below prepares
+    // the directory for that snapshot.
     if (isInDoubt && !isMarkedDamaged(current)) {
       return;
     }
@@ -232,9 +232,10 @@ public final class EngineDirectories implements EngineHome {
   }
 
   /**
-   * Whether the log records the installation of the snapshot that engine {@code number} holds.
-   * Returns false if the engine's completion marker is damaged. The snapshot may have been
-   * installed nevertheless. The current engine is then too old for the log, and will be rebuilt.
+   * Whether the log records the snapshot in engine {@code number} as installed. The result is
+   * always false if that engine's completion marker is damaged. If the snapshot was in fact
+   * installed, the member is left with its previous engine, which is too old for the log and will
+   * be rebuilt.
    */
   private boolean isRecorded(long number) throws IOException {
     try {

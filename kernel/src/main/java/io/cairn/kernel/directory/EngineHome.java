@@ -27,7 +27,10 @@ public interface EngineHome {
    */
   StorageEngine openNext();
 
-  /** Removes the next engine if there is one. That engine must be closed. */
+  /**
+   * Removes the engine for an incoming snapshot, if there is one. The caller must have closed that
+   * engine.
+   */
   void discardNext();
 
   /** The free disk space that is available to engines. */
@@ -35,8 +38,8 @@ public interface EngineHome {
 
   /**
    * Records durably that the next engine holds the complete snapshot up to the entry {@code
-   * appliedIndex}. Call this method after the engine's durability barrier. A restart then uses that
-   * engine if the log has recorded the same index.
+   * appliedIndex}. Call this method after the engine's durability barrier. After a restart, the
+   * member switches to this engine if the log has also recorded {@code appliedIndex}.
    */
   void completeNext(long appliedIndex);
 
@@ -51,8 +54,8 @@ public interface EngineHome {
   Runnable switchToNext();
 
   /**
-   * Returns the location of the current engine's key index image. The result is always empty if the
-   * member keeps no image. This method does not block.
+   * Returns where the image of the key index is stored for the current engine. The result is always
+   * empty if the member keeps no image. This method does not block.
    */
   @OnLane("apply")
   default Optional<ImageLocation> imageLocation() {

@@ -19,8 +19,7 @@ final class EngineListing {
   static final String COMPLETE = ".complete";
 
   /**
-   * The suffix of the marker file for an engine directory whose backend differs from the member's
-   * current backend.
+   * The suffix of the file that marks an engine as the target of a migration to another backend.
    */
   static final String MIGRATING = ".migrating";
 
@@ -44,8 +43,8 @@ final class EngineListing {
    * The content of CURRENT.
    *
    * @param number the engine in use
-   * @param backend that engine's backend, recorded by an engine swap until FORMAT names the same
-   *     backend; null otherwise
+   * @param backend normally null. During an engine swap, it names the new engine's backend until
+   *     the FORMAT file has been updated
    */
   record Current(long number, @Nullable String backend) {}
 
@@ -83,9 +82,9 @@ final class EngineListing {
   }
 
   /**
-   * Whether CURRENT names a missing engine although another engine exists. CURRENT has no checksum,
-   * so it may be damaged. The other engine may then hold the member's data, and must not be
-   * removed.
+   * Whether the engine named in CURRENT is missing, but another engine exists. CURRENT has no
+   * checksum, so the name may simply be corrupt. In that case the existing engine may hold the
+   * member's data, so it must not be removed.
    */
   boolean isInDoubt(long current) throws IOException {
     List<Long> numbers = list(DIRECTORY);
@@ -151,13 +150,17 @@ final class EngineListing {
     }
   }
 
-  /** Removes an engine that a migration to another backend created but never put in use. */
+  /**
+   * Cleans up after a migration to another backend. If the new engine was never put in use, it is
+   * removed.
+   */
   void discardMigrated(long current) throws IOException {
     for (long number : list(MIGRATING)) {
       if (number > current) {
         removeDirectory(number);
       }
-      // Remove the marker last. Otherwise a crash could leave another backend's directory unmarked.
+      // Remove the marker last. Only the marker shows that the directory belongs to another
+      // backend, so a crash must not leave the directory without it.
       disk.remove(directory(number) + MIGRATING);
     }
   }

@@ -4,8 +4,7 @@ package io.cairn.kernel.directory;
 import io.cairn.spi.environment.Disk;
 
 /**
- * Identifies the file that holds the image of a member's key index, and the engine that the image
- * must match.
+ * Says where the image of a member's key index is stored, and which engine the image must match.
  *
  * @param disk the disk that holds {@link #PATH}
  * @param owner the member and its engine

@@ -30,7 +30,7 @@ final class KeptFiles {
     this.log = log;
   }
 
-  /** The directory for the files of a repair. */
+  /** Returns the directory that holds the files set aside by the given repair. */
   static String directory(long repair) {
     return Repairs.DIRECTORY + "/" + repair;
   }
@@ -45,14 +45,15 @@ final class KeptFiles {
     }
     move(path, directory(repair) + "/" + path);
     disk.syncDirectory(parent(path));
-    // Free disk space, because the member is about to receive a new copy of the data that was just
-    // set aside.
+    // Free disk space. The member is about to receive a replacement for the files that were just
+    // moved.
     prune(directory(repair));
   }
 
   /**
-   * Removes retained files, starting with the oldest repair. Removal continues while too many
-   * repairs have files, or while the disk lacks space for a copy of {@code replaced}.
+   * Removes the files kept from earlier repairs, oldest first. Removal continues while there are
+   * more than {@code REPAIRS_MAX} repairs, or while the disk lacks space for a copy of {@code
+   * replaced}.
    */
   void prune(String replaced) throws IOException {
     List<Long> kept = list();
@@ -61,7 +62,8 @@ final class KeptFiles {
       String oldest = directory(kept.removeFirst());
       new EngineListing(disk).remove(oldest);
       log.info(
-          "removed the files saved by an earlier repair, because the disk is nearly full or two newer repairs exist",
+          "removed the files saved by an earlier repair, because the disk is nearly full or two"
+              + " newer repairs exist",
           field("path", oldest));
     }
   }

@@ -60,7 +60,7 @@ public final class MemberDirectory {
   private static final Pattern VERSION_LINE = Pattern.compile("cairn (\\S+)\n");
 
   /**
-   * If less space than this is free, startup removes the data of an interrupted snapshot transfer.
+   * If free space is below this threshold at startup, any partly transferred snapshot is deleted.
    * The member's own log and engine have priority, and the snapshot can be sent again.
    */
   static final long FREE_BYTES_MIN = 128 << 20;
@@ -127,7 +127,7 @@ public final class MemberDirectory {
     MemberIdentity identity = new MemberIdentity(backend, clusterId, memberId, incarnation, 0);
     disk.createDirectories(MEMBER);
     disk.syncDirectory("");
-    // Write FORMAT first, so that a directory with other files but no FORMAT is known to be
+    // Write FORMAT first, so that a directory with other files but no FORMAT can be recognized as
     // damaged.
     SmallFile.replace(disk, FORMAT, text(identity));
     useFirstEngine();
@@ -203,11 +203,13 @@ public final class MemberDirectory {
   }
 
   /**
-   * Moves the files of a removed member into the directory of the pending repair. The identity is
-   * moved first, so that after a crash the remaining files are reported as {@link IdentityLost}.
+   * Moves the files of a removed member into the directory of the pending repair. {@code FORMAT} is
+   * moved first. If a crash interrupts the move, the next start therefore finds files without an
+   * identity, and reports {@link IdentityLost}.
    *
-   * @param linkedLog is present if {@link #WAL} is a link to an operator's directory, and selects
-   *     the log files there. The link and all other files in that directory are left in place
+   * @param linkedLog a filter that recognizes log files by name. It is given only if {@link #WAL}
+   *     is a link to a directory chosen by the operator. In that case the log files are moved, but
+   *     the link and any other files in that directory stay in place
    */
   public void setAside(Repairs repairs, Optional<Predicate<String>> linkedLog) throws IOException {
     repairs.keepAside(FORMAT);
@@ -223,7 +225,10 @@ public final class MemberDirectory {
     }
   }
 
-  /** Makes FORMAT and CURRENT consistent after {@link EngineSwap} has put an engine in use. */
+  /**
+   * Updates the files FORMAT and CURRENT after {@link EngineSwap} has switched engines. The backend
+   * name moves from CURRENT to FORMAT.
+   */
   void settleBackend() throws IOException {
     MemberIdentity identity =
         read()
@@ -232,7 +237,9 @@ public final class MemberDirectory {
     settleCurrent();
   }
 
-  /** Removes the backend name from CURRENT once FORMAT names the same backend. */
+  /**
+   * Removes the backend name from the file CURRENT. The file FORMAT must already contain that name.
+   */
   private void settleCurrent() throws IOException {
     if (listing.hasCurrent()) {
       EngineListing.Current current = listing.readCurrent();
@@ -294,8 +301,9 @@ public final class MemberDirectory {
 
   private MemberIdentity parse(String text) {
     // Check the version before the checksum, because another format version may use a different
-    // checksum. However, if substituting this release's version makes the checksum match, the
-    // version line is merely damaged.
+    // checksum. However, the version number itself may be corrupt. So recompute the checksum with
+    // the expected version in its place. A match means that the file is damaged, rather than in
+    // another format.
     Matcher version = VERSION_LINE.matcher(text);
     if (version.lookingAt()
         && !version.group(1).equals(FORMAT_VERSION)

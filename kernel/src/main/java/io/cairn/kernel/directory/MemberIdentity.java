@@ -7,11 +7,10 @@ package io.cairn.kernel.directory;
  * @param backend the name of the storage backend that wrote the directory
  * @param clusterId the cluster
  * @param memberId the member
- * @param incarnation a random number drawn when the directory was created. If a member loses its
- *     directory, this number distinguishes the new incarnation from the earlier one, which may have
- *     voted
- * @param boot how often the member has been started from this directory; 0 until its first start
- *     has created the log
+ * @param incarnation a random number drawn when the directory was created. A member that loses its
+ *     directory gets a new number, which shows that it may have forgotten its votes
+ * @param boot how many times the member has been started from this directory; 0 until its first
+ *     start has created the log
  */
 public record MemberIdentity(
     String backend, long clusterId, long memberId, long incarnation, long boot) {

@@ -16,7 +16,7 @@ import java.util.Optional;
 public record Repair(long number, long begunMillis, Kind kind, State state, String cause) {
   private static final int CAUSE_LENGTH_MAX = 140;
 
-  /** The method of a repair. */
+  /** The ways in which a data directory can be repaired. */
   public enum Kind {
     /** The storage engine is replaced. The member keeps its id, its vote and its log. */
     REBUILD,

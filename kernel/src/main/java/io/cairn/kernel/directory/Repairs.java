@@ -19,20 +19,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The record of a data directory's automatic repairs. It limits how often a member repairs itself,
- * keeps the replaced files, and reports each repair to the log, the metrics and a listener.
+ * Tracks the automatic repairs of a data directory. This class limits how often a member repairs
+ * itself, keeps the replaced files, and reports each repair to the log, the metrics and a listener.
  *
- * <p>The record is the file {@code repairs/HISTORY}, with one line for each of the latest repairs.
- * The file is outside {@code member}, so that it survives a change of the member's id. No data
- * depends on the file: a damaged line is skipped, and an operator may remove the directory while
- * the member is stopped.
+ * <p>The history is stored in the file {@code repairs/HISTORY}, with one line for each of the
+ * latest repairs. The file is outside the {@code member} directory, so that it survives a change of
+ * the member's id. No data depends on the file: a damaged line is skipped, and an operator may
+ * remove the {@code repairs} directory while the member is stopped.
  *
  * <p><b>Blocking.</b> Methods that declare {@link IOException} wait for the disk.
  */
 @ThreadSafe
 public final class Repairs implements MetricSource {
   /**
-   * The maximum setting for the number of repairs per hour. The history file keeps this many lines.
+   * The upper bound for the configurable number of repairs per hour. This is also the number of
+   * lines that the history file keeps.
    */
   public static final int LIMIT_MAX = 20;
 
@@ -141,10 +142,9 @@ public final class Repairs implements MetricSource {
   }
 
   /**
-   * Moves a file or a directory tree to the directory of the latest repair, and does nothing if the
-   * path does not exist. A crash may leave a part of a tree behind; the call can then be repeated.
-   * The files of the last two repairs are kept, unless their disk space is needed for the
-   * replacement data.
+   * Moves a file or directory into the latest repair's directory. Does nothing if {@code path} does
+   * not exist. If a crash interrupts the move, the call can be repeated. The files of the last two
+   * repairs are kept, unless their disk space is needed for the replacement data.
    */
   public synchronized void keepAside(String path) throws IOException {
     kept.keep(history.isEmpty() ? 0 : history.getLast().number(), path);
@@ -169,8 +169,8 @@ public final class Repairs implements MetricSource {
   }
 
   /**
-   * Reports each state change of a repair to the listener {@code next}, beginning with the changes
-   * that happened since {@link #load}.
+   * Sets the listener, which is called whenever a repair changes state. The listener first receives
+   * the changes that have happened since {@link #load}.
    */
   public synchronized void listen(Consumer<Repair> next) {
     listener = next;
@@ -200,8 +200,8 @@ public final class Repairs implements MetricSource {
   }
 
   /**
-   * Returns the repairs that began within {@code millis} of the current time. A start time can be
-   * in the future if the clock was set back.
+   * Returns the repairs that began within {@code millis} of the current time. This includes start
+   * times in the future, which occur if the clock was set back.
    */
   private Stream<Repair> within(long millis) {
     long now = time.wallMillis();

@@ -93,7 +93,8 @@ record ImageHeader(
 
   /**
    * Computes a fingerprint of the last record in {@code revision}, including the record's value.
-   * Returns 0 if there is no such record. The record survives every compaction up to that revision.
+   * Returns 0 if there is no such record. A compaction at or below {@code revision} never removes
+   * this record.
    */
   static int anchorOf(StorageView view, long revision) {
     try (Cursor cursor =

@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
  * Keeps the image of the key index up to date, within bounds on disk space, write rate and
  * processor time.
  *
- * <p>The decisions are based on the <em>scan cost</em> of the store, which estimates the startup
- * time without an image. Its unit is the time to read one byte of the engine, about a nanosecond. A
- * store with a low cost has no image. Otherwise an image is due if there is none, or if the cost
- * has grown by a certain fraction since the last image. An image is also due after a compaction,
- * because the next compaction may remove records that are needed to bring the old image up to date.
+ * <p>The store's <em>scan cost</em> determines when an image is written. The cost is an estimate of
+ * how long startup would take without an image. One unit of cost is the time to read one byte from
+ * the engine, about a nanosecond. A store with a low cost has no image. Any other store gets a
+ * first image, and then a new one whenever the cost has grown by a certain fraction. An image is
+ * also due after a compaction. Bringing the old image up to date requires records from the engine,
+ * and the next compaction may remove those records.
  *
  * <p><b>Threads.</b> The work runs on a dedicated lane, in steps. The lock of this object lets
  * {@link #stop} take over between two steps.
@@ -38,8 +39,8 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class ImageKeeper {
   /**
-   * The estimated cost, per byte of key index, of rebuilding the index at startup. A short key
-   * takes 16 bytes in the index and half a microsecond to load.
+   * The estimated time to rebuild one byte of the key index at startup, in nanoseconds. A short key
+   * occupies 16 bytes in the index, and takes about 500 ns to load.
    */
   private static final long COST_PER_INDEX_BYTE = 32;
 
@@ -50,8 +51,8 @@ public final class ImageKeeper {
   private static final int COST_MIN_MIB = 256;
 
   /**
-   * An image is renewed when the scan cost has grown by 1/GROWTH_DIVISOR, and by at least
-   * GROWTH_MIN_MIB.
+   * Controls how much the scan cost must grow before a new image is written. The threshold is
+   * {@code cost / GROWTH_DIVISOR} or {@link #GROWTH_MIN_MIB}, whichever is larger.
    */
   private static final long GROWTH_DIVISOR = 64;
 
@@ -75,17 +76,17 @@ public final class ImageKeeper {
   private static final long PAUSE_NANOS_PER_BYTE = 125;
 
   /**
-   * The pause after an image, as a multiple of the time spent writing it. Images thus take at most
-   * 2 % of one thread. A pause based on the image's size alone is not enough, because long
-   * histories are slow to encode.
+   * The pause after writing an image, as a multiple of the time spent writing it. This limits image
+   * writing to 2 % of one thread. {@link #PAUSE_NANOS_PER_BYTE} alone is not enough, because keys
+   * with long histories are slow to encode.
    */
   private static final int PAUSE_FACTOR = 49;
 
   private static final long FAILURE_PAUSE_NANOS = 300_000_000_000L;
 
   /**
-   * The number of frames written per step. Each step is synced, so that a sync of the log never
-   * waits for more than this many frames.
+   * The number of frames written per step. The image is synced after each step. A concurrent sync
+   * of the log therefore waits for at most this many frames to reach the disk.
    */
   private static final int FRAMES_PER_STEP = 2;
 
@@ -152,9 +153,9 @@ public final class ImageKeeper {
   }
 
   /**
-   * Stops the periodic work, and writes an image if one is due. The engine must hold everything
-   * that was applied. This last image is not synced: if a crash loses part of it, the checksums
-   * reveal the damage.
+   * Stops the periodic work, and writes an image if one is due. All applied entries must already
+   * have been written to the engine. This last image is not synced: if a crash loses part of it,
+   * the checksums reveal the damage.
    */
   public synchronized void stop() {
     isStopped = true;
@@ -227,8 +228,8 @@ public final class ImageKeeper {
   }
 
   /**
-   * Converts a scan cost from MiB to bytes. The simulator's scale factor is applied twice, because
-   * a simulated index has only a few pages.
+   * Converts a scan cost from MiB to bytes. In the simulator, the cost is also scaled down twice.
+   * Scaling it once would leave it too high for a simulated index, which has only a few pages.
    */
   private static long scaled(int mebibytes) {
     return Scale.bytes((long) Scale.count(mebibytes) << 20);
@@ -239,8 +240,8 @@ public final class ImageKeeper {
   }
 
   /**
-   * Writes and syncs some frames, and then pauses for an equal time, so that other writers can use
-   * the disk.
+   * Writes and syncs a batch of frames. The next batch starts after a pause of the same duration,
+   * so that other writers can use the disk.
    */
   private void step(ImageWriter current) throws IOException {
     long begunNanos = time.nanos();

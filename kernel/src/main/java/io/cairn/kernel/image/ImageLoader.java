@@ -83,11 +83,11 @@ public final class ImageLoader {
 
   /**
    * Loads the index from the image if the image matches {@code engine}. An image that does not
-   * match is removed. Failures are only logged, because the fallback, a scan of the engine, reports
-   * any damage.
+   * match is removed. A failure is only logged. The index is then rebuilt by scanning the engine,
+   * and that scan reports any damage.
    *
    * @param limitBytes the memory limit of the index. An image that exceeds the limit is not used,
-   *     because a scan builds an index with more tightly packed pages
+   *     because a scan packs the index pages more tightly and may stay within the limit
    */
   public static @Nullable Loaded load(
       ImageLocation location, StorageEngine engine, long limitBytes, EventLog log) {
@@ -144,8 +144,9 @@ public final class ImageLoader {
     StoredNumbers stored = StoredNumbers.of(view);
     require(
         stored.revision() >= header.to(), "the storage engine lacks the image's newest revisions");
-    // Reject an image that is compacted further than the engine. The engine would have records that
-    // are missing from the index, and those records would never be freed.
+    // Reject an image that has been compacted to a higher revision than the engine. Otherwise the
+    // engine would have records that are missing from the index, and those records would never be
+    // freed.
     require(
         stored.compacted() >= header.compacted(),
         "the image is compacted further than the storage engine");
@@ -164,8 +165,8 @@ public final class ImageLoader {
     if (stored.compacted() > header.compacted()) {
       IndexCompaction compaction = index.writer().compaction(stored.compacted());
       while (compaction.step(Integer.MAX_VALUE / 2, (_, _, _) -> {})) {
-        // The loop body is empty. The dropped records need not be deleted, because the engine has
-        // already deleted them.
+        // The loop body is empty, because the engine has already deleted the dropped records. Only
+        // the index needs compacting.
       }
     }
     addNewerRecords(header, stored.revision());
@@ -196,8 +197,8 @@ public final class ImageLoader {
   }
 
   /**
-   * Replays a change on the index, and returns whether the result is the same as when the change
-   * was first applied.
+   * Replays a stored change on the index. Returns whether the change has the same effect as it had
+   * originally.
    */
   private static boolean add(IndexWriter writer, RevisionKey at, KeyValue kv) {
     if (at.tombstone()) {

@@ -66,8 +66,8 @@ final class ImageWriter {
   }
 
   /**
-   * Writes one frame with the next index leaves, which are copied from the newest published state.
-   * The state is released before the write.
+   * Copies the next leaf pages of the index from the newest published state, and writes them as one
+   * frame. The state is unpinned before the write begins.
    */
   Progress writeFrame() throws IOException {
     State state;

@@ -4,8 +4,8 @@
  * the engine.
  *
  * <p>The image is a cache. The engine contains no reference to the image, so even a release without
- * image support can use the engine. Startup decides whether an image is usable from its {@link
- * io.cairn.kernel.image.ImageHeader} and the engine; an image that cannot be used is removed.
+ * image support can use the engine. At startup, the member checks the {@link
+ * io.cairn.kernel.image.ImageHeader} against the engine, and removes the image if it is unusable.
  *
  * <p>{@link io.cairn.kernel.image.ImageKeeper} decides when an image is written, {@link
  * io.cairn.kernel.image.ImageWriter} writes it while entries are applied, and {@link

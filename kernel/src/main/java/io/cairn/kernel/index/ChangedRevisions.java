@@ -6,9 +6,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the history of each key in a range to find the revisions in which the range changed. If the
- * range has too many keys and records, the search gives up, and the caller can scan all revisions
- * instead.
+ * Finds the revisions that changed any key in a range, by reading the history of each key. The
+ * search gives up if the range has too many keys and records. The caller can then scan all
+ * revisions instead.
  */
 @OnLane("owner")
 final class ChangedRevisions {

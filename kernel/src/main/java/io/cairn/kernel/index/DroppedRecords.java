@@ -4,8 +4,9 @@ package io.cairn.kernel.index;
 /**
  * Receives the records that a compaction has removed from the index.
  *
- * <p>The records of one key come oldest first. So if a crash interrupts their removal, the newest
- * remaining record of a deleted key is still its tombstone, and the compaction can be repeated.
+ * <p>The records of each key arrive oldest first, so a tombstone is removed only after the key's
+ * older values. A crash during the removal therefore cannot bring a deleted key back, and the
+ * compaction can safely be repeated.
  */
 @FunctionalInterface
 public interface DroppedRecords {

@@ -6,11 +6,12 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The older records of keys: each key has a chain that starts at its row, newest record first.
+ * Stores the older records of each key as a linked chain, ordered from newest to oldest. The key's
+ * row in the index points to the head of the chain.
  *
- * <p>Records of all keys are appended to the page that is being filled, and never changed: a
- * compaction that shortens a chain writes the remaining records again. A page consists of 16-byte
- * slots. It counts the slots in use, and is freed when the count reaches zero.
+ * <p>New records are appended to the current page, regardless of their key. A record is never
+ * modified, so a compaction shortens a chain by copying the records that remain. A page consists of
+ * 16-byte slots. It counts the slots in use, and is freed when the count reaches zero.
  *
  * <p>Most records take one slot, and have only the link to the next older record. Three kinds of
  * records are <em>waypoints</em>: every sixteenth version of a key, deletions, and records whose
@@ -20,9 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A waypoint also links to the next older waypoint, its parent, and has a jump link to a much
  * older waypoint. So the record of a given revision is found in logarithmically many steps even if
  * a key was changed a million times. The jumps of a chain form the skew-binary numbers that E. W.
- * Myers describes in "An applicative random-access stack". If the two jumps below a new jump have
- * the same level, the new jump skips both and has the next higher level. Otherwise it leads to the
- * parent.
+ * Myers describes in "An applicative random-access stack". A new waypoint's jump is chosen by
+ * following two jumps from its parent. If both have the same level, the new jump spans both and is
+ * one level higher. Otherwise the new jump leads to the parent.
  */
 final class HistoryPages {
   /** The number of bits in a record id that select the slot within a page. */
@@ -47,8 +48,8 @@ final class HistoryPages {
   private static final int AT_PARENT = 24;
   private static final int AT_JUMP = 28;
 
-  // The byte offsets of the fields in a waypoint's third slot, which holds the upper 32 bits of
-  // each number.
+  // The byte offsets of the fields in a waypoint's third slot, which holds the upper 32 bits of the
+  // revisions and the version.
   private static final int AT_MAIN_HIGH = 32;
   private static final int AT_CREATE_HIGH = 36;
   private static final int AT_VERSION_HIGH = 40;
@@ -77,7 +78,8 @@ final class HistoryPages {
   }
 
   /**
-   * Prepends a record to the chain {@code link} (0 for an empty chain), and returns the new chain.
+   * Adds a record to the front of a chain, and returns the new record's id. {@code link} is the id
+   * of the chain's current head, or 0 if the chain is empty.
    */
   int push(long create, long main, long version, int sub, int link) {
     int slots = slotsFor(create, main, version, sub);
@@ -101,7 +103,8 @@ final class HistoryPages {
   }
 
   /**
-   * Prepends a copy of the record {@code id} to the chain {@code link}, and returns the new chain.
+   * Copies record {@code id} to the front of the chain that starts at {@code link}. Returns the id
+   * of the copy, which is the new head of the chain.
    */
   int pushCopy(int id, int link) {
     return push(create(slab, id), main(slab, id), version(slab, id), sub(slab, id), link);
@@ -228,8 +231,8 @@ final class HistoryPages {
   }
 
   /**
-   * Whether a chain has more than {@code records} records. A value of {@code records} above four
-   * million is treated as four million.
+   * Whether a chain has more than the given number of records. If that number exceeds about four
+   * million, four million is used instead.
    */
   static boolean isLongerThan(PageSlab slab, int chain, int records) {
     int length = 0;

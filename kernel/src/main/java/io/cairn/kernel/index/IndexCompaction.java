@@ -37,14 +37,12 @@ public final class IndexCompaction {
   private final int longFrom;
   private final PageRows rows = new PageRows(false);
 
-  /**
-   * All keys below this key have been compacted; null when the compaction has processed every key.
-   */
+  /** The key at which compaction continues; null once every key has been processed. */
   private @Nullable Bytes position = Bytes.EMPTY;
 
   /**
-   * A long history chain whose key is in the leaf at {@link #position}. This chain must be
-   * compacted before the rest of the leaf.
+   * The long history chain that is being compacted, if any. Its key is in the leaf at {@link
+   * #position}. The rest of that leaf is compacted after this chain.
    */
   private @Nullable LongChain longChain;
 
@@ -135,8 +133,8 @@ public final class IndexCompaction {
   }
 
   /**
-   * Finds the last long history chain in the leaf that has a record to drop, and starts compacting
-   * that chain. Returns null if there is no such chain.
+   * Searches the leaf backwards for a long history chain that needs compaction, and starts
+   * compacting the chain. Returns null if there is none.
    */
   private @Nullable LongChain findLongChain(int leaf) {
     PageMemory s = slab.memory(leaf);
@@ -175,10 +173,11 @@ public final class IndexCompaction {
   }
 
   /**
-   * Whether any record of a chain must be dropped, or moved away from a page that is mostly empty.
+   * Whether a history chain must be rewritten, either to drop records or to move them off a mostly
+   * empty page.
    *
-   * @param superseded whether the key has a record that is newer than this chain, but still at or
-   *     below the compact revision
+   * @param superseded whether a newer record, written at or before the compact revision, supersedes
+   *     the whole chain
    */
   private boolean trims(int link, boolean superseded) {
     int reached = HistoryPages.seek(slab, link, compactRevision);

@@ -42,13 +42,14 @@ public final class IndexLoader {
   private final List<Partition> partitions = new ArrayList<>();
 
   /**
-   * A pool of empty sort buffers. A partition uses one buffer while it is being filled, and returns
-   * the buffer when it is closed.
+   * A pool of empty sort buffers. A partition borrows one buffer to collect its records. Closing
+   * the partition returns the buffer to the pool.
    */
   private final Queue<LoadRun> spareRuns = new ConcurrentLinkedQueue<>();
 
-  // The memory use above which the sorted runs should be merged. The field is written while only
-  // one thread is loading, and is read by threads that start afterwards.
+  // The sorted runs should be merged once the index uses more than this many bytes. The field needs
+  // no lock: it changes only while a single thread is loading, and any other readers start
+  // afterwards.
   private long crowdedBytes;
 
   // Whether the sorted runs use too much memory. Any partition may set this flag after packing a
@@ -120,7 +121,7 @@ public final class IndexLoader {
       int leaf = leaves.link[i];
       PageMemory s = slab.memory(leaf);
       long b = PageSlab.base(leaf);
-      // Most stores have few leases, and most pages have no leased keys.
+      // Skip pages without leased keys. Most pages have none, because most stores have few leases.
       int rows = Page.leaseWidth(s, b) == 0 ? 0 : Page.count(s, b);
       for (int row = 0; row < rows; row++) {
         long lease = Page.lease(s, b, Page.row(s, b, row));
@@ -152,7 +153,10 @@ public final class IndexLoader {
     return merged.finish();
   }
 
-  /** Advances {@code cursor}, and returns the cursor that has the smallest key afterwards. */
+  /**
+   * Advances {@code cursor}. Then returns the cursor with the smallest key, which is either {@code
+   * cursor} or one of {@code others}.
+   */
   private static @Nullable RunCursor following(RunCursor cursor, PriorityQueue<RunCursor> others) {
     if (cursor.next()) {
       RunCursor other = others.peek();
@@ -171,7 +175,8 @@ public final class IndexLoader {
     private final PageRows out = packer.rows();
 
     void add(RunCursor cursor) {
-      // Newer records may still arrive for the key in the last row.
+      // If the cursor has the same key as the last output row, add the cursor's newer records to
+      // that row.
       int i = out.count - 1;
       if (i >= 0 && compareKeys(slab, out, i, cursor.rows, cursor.row) == 0) {
         freeTail(cursor.tailPage());
@@ -195,7 +200,10 @@ public final class IndexLoader {
       return packer.finish();
     }
 
-    /** Moves the records of chain {@code newer} to the head of chain {@code older}. */
+    /**
+     * Joins two history chains by moving the records of {@code newer} in front of those of {@code
+     * older}. Returns the head of the joined chain.
+     */
     private int stack(int older, int newer) {
       int[] ids = new int[8];
       int count = 0;
@@ -223,7 +231,10 @@ public final class IndexLoader {
     }
   }
 
-  /** Compares keys in place, because copying one large key per sorted run could fill the heap. */
+  /**
+   * Compares two keys without copying them. Copying would keep one key per sorted run in memory
+   * during a merge. With many runs and large keys, the copies could fill the heap.
+   */
   private static int compareKeys(PageSlab slab, PageRows a, int i, PageRows b, int j) {
     int byHead =
         Arrays.compareUnsigned(

@@ -78,9 +78,9 @@ public final class IndexView implements IndexReader, AutoCloseable {
   }
 
   /**
-   * Returns the revisions from {@code from} to {@code to} that put or deleted a key in {@code
-   * range}, in ascending order. The result is complete for revisions at or above the compact
-   * revision.
+   * Returns the revisions that put or deleted a key in {@code range}, in ascending order. Only the
+   * revisions {@code from} through {@code to} are considered. Revisions below the compact revision
+   * may be missing.
    *
    * @param stepsMax how many keys and changes may be visited
    * @return null if more than {@code stepsMax} would have to be visited

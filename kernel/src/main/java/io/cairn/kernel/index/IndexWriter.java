@@ -85,8 +85,8 @@ public final class IndexWriter implements IndexReader {
   }
 
   /**
-   * Records that {@code key} was put as change {@code sub} of revision {@code main}, and attaches
-   * the key to {@code lease} instead of its previous lease. A {@code lease} of 0 means no lease.
+   * Records a put of {@code key} at revision (main, sub). The key is detached from its previous
+   * lease and attached to {@code lease}. A {@code lease} of 0 means no lease.
    */
   public KeyRecord put(Bytes key, long main, int sub, long lease) {
     InvariantViolation.check(!key.isEmpty(), "the key is not empty");
@@ -152,7 +152,8 @@ public final class IndexWriter implements IndexReader {
   }
 
   /**
-   * Moves a row's record into the history, because the change (main, sub) supersedes that record.
+   * Moves the row's current record into the history, before revision (main, sub) overwrites the
+   * row.
    */
   private int supersede(PageMemory s, long b, long row, long main, int sub) {
     long mod = Page.mod(s, b, row);
@@ -181,7 +182,10 @@ public final class IndexWriter implements IndexReader {
     return compaction(compactRevision, Scale.count(IndexCompaction.LONG));
   }
 
-  /** Starts a compaction with a different threshold for long chains, for tests. */
+  /**
+   * Starts a compaction that treats a history chain as long if it has more than {@code longFrom}
+   * records. Tests use this method to vary the threshold.
+   */
   IndexCompaction compaction(long compactRevision, int longFrom) {
     return new IndexCompaction(slab, editor, history, compactRevision, longFrom);
   }

@@ -45,8 +45,8 @@ public final class KeyIndex implements AutoCloseable {
   /**
    * An empty index, published as the state of revision 0.
    *
-   * @param limitBytes the size beyond which a bulk load minimizes memory use at the expense of
-   *     speed. The index itself accepts any size.
+   * @param limitBytes a soft memory limit, which the index may exceed. Above the limit, a bulk load
+   *     saves memory at the expense of speed.
    */
   public KeyIndex(long limitBytes) {
     this.limitBytes = limitBytes;
@@ -118,8 +118,8 @@ public final class KeyIndex implements AutoCloseable {
   }
 
   /**
-   * Prevents new views of this index from being opened. The apply lane calls this method after it
-   * has stopped writing to this index and has published a state that uses another index.
+   * Prevents new views of this index from being opened. The apply lane must already have stopped
+   * writing to this index, and published a state that uses another index.
    */
   public void retire() {
     reclamation.retireAll();

@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fills an empty index with the output of a {@link LeafEncoder}. Leaves are copied as they are. The
- * inner pages and the tree of leased keys are built from them.
+ * inner pages and the tree of leased keys are rebuilt from the leaves.
  */
 @OnLane("start")
 public final class LeafDecoder {
   /**
-   * Supplies the buffers ("pieces") that {@link LeafEncoder} filled, unchanged and in their
-   * original order.
+   * Supplies the output buffers ("pieces") of a {@link LeafEncoder}. The buffers must be unchanged
+   * and in their original order.
    */
   @FunctionalInterface
   public interface Pieces {
@@ -57,9 +57,9 @@ public final class LeafDecoder {
   }
 
   /**
-   * Loads {@code index}, which must be empty. The keys are part of the writer's current batch, so
-   * the caller can change them without copying pages. The caller then publishes the batch. After a
-   * failure the index can only be closed.
+   * Loads the encoded keys into {@code index}, which must be empty. The new pages belong to the
+   * writer's current, unpublished batch, so the caller can still modify them in place. The caller
+   * must publish that batch. After a failure the index can only be closed.
    */
   public static void decode(KeyIndex index, Pieces pieces) throws IOException {
     new LeafDecoder(index, pieces).decodeAll();
@@ -121,8 +121,8 @@ public final class LeafDecoder {
   }
 
   /**
-   * Moves the records of a reversed chain onto the chain {@code below}, starting with the record
-   * {@code oldest}.
+   * Moves the temporary records onto the chain whose head is {@code below}, and returns the new
+   * head. The records are pushed from oldest to newest, starting at {@code oldest}.
    */
   private int pushAll(int oldest, int below) {
     int chain = below;

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  *   <caption>Items</caption>
  *   <tr><th>leaf</th><td>the page without its free space: header and rows, then the key heap</td></tr>
  *   <tr><th>tail</th><td>a page of the tail, without its link</td></tr>
- *   <tr><th>history record</th><td>main revision, create revision, version, and twice the sub
- *     revision plus one if an older record follows; each as a variable-length integer</td></tr>
+ *   <tr><th>history record</th><td>main revision, create revision, version, and {@code 2 *
+ * subRevision + more}, where {@code more} is 1 if an older record follows and 0 otherwise. Each is
+ * a variable-length integer</td></tr>
  * </table>
  */
 @OnLane("owner")
@@ -38,12 +39,12 @@ public final class LeafEncoder {
   private final PageSlab slab;
 
   /**
-   * A copy of the current leaf, because the writer may replace the original between two calls to
-   * {@link #encode}.
+   * A copy of the current leaf. The copy is needed because the writer may replace the leaf between
+   * two calls to {@link #encode}.
    */
   private final PageMemory leaf = new PageMemory(MemorySegment.ofArray(new byte[Page.SIZE]));
 
-  /** The lower bound of the next leaf; null after the last leaf. */
+  /** The start of the key range of the next leaf; null after the last leaf. */
   private @Nullable Bytes fence = Bytes.EMPTY;
 
   private int nextRow;
@@ -57,7 +58,8 @@ public final class LeafEncoder {
   }
 
   /**
-   * Appends at least one item, and continues while {@code out} has space for the largest item.
+   * Appends items to {@code out} until fewer than {@link #ITEM_BYTES_MAX} bytes remain or the whole
+   * index is encoded.
    *
    * @param view a state of the index, not older than the state of the previous call
    * @param out an array-backed buffer with at least {@link #ITEM_BYTES_MAX} bytes remaining

@@ -73,8 +73,8 @@ final class LeasedKeys {
   }
 
   private void detach(Bytes entry) {
-    // Check first that the entry exists, because descending the tree for a write copies pages. If
-    // the lease is being revoked, take() has already removed the entry.
+    // The entry may be absent: if the lease is being revoked, take() has already removed it. Check
+    // with a read first, because descend() copies pages even if nothing is removed.
     if (Tree.get(slab, editor.root(), entry, IndexReader.LATEST) != null) {
       int i = find(descend(entry), entry);
       editor.remove(i, i + 1);

@@ -18,8 +18,9 @@ import java.util.Arrays;
 final class LoadRun {
 
   /**
-   * The maximum number of records in a sorted run. A full run takes about 5 MB of arrays. The limit
-   * is small because heap pages that are touched during startup stay resident.
+   * The maximum number of records in a sorted run. A full run takes about 5 MB of arrays. Heap
+   * pages that are used during startup stay resident afterwards, so larger runs would permanently
+   * increase the memory use of the process.
    */
   static final int RECORDS_MAX = 1 << 16;
 
@@ -28,9 +29,9 @@ final class LoadRun {
   private static final int DIGIT = Long.BYTES;
 
   /**
-   * The recursion depth at which the radix sort falls back to comparing whole keys. Without a
-   * limit, a thread's small stack could overflow: if keys are prefixes of each other, the sort
-   * recurses once for every eight bytes.
+   * The recursion depth at which the radix sort falls back to comparing whole keys. If keys are
+   * prefixes of each other, the sort recurses once for every eight bytes of key. Without this
+   * limit, long keys could overflow the thread's small stack.
    */
   private static final int LEVELS_MAX = 64;
 
@@ -164,8 +165,8 @@ final class LoadRun {
   }
 
   /**
-   * Sorts records whose current digits (the next eight key bytes, padded with zeros) are equal.
-   * Keys that end within these eight bytes come first.
+   * Sorts records whose keys have the same eight bytes at offset {@code depth}. Bytes past the end
+   * of a key count as zeros. Keys that end within these eight bytes come first.
    */
   private void sortEqualDigits(int from, int to, int depth, int level) {
     boolean goesOn = false;
@@ -235,8 +236,9 @@ final class LoadRun {
     }
   }
 
-  // Each loop of the radix sort is a separate method. If the loops shared a method, on-stack
-  // replacement would recompile that whole method for each loop.
+  // Each loop of the radix sort is a separate method. If the loops shared a method, the JIT
+  // compiler would recompile the whole method each time another loop became hot (on-stack
+  // replacement).
 
   private void count(int from, int to, int shift, int[] counts) {
     for (int i = from; i < to; i++) {
@@ -284,9 +286,9 @@ final class LoadRun {
   }
 
   /**
-   * Stably sorts records by key length; the keys must be prefixes of one another. The sort makes
-   * one pass per length, or none if all lengths are equal. There are at most nine lengths, so the
-   * sort takes linear time.
+   * Stably sorts records by key length. The keys must be prefixes of one another, such as "a", "ab"
+   * and "abc". The sort makes one pass for each length, or no pass if all lengths are equal. At
+   * most nine lengths occur, so the sort takes linear time.
    */
   private void sortByLength(int from, int to) {
     int shortest = Integer.MAX_VALUE;

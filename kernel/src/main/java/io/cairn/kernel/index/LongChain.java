@@ -5,9 +5,9 @@ import io.cairn.spi.environment.OnLane;
 import java.util.Arrays;
 
 /**
- * Compacts the history of one key that has too many records for one step.
+ * Compacts a key's history in several steps, when the history is too long for a single step.
  *
- * <p>The records that stay are copied into a new chain. Between two steps the writer may put
+ * <p>The surviving records are copied into a new chain. Between two steps the writer may put
  * further records on top of the old chain. So the copying proceeds in rounds: each round copies the
  * records that were added during the previous round. When no record was added during a round, the
  * new chain replaces the old one. After that, the old records are released, and the dropped records
@@ -20,7 +20,7 @@ final class LongChain {
     LIST,
     /** Copies the listed records, oldest first. */
     COPY,
-    /** Releases the originals of the copied records. */
+    /** Releases the old records that have been copied to the new chain. */
     RELEASE,
     /** Lists the dropped records. */
     FOLLOW,
@@ -47,8 +47,8 @@ final class LongChain {
   private Phase phase;
 
   /**
-   * The head of the key's history chain when the current round of copying began. The records from
-   * this head down to {@link #copied} are new in this round.
+   * The record that was at the head of the history chain at the start of the current round. The
+   * round covers the records between this record and {@link #copied}.
    */
   private int chain;
 
@@ -64,15 +64,15 @@ final class LongChain {
   private int at;
 
   /**
-   * The record at which the chain is cut: it is dropped together with all older records. The value
-   * is 0 if there is no such record.
+   * The record at which the chain is truncated, or 0 if there is none. This record and all older
+   * records are dropped.
    */
   private int tail;
 
   private int copy;
 
   /**
-   * Starts to compact a key whose history has a record to drop.
+   * Starts compacting a key's history. At least one of its records must be due for removal.
    *
    * @param superseded whether the key's newest record is at or below the compact revision
    */
@@ -92,8 +92,9 @@ final class LongChain {
     this.next = chain;
     this.phase = Phase.LIST;
     if (superseded) {
-      // Copy the few surviving records immediately. Which records survive depends on the key's
-      // newest record, and the writer may push that record onto the chain at any time.
+      // Copy the surviving records immediately; there are only a few. Which records survive depends
+      // on the key's newest record. If copying were deferred, a write could push that record into
+      // the history chain in the meantime.
       sortOlder(true);
       at = kept.size();
       while (phase != Phase.RELEASE) {
@@ -103,8 +104,8 @@ final class LongChain {
   }
 
   /**
-   * Whether a record survives the compaction. {@code found} is true if the key has a newer record
-   * at or below the compact revision.
+   * Whether a record survives the compaction. {@code found} is true if the record had already been
+   * superseded as of the compact revision.
    */
   static boolean stays(PageSlab slab, int id, long compactRevision, boolean found) {
     long main = HistoryPages.main(slab, id);

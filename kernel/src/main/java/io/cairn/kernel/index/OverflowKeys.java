@@ -5,8 +5,8 @@ package io.cairn.kernel.index;
  * Stores the tails of long keys as chains of pages. Each page holds a link to the next page (4
  * bytes) and key bytes.
  *
- * <p>A chain is written once and never changed. Exactly one row of the newest tree refers to it,
- * and the reference moves with that row.
+ * <p>A chain is written once and never changed. Each chain belongs to exactly one row of the newest
+ * tree. A row keeps its chain when the row is moved.
  */
 final class OverflowKeys {
 

@@ -49,8 +49,9 @@ final class Page {
   static final int HEAD_MAX = 1000;
 
   /**
-   * The maximum length of a page's common key prefix. It is less than {@link #HEAD_MAX}, so that a
-   * key with an overflow tail has at least four bytes in the page after the prefix.
+   * The maximum length of a page's common key prefix. A page stores only the first {@link
+   * #HEAD_MAX} bytes of a long key. The prefix must be shorter than that, so that at least four
+   * bytes of such a key are left after the prefix.
    */
   static final int PREFIX_MAX = 512;
 

@@ -7,10 +7,10 @@ import java.util.Arrays;
  * A copy of a page on the Java heap, used to pack and unpack the whole page; the layout is that of
  * {@link Page}.
  *
- * <p>A restart packs and unpacks every page of the index before the JIT compiler has compiled this
- * code. Code that accesses single bytes of an array is fast even in the interpreter. It also
- * compiles ten times faster than code that accesses memory segments. So this class reads and writes
- * bytes, not words.
+ * <p>This class accesses the array one byte at a time, in order to speed up restarts. A restart
+ * packs and unpacks every page of the index while this code is still being interpreted, and byte
+ * array access is fast even in the interpreter. The JIT compiler also compiles such code ten times
+ * faster than code that uses memory segments.
  */
 final class PageImage {
   private final byte[] bytes = new byte[Page.SIZE];
@@ -101,7 +101,10 @@ final class PageImage {
     return heap;
   }
 
-  /** Packs the suffix of row {@code i}'s key; returns the new start of the heap. */
+  /**
+   * Writes the key of row {@code i} without its first {@code prefix} bytes. Returns the new start
+   * offset of the page's key heap.
+   */
   private int packKey(PageRows rows, int i, int prefix, int row, int heapEnd) {
     int from = rows.at[i] + prefix;
     int length = rows.length[i] - prefix;

@@ -169,16 +169,16 @@ final class PageKeys {
   }
 
   /**
-   * Compares a key with the key of a row. The page prefix and the next four bytes are known to be
-   * equal.
+   * Compares a key with the key of a row. The caller has already checked that both keys start with
+   * the page prefix and agree in the next four bytes.
    */
   private static int compareAfterStart(
       PageSlab slab, PageMemory s, long b, long row, byte[] key, int from, int length) {
     int rowLength = suffixLength(s, row);
     int common = Math.min(length, rowLength) - Page.START;
     if (common < 0) {
-      // The first four bytes are equal after zero padding, and the shorter key ends within them. So
-      // the shorter key is a prefix of the longer key.
+      // The shorter key has fewer than four bytes after the page prefix. The caller has found that
+      // these bytes match the other key, so the shorter key is a prefix of the longer key.
       return Integer.compare(length, rowLength);
     }
     long heap = b + (s.getShort(row + Page.AT_KEY_HEAP) & 0xffff);

@@ -2,12 +2,12 @@
 package io.cairn.kernel.index;
 
 /**
- * Packs rows that arrive in key order into pages of one level, about 90% full.
+ * Builds one level of the tree. Rows arrive in key order, and are packed into pages that are about
+ * 90% full.
  *
- * <p>The last row is held back until its successor is known. A page can then be cut where the next
- * row would not fit, and the separator key can be computed from the rows on both sides of the cut.
- * Finished pages become the rows of {@link #pages}, from which the level above is packed in the
- * same way.
+ * <p>Rows are buffered until a row arrives that does not fit on the page. That row starts the next
+ * page, and the separator key is computed from the two rows at the page boundary. Each finished
+ * page adds a row to {@link #pages}. Those rows are the input for the next level up.
  */
 final class PagePacker {
 
@@ -27,8 +27,8 @@ final class PagePacker {
   private final PageRows pages = new PageRows(true);
 
   /**
-   * The length of the rows' common prefix. The next field is the heap space that the rows' keys
-   * need once this prefix is removed.
+   * The length of the prefix that all keys in {@link #rows} share. {@link #heapBytes} is the heap
+   * space that the keys need without this prefix.
    */
   private int prefix;
 

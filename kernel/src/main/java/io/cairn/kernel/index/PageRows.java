@@ -6,14 +6,14 @@ import java.util.Arrays;
 /**
  * The rows of one or more pages, unpacked so that they can be rearranged.
  *
- * <p>Some changes cannot be made in place: a wider column, a key without the page's prefix, a
- * split, a merge, a removal, and a bulk load. For these, pages are unpacked into this form,
- * changed, and packed again with the longest prefix and the narrowest columns. That happens once in
- * about a hundred inserts.
+ * <p>Some changes cannot be made in place: widening a column, inserting a key that lacks the page's
+ * prefix, splitting or merging pages, removing rows, and bulk loading. For these, pages are
+ * unpacked into this form, changed, and packed again with the longest prefix and the narrowest
+ * columns. That happens once in about a hundred inserts.
  *
  * <p>Rows of inner pages use {@link #link} for the child and {@link #version} for the number of
- * live keys below it. The key of an inner page's first row is not packed, because the parent's row
- * for that page holds the key.
+ * live keys below it. An inner page does not store the key of its first row, because the parent
+ * page holds that key.
  */
 final class PageRows {
 
@@ -21,8 +21,8 @@ final class PageRows {
   int count;
 
   /**
-   * The head (the leading bytes, which are stored in tree pages) of every key, in no particular
-   * order.
+   * The heads of all keys, in no particular order. A key's head is the part stored in the tree
+   * page. The rest of a long key, its tail, is stored in overflow pages.
    */
   byte[] heads = new byte[1024];
 
@@ -196,8 +196,8 @@ final class PageRows {
   }
 
   /**
-   * Returns the length of the key prefix that rows {@code from} (inclusive) to {@code to}
-   * (exclusive) would share in a page.
+   * Returns the length of the common key prefix for a page with rows {@code from} (inclusive) to
+   * {@code to} (exclusive).
    */
   int prefix(int from, int to) {
     int first = firstKeyed(from);
@@ -268,11 +268,10 @@ final class PageRows {
   /**
    * Chooses where to split rows that do not fit into one page.
    *
-   * <p>If the new row is the last, it gets the right page to itself. The left page stays full,
-   * which suits the common case of ascending inserts. If the new row is the first and lacks the
-   * common prefix, it gets the left page to itself. In a shared page, it would shorten the prefix
-   * and make all other keys take more space. Otherwise both pages get about the same number of
-   * bytes.
+   * <p>Normally both pages get about the same number of bytes. In two cases the new row gets a page
+   * of its own. The first case is a new last row: the left page then stays full, which suits
+   * ascending inserts. The second case is a new first row that lacks the common prefix. Keeping it
+   * with the other rows would shorten their prefix, so their keys would take more space.
    */
   int cut(int from, int to, int inserted) {
     if (inserted == to - 1) {
@@ -309,8 +308,8 @@ final class PageRows {
    * greater than the first row's key, and less than or equal to the second row's key.
    *
    * <p>Between leaves, the separator is the shortest such key, which keeps inner pages small.
-   * Between inner pages, the separator is the key of row {@code i}. That key moves up with its
-   * tail, because the lower level does not need it.
+   * Between inner pages, the separator is the key of row {@code i}. The lower level does not need
+   * that key, so the key and its overflow tail are moved to the parent.
    */
   void addSeparator(PageSlab slab, PageRows below, int i) {
     if (below.inner) {

@@ -12,9 +12,9 @@ import java.util.Arrays;
  * reused before a new chunk is allocated. Page 0 is never used, so that 0 can mean "none" in links.
  *
  * <p><b>Threads.</b> {@link #allocate} and {@link #free} take a lock, because a bulk load has one
- * thread per partition; otherwise only the writer calls them. {@link #memory} takes no lock. The
- * array of chunks is replaced before a new page is returned. So a thread that receives a page
- * number through a happens-before edge also sees the page's chunk.
+ * thread per partition; otherwise only the writer calls them. {@link #memory} takes no lock. This
+ * is safe because {@code allocate} stores a new chunk before returning any of its pages. If a page
+ * number is safely published to another thread, that thread also sees the page's chunk.
  */
 final class PageSlab implements AutoCloseable {
 
@@ -23,8 +23,8 @@ final class PageSlab implements AutoCloseable {
   private static final long CHUNK_BYTES = (long) PAGES_PER_CHUNK * Page.SIZE;
 
   /**
-   * The maximum number of pages, 64 GiB in total. The limit exists because history links use 8 of
-   * their 32 bits for the slot within a page.
+   * The maximum number of pages, 64 GiB in total. A history link has 32 bits, of which 8 select the
+   * slot within a page. That leaves 24 bits for the page number.
    */
   private static final int PAGES_MAX = 1 << (Integer.SIZE - HistoryPages.SLOT_BITS);
 

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class ReaderSlots {
 
   /**
-   * The distance between slots: 128 bytes, so that two readers share neither a cache line nor a
-   * prefetched pair of lines.
+   * The distance between slots: 16 longs, or 128 bytes. CPUs prefetch cache lines in pairs, so each
+   * reader gets two lines to itself.
    */
   private static final int STRIDE = 16;
 
@@ -51,8 +51,8 @@ final class ReaderSlots {
     int claim(long epoch) {
       for (int i = 1; i <= PER_BLOCK; i++) {
         int slot = i * STRIDE;
-        // Read before the compare-and-set, because failing attempts would move the cache line
-        // between cores.
+        // Check with a read first. Even a failed compare-and-set would move the cache line between
+        // cores.
         if ((long) SLOT.getOpaque(slots, slot) == 0 && SLOT.compareAndSet(slots, slot, 0L, epoch)) {
           return slot;
         }
@@ -60,7 +60,10 @@ final class ReaderSlots {
       return -1;
     }
 
-    /** Frees the slot. All earlier reads happen before the writer sees the slot as free. */
+    /**
+     * Frees the slot. The release store ensures that the reader has finished reading before the
+     * writer sees the slot as free.
+     */
     void release(int slot) {
       SLOT.setRelease(slots, slot, 0L);
     }
@@ -79,7 +82,10 @@ final class ReaderSlots {
     return first;
   }
 
-  /** Returns the minimum of {@code none} and the epochs of all open views. */
+  /**
+   * Returns the oldest epoch that an open view is reading. The argument serves as an upper bound on
+   * the result, and is returned if no view is open.
+   */
   long oldest(long none) {
     long oldest = none;
     for (Block block = first; block != null; block = block.next) {

@@ -4,10 +4,11 @@ package io.cairn.kernel.index;
 /**
  * Defers freeing replaced pages until no reader can reach them (epoch-based reclamation).
  *
- * <p>A page retired while batch {@code n} is written is part of states up to {@code n - 1}. It is
- * freed once every open view, and every view that can still be opened, shows state {@code n} or
- * later. The last two published states can be pinned: the index publishes a root before the store
- * makes it visible to readers, and until then readers still use the previous root.
+ * <p>When batch {@code n} replaces (retires) a page, the states up to {@code n - 1} may still use
+ * that page. The page is freed once those states have no open views and accept no new views. A new
+ * view may pin either of the last two published states. The older state is needed because the index
+ * publishes a new root before the store does. In between, the store's readers still use the
+ * previous root.
  *
  * <p>A reader announces its epoch in a slot and then reads {@link #pinnable}; the writer raises
  * {@code pinnable} and then reads the slots. All four are volatile accesses, so when a reader and
@@ -24,7 +25,10 @@ final class Reclamation {
 
   private long batch = 1;
 
-  /** A ring of retired pages, oldest first, each with the batch that retired it. */
+  /**
+   * A ring buffer of retired pages, oldest first. {@link #retiredBy} records which batch retired
+   * each page.
+   */
   private int[] pages = new int[256];
 
   private long[] retiredBy = new long[256];
@@ -48,8 +52,8 @@ final class Reclamation {
   }
 
   /**
-   * Whether a view of {@code epoch} may be used. The reader must already have announced the epoch
-   * in a slot.
+   * Whether a reader may use a view of {@code epoch}. Before this call, the reader must store the
+   * epoch in its slot in {@link ReaderSlots}.
    */
   boolean mayRead(long epoch) {
     return epoch >= pinnable;
@@ -91,8 +95,8 @@ final class Reclamation {
     long oldestPinnable = Math.max(1, batch - 1);
     batch++;
     if (count == 0) {
-      // No pages are waiting to be freed, so older epochs can still be pinned. The pinnable field
-      // will advance when a later batch retires a page.
+      // There are no pages to free, so readers may keep pinning older epochs. Leave `pinnable`
+      // unchanged until a later batch retires a page.
       return;
     }
     pinnable = oldestPinnable;

@@ -2,11 +2,11 @@
 package io.cairn.kernel.index;
 
 /**
- * Changes the tree of the batch that is being written.
+ * Applies the changes of the current batch to the tree.
  *
- * <p>Published pages are never modified: the descent to a leaf copies each page that the batch does
- * not own yet, so a page is copied at most once per batch. Each page stores the number of the batch
- * that owns it.
+ * <p>Published pages are never modified. Each page stores the number of the batch that created it.
+ * On the way down to a leaf, the editor copies any page from an earlier batch. A page is thus
+ * copied at most once per batch.
  *
  * <p>The editor saves the path to the current leaf, as a page and a row for each level. The path is
  * valid until the tree changes shape. Methods that use the path say so.
@@ -231,8 +231,8 @@ final class TreeEditor {
   }
 
   /**
-   * Replaces the rows of the current leaf with {@code rows}. The new rows must be a subset of the
-   * old rows, and may take less space. This invalidates the saved path to the leaf.
+   * Replaces the rows of the current leaf with {@code rows}. The replacement may remove rows or
+   * make them smaller, but must not add rows. This method invalidates the saved path to the leaf.
    */
   void shrink(PageRows rows) {
     int leaf = path[depth];
@@ -251,8 +251,9 @@ final class TreeEditor {
     PageRows rows = new PageRows(true);
     rows.load(memory(parent), base(parent));
     discard(path[level]);
-    // The first row of an inner page stores no key. If row 0 is removed, row 1 becomes the first
-    // row, so its key tail is discarded.
+    // The page loses one key, so discard that key's overflow pages. Normally this is the key of row
+    // i. But the first row of an inner page has no key. So if row 0 is removed, row 1 becomes the
+    // first row and loses its key.
     discardTail(rows.tailPage[i == 0 && rows.count > 1 ? 1 : i]);
     rows.remove(i);
     rows.write(0, rows.count, memory(parent), base(parent), reclamation.batch());
@@ -347,7 +348,7 @@ final class TreeEditor {
     }
   }
 
-  /** Discards the tail of a key that was removed from the tree. */
+  /** Discards the overflow pages of a long key after the key has been removed from the tree. */
   void discardTail(int first) {
     for (int page = first; page != 0; ) {
       int next = OverflowKeys.next(slab, page);

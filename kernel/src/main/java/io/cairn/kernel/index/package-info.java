@@ -3,10 +3,11 @@
  * The key index, which maps each key to its revisions. It is sorted by key and held outside the
  * heap.
  *
- * <p>A B+tree of 4 KiB pages, copied on write once per batch. Leaves hold prefix-compressed keys
- * and packed columns of the newest record of each key; older records are linked to the newest
- * record as a chain in history pages until a compaction drops them. Inner pages count the live keys
- * below them, so counting a range takes O(log n). A second tree has the keys of each lease.
+ * <p>The index is a copy-on-write B+tree of 4 KiB pages. A page is copied at most once per batch. A
+ * leaf holds prefix-compressed keys, and stores each key's newest record in packed columns. That
+ * record links to a chain of older records, which stay in history pages until a compaction drops
+ * them. Inner pages count the live keys below them, so counting a range takes O(log n). A second
+ * tree has the keys of each lease.
  *
  * <pre>{@code
  * // apply lane                                     // any thread

@@ -7,14 +7,15 @@ import io.cairn.spi.environment.Scale;
 /**
  * Decides how many records a read fetches at a time.
  *
- * <p>Each fetch costs a view of the engine and a seek, so there should be few fetches. But the size
- * of records is known only once they are in memory. So the first fetch is small, and each later
- * fetch assumes that its records are as large as those of the previous fetch. If very large records
- * follow small ones, the fetch exceeds {@link #bytesMax} and is repeated with fewer records.
+ * <p>Large fetches are efficient, because every fetch has to open an engine view and seek. However,
+ * a record's size is unknown until the record has been read. The first fetch is therefore small.
+ * Each later fetch is sized using the average record size of the previous fetch. If very large
+ * records follow small ones, the fetch exceeds {@link #bytesMax} and is repeated with fewer
+ * records.
  */
 @OnLane("owner")
 final class FetchSize {
-  /** A fetch of up to this many records has no byte limit. */
+  /** Fetches of this many records or fewer are exempt from the byte limit. */
   private static final int RECORDS_MIN = 4;
 
   private static final int RECORDS_MAX = 256;
@@ -25,7 +26,7 @@ final class FetchSize {
   /** The average record size in the last fetch, or 0 if nothing has been fetched yet. */
   private long recordBytes;
 
-  /** The maximum number of bytes that a fetch of {@code records} may read from the engine. */
+  /** Returns the byte limit for fetching the given number of records from the engine. */
   static long bytesMax(int records) {
     return records <= RECORDS_MIN ? Long.MAX_VALUE : 4 * Scale.bytes(BYTES_WANTED);
   }

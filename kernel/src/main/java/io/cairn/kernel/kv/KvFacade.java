@@ -251,8 +251,8 @@ public final class KvFacade implements KvService {
   }
 
   /**
-   * Delays the response to a compaction request until the compacted records are freed. An "already
-   * compacted" error is delayed too.
+   * Delays the response to a compaction request until the compacted records are freed. If the
+   * revision was already compacted, the error response waits until the compactor is idle.
    */
   private CompletableFuture<HeaderResult> whenFreed(
       CompletableFuture<HeaderResult> compacted, long revision) {
@@ -303,8 +303,9 @@ public final class KvFacade implements KvService {
   }
 
   /**
-   * Returns the permission check of a read. The check fails if the credential is older than the
-   * last change of users or roles. As in etcd, this applies even to a transaction without any keys.
+   * Returns the permission check for a read. The check also fails if users or roles have changed
+   * since the credential was issued. As in etcd, this applies even to a transaction without any
+   * keys.
    */
   private static Callers.Rejection permission(Operation operation) {
     return (access, identity) -> {

@@ -26,8 +26,8 @@ final class LocalRanges {
     long at = ReadRevision.of(request.revision(), view.state());
     RangeReader read = new RangeReader(view.keys(), request, at);
     if (records.isShort() && !request.range().isSingle()) {
-      // A read at an older revision always counts as long. Determining its real size would require
-      // a scan, which could itself be slow.
+      // Treat every read at an older revision as a long read. Finding out how many keys it covers
+      // would require a scan, which could itself be slow.
       if (at != IndexReader.LATEST || read.keysMax() > Scale.count(ReadExecutor.SHORT_KEYS)) {
         return null;
       }

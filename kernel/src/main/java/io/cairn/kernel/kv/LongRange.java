@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * passes give the same result.
  *
  * <p>The revision stays pinned until the response is complete, so that compaction does not free its
- * records. If the pin is revoked anyway ({@link RevisionPins}), a read of the newest state starts
- * again, and a response that is already being sent fails.
+ * records. If the pin is revoked anyway ({@link RevisionPins}), a request for the newest state is
+ * retried. However, the request fails if its response is already being sent.
  */
 @OnLane("owner")
 final class LongRange implements LongRangeResult {
@@ -246,8 +246,9 @@ final class LongRange implements LongRangeResult {
   }
 
   /**
-   * Truncates {@code kvs} to the size of one part. These records stay in memory while the client
-   * reads the previous part of the response.
+   * Truncates {@code kvs} to about {@code PART_BYTES} bytes. The limit bounds memory use, because
+   * this part of the response is held in memory while the client is still reading the previous
+   * part.
    */
   private static List<Bytes> bounded(List<Bytes> kvs) {
     long bytes = 0;

@@ -33,7 +33,8 @@ final class RangePages implements RangeStream {
   static final ResponseHeader NO_HEADER = ResponseHeader.ofRevision(0);
 
   /**
-   * The position of the stream. It is immutable, because the read of the next part may be retried.
+   * The position of the stream. It is immutable, so that a read can be retried from the same
+   * position.
    */
   private record Place(Bytes key, long partKeys, long left, long latest, long count) {
     boolean isStart() {
@@ -52,7 +53,7 @@ final class RangePages implements RangeStream {
   private final RangeRequest request;
   private final MemberStatus memberStatus;
   private final int maxRequestBytes;
-  // Only one thread uses this field at a time, because the caller requests one part at a time.
+  // This field needs no lock, because the caller requests only one part at a time.
   private Place place;
   // The memory reserved for the previous part of the response. Only one thread uses this field at a
   // time.
@@ -95,7 +96,7 @@ final class RangePages implements RangeStream {
 
   @Override
   public void close() {
-    // The memory of the last part is released at the end of the call.
+    // The memory for the last response part is not released here, but when the call ends.
     unpin();
   }
 

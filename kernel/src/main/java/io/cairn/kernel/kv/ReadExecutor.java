@@ -34,8 +34,8 @@ final class ReadExecutor {
   static final int SHORT_KEYS = 256;
 
   /**
-   * The maximum response size of a read on the caller's thread. A response with a single record is
-   * exempt.
+   * The size limit for responses that are built on the caller's thread. A response with a single
+   * record may exceed the limit.
    */
   private static final int SHORT_BYTES = 64 << 10;
 
@@ -95,8 +95,8 @@ final class ReadExecutor {
   }
 
   /**
-   * Reads the newest state. A long response reserves memory; if there is not enough, the read waits
-   * for memory and starts again.
+   * Reads the newest state. The read must reserve memory if its response is large. If too little
+   * memory is free, the read waits and then starts again.
    */
   <R> CompletableFuture<R> run(Caller caller, Read<R> read) {
     CompletableFuture<R> done = tryShort(read);
@@ -109,16 +109,16 @@ final class ReadExecutor {
   }
 
   /**
-   * Reads a short range from memory; returns null if the range is long or not in memory, or if the
-   * read has to be repeated on a lane.
+   * Tries to read a short range from memory, on the caller's thread. Returns null if the read must
+   * run on a lane instead, for example because the range is too long or is not in memory.
    */
   <R> @Nullable CompletableFuture<R> tryShort(Read<R> read) {
     try (StateView view = StateView.pin(statePublisher)) {
       R result = read.run(view, new InMemory());
       return result == null ? null : CompletableFuture.completedFuture(result);
     } catch (StoreException refusal) {
-      // A compaction may have removed the revision that was the newest when the read began. In that
-      // case the read is repeated on a lane.
+      // Even a read of the newest revision can fail as compacted, if a compaction runs
+      // concurrently. Return null, so that the read is retried on a lane.
       return refusal.reason() instanceof Reason.Compacted
           ? null
           : CompletableFuture.failedFuture(refusal);
@@ -211,8 +211,8 @@ final class ReadExecutor {
         return Objects.requireNonNull(read.run(view, gathered));
       } catch (StoreException refusal) {
         gathered.giveBack();
-        // Retry only if the revision was compacted. A read of the newest state then uses a newer
-        // revision; a read at a fixed revision is refused again.
+        // Retry only if the revision was compacted. The retry helps a read of the newest state,
+        // which moves on to a newer revision. A read at a fixed revision just fails again.
         if (!(refusal.reason() instanceof Reason.Compacted) || attempt == ATTEMPTS) {
           throw refusal;
         }
@@ -228,7 +228,7 @@ final class ReadExecutor {
     return new StoreException(new Reason.Internal(bug.toString()));
   }
 
-  /** A source of records that gives up at the first record that is not in memory. */
+  /** Supplies records from memory only. It gives up as soon as a record is missing there. */
   private final class InMemory implements Records {
     private long bytes;
 

@@ -49,8 +49,8 @@ final class ReadOnlyTxn {
   }
 
   /**
-   * Executes the transaction. Returns null if the current thread must not block, and the read is
-   * too large or needs a record that is not in memory.
+   * Executes the transaction. On a thread that must not block, this method returns null in two
+   * cases: the read is too large, or a required record is not in memory.
    */
   @Nullable TxnResult run(ResponseHeader header) {
     if (records.isShort() && comparedKeys() > Scale.count(ReadExecutor.SHORT_KEYS)) {
@@ -95,8 +95,9 @@ final class ReadOnlyTxn {
   }
 
   /**
-   * Checks a revision. The check reproduces a quirk of etcd: here a negative revision does not mean
-   * the latest revision, and is compared like any other number.
+   * Rejects a revision that is in the future or has been compacted. Revision 0 means the latest
+   * revision. A negative revision has no special meaning here, so it can be rejected as compacted.
+   * etcd has the same quirk.
    */
   private void check(long revision) {
     State state = view.state();

@@ -69,8 +69,8 @@ final class RequestChecks {
 
   /**
    * Checks the operations of a transaction. A transaction's size is the length of its longest list:
-   * comparisons, success branch or failure branch. The size limit of a nested transaction is the
-   * configured limit minus the sizes of the enclosing transactions.
+   * comparisons, success branch or failure branch. Nested transactions share the limit. For
+   * example, with a limit of 128, a transaction of size 100 may contain a transaction of size 28.
    */
   private static @Nullable Reason validateOperations(TxnRequest txn, int budget) {
     int operations =

@@ -11,12 +11,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Streams a range in parts, sorted by a field other than the key. The first part is known only
- * after all keys have been read.
+ * Streams a range in parts, sorted by a field other than the key. All keys must be read before the
+ * first part can be sent.
  *
- * <p>etcd sorts each part separately, and starts the next part after the last key sent. A response
- * with several parts therefore repeats or omits keys. This class instead sorts the whole range and
- * then splits it into parts.
+ * <p>etcd sorts each part separately, and starts the next part after the last key sent. If there
+ * are several parts, etcd therefore repeats or omits keys. This class instead sorts the whole range
+ * and then splits it into parts.
  */
 @OnLane("caller")
 final class SortedRangePages implements RangeStream {

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * delete is treated as covering no keys, because its range end is taken literally.
  */
 final class TxnOverlaps {
-  // The keys that are put. A merge adds the smaller set to the larger set. Otherwise the keys of a
-  // large, deeply nested transaction would be copied at every nesting level.
+  // The keys written by put operations. When two of these sets are merged, the smaller is added to
+  // the larger. Otherwise the keys of a large, deeply nested transaction would be copied at every
+  // nesting level.
   private TreeSet<Bytes> puts = new TreeSet<>();
   // The deleted key ranges, which are disjoint. Each entry maps a start key (inclusive) to an end
   // key (exclusive).

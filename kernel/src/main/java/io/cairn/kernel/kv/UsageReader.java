@@ -36,8 +36,8 @@ final class UsageReader {
   private UsageReader() {}
 
   /**
-   * Measures the range. Returns null if the calling thread must not block and the request asks for
-   * anything besides the key count.
+   * Measures the range. On a thread that must not block, only the key count is available. On such a
+   * thread, this method returns null if the request also asks for a sample or for recent writes.
    */
   static @Nullable RangeUsage read(
       RangeUsage.Request request, StateView view, ReadExecutor.Records records) {
@@ -54,10 +54,10 @@ final class UsageReader {
   }
 
   /**
-   * Divides the keys into equal strata and reads one key of each. The position within a stratum is
-   * pseudo-random, because a fixed stride could always hit the same kind of key in a regular
-   * layout. Strata are visited in bit-reversed order, so the sample spans the whole range even if
-   * sampling stops early.
+   * Divides the keys into groups of equal size (strata), and reads one key from each group. That
+   * key is picked pseudo-randomly, because key names often follow a repeating pattern, and every
+   * n-th key could be of the same kind. The groups are visited in bit-reversed order (0, 2, 1, 3
+   * for four groups), so the sample spans the whole range even if sampling stops early.
    */
   private static List<SizedKey> sample(
       IndexView index, KeyRange range, long count, int strata, RecordSource records) {

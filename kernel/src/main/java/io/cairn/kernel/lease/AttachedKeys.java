@@ -7,8 +7,8 @@ import io.cairn.spi.store.Bytes;
 import java.util.function.Predicate;
 
 /**
- * Finds the keys that are attached to a lease, in one state of the key space. A lease may have more
- * keys than fit into the heap, so they are visited one by one.
+ * Finds the keys that are attached to a lease at one point in time. The keys are visited one by
+ * one, because they may not all fit into the heap.
  */
 @FunctionalInterface
 public interface AttachedKeys {

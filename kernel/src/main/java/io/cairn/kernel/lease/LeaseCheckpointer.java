@@ -64,8 +64,9 @@ final class LeaseCheckpointer {
   }
 
   /**
-   * Removes the checkpoint of a renewed lease. The removal waits for the checkpoints in flight,
-   * because consensus may reorder proposals that it has to retry.
+   * Removes the checkpoint of a renewed lease. The removal is proposed only after all checkpoints
+   * in flight have finished. Otherwise consensus could retry a checkpoint and commit it after the
+   * removal.
    */
   CompletionStage<Void> revert(long id) {
     long notes = clock.notes();

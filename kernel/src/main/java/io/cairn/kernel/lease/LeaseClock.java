@@ -33,12 +33,13 @@ import org.jspecify.annotations.Nullable;
  *   NotLeading</td></tr>
  * </table>
  *
- * <p>A due lease is never renewed, because its revoke may be in the log already, and a successful
- * keep-alive guarantees that the lease lasts for another TTL. Deadlines are in milliseconds,
- * because the largest TTL does not fit into nanoseconds; rounding never lets a lease expire early.
+ * <p>A due lease is never renewed. A renewal promises that the lease lasts for another TTL, but the
+ * command that revokes the lease may already be in the log. Deadlines are in milliseconds, because
+ * the largest TTL does not fit into nanoseconds; rounding never lets a lease expire early.
  *
- * <p><b>Threads.</b> Any thread may call the methods. One lock is held for one operation on a map
- * and a heap, except in {@link #promote}, which adds all leases. No callbacks run under the lock.
+ * <p><b>Threads.</b> Any thread may call the methods. A single lock guards the map and the heap of
+ * deadlines. It is usually held for just one operation, but {@link #promote} holds it while adding
+ * all leases. No callbacks run under the lock.
  */
 @ThreadSafe
 final class LeaseClock implements LeaseRegistry.Listener {
@@ -53,9 +54,9 @@ final class LeaseClock implements LeaseRegistry.Listener {
     /**
      * The lease was renewed for another {@code ttlSeconds}.
      *
-     * @param checkpointed whether the log has a checkpoint of the lease. A later leader would use
-     *     the checkpoint's shorter time, so the checkpoint has to be reverted before the renewal is
-     *     confirmed
+     * @param checkpointed whether the log has a checkpoint of the lease. If so, the checkpoint must
+     *     be reverted before the renewal is confirmed. Otherwise a later leader would take the
+     *     remaining time from the checkpoint, and expire the lease too early
      */
     record Renewed(long ttlSeconds, boolean checkpointed) implements Renewal {}
 
@@ -94,8 +95,9 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * A scheduled check of a lease. Each deadline has exactly one check. Renewals do not update the
-   * priority queue of checks, so a check may come too early, and is then rescheduled.
+   * A priority queue entry that says when to check a lease for expiry. Each deadline has exactly
+   * one entry. A renewal moves the deadline but leaves the entry alone. If the check finds that the
+   * deadline has moved, it is rescheduled.
    */
   private record Check(long atMillis, Deadline deadline) {}
 
@@ -201,9 +203,9 @@ final class LeaseClock implements LeaseRegistry.Listener {
         return;
       }
       waiting = deadline.waiting;
-      // The lease's check stays in the priority queue until the check is due. A client that grants
-      // and revokes long-lived leases in a loop would make the queue grow without bound. So stale
-      // checks are removed when they outnumber the leases.
+      // Revoking a lease leaves its scheduled check in the priority queue until the check is due.
+      // If a client kept granting and revoking long-lived leases, the queue would grow without
+      // bound. So remove the stale checks once they outnumber the leases.
       if (checks.size() > 2 * deadlines.size() + Scale.count(SPREAD_FROM)) {
         checks.removeIf(check -> deadlines.get(check.deadline().id) != check.deadline());
       }
@@ -242,7 +244,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
         }
         return new Renewal.Due(waiting);
       }
-      // An extended deadline may be more than one TTL away. A renewal must not move it earlier.
+      // A new leader extends deadlines, so the current deadline may be more than one TTL away. A
+      // renewal must not shorten the lease.
       deadline.atMillis = Math.max(deadline.atMillis, after(now, deadline.ttlSeconds));
       renewals++;
       return new Renewal.Renewed(deadline.ttlSeconds, deadline.checkpointed || deadline.noted != 0);
@@ -283,8 +286,9 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * Returns a checkpoint of the leases in {@code ids} that have more than {@code minSeconds} left.
-   * These leases are marked as checkpointed, so a renewal has to revert the checkpoint.
+   * Returns a checkpoint that records the remaining time of the leases in {@code ids}. Leases with
+   * at most {@code minSeconds} left are skipped. Each recorded lease is marked, so that its next
+   * renewal reverts the checkpoint.
    */
   LeaseCheckpoint note(List<Long> ids, long minSeconds) {
     long now = nowMillis();
@@ -313,8 +317,8 @@ final class LeaseClock implements LeaseRegistry.Listener {
   }
 
   /**
-   * Called when the log has reverted the lease's checkpoints, up to and including sequence number
-   * {@code upTo}.
+   * Records that the lease's checkpoints with sequence numbers up to and including {@code upTo}
+   * have been reverted. Call this method after the revert command has been applied.
    */
   void reverted(long id, long upTo) {
     synchronized (lock) {

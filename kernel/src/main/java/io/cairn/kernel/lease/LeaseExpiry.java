@@ -34,8 +34,8 @@ final class LeaseExpiry {
   static final int OUTSTANDING_MAX = 16;
 
   /**
-   * The name of a test probe that delays proposing a revoke until long after the lease was found
-   * expired.
+   * The name of a test probe. When the probe fires, an expired lease is revoked only after a long
+   * delay.
    */
   static final String REVOKE_LATE = "lease.revoke-late";
 
@@ -109,8 +109,8 @@ final class LeaseExpiry {
       if (id == null) {
         return;
       }
-      // backlogTerm was read before the expiry check. The term in the command is therefore never
-      // newer than the term in which the lease was found to have expired.
+      // Use backlogTerm, which was read before the lease was found to be expired. A new term may
+      // have begun since then, and the revoke must not carry that newer term.
       Command.@Nullable LeaseRevoke revoke = clock.revokeIfDue(id, backlogTerm);
       if (revoke != null) {
         outstanding++;
@@ -126,8 +126,8 @@ final class LeaseExpiry {
   }
 
   /**
-   * Returns the delay that the {@link #REVOKE_LATE} probe injects: half of the retry interval for
-   * expired leases.
+   * Returns how long a revoke is delayed when the {@link #REVOKE_LATE} probe fires. The delay is
+   * half the retry interval.
    */
   private long lateNanos() {
     return TimeUnit.MILLISECONDS.toNanos(retryMillis) / 2;

@@ -353,8 +353,8 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   }
 
   /**
-   * Runs {@code action} with the caller's identity, unless the request is refused because of the
-   * member's status or by access control.
+   * Runs {@code action} with the caller's identity. The request is refused instead if the member's
+   * status or access control does not allow it.
    */
   private <R> CompletableFuture<R> identify(
       Caller caller, Function<Identity, CompletableFuture<R>> action) {

@@ -6,10 +6,10 @@ import io.cairn.spi.environment.TimeSource;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Generates lease IDs for clients that do not choose one, as etcd does. An ID has 16 bits of the
- * member ID and a 48-bit counter, which starts at the wall time in milliseconds, shifted left by
- * eight bits. IDs are therefore unique across members and restarts, unless a member generates more
- * than 256 IDs per millisecond.
+ * Generates lease IDs for clients that do not choose one, as etcd does. An ID consists of 16 bits
+ * from the member ID, followed by a 48-bit counter. The counter's initial value is the wall time in
+ * milliseconds multiplied by 256. IDs are therefore unique across members and restarts, unless a
+ * member generates more than 256 IDs per millisecond.
  */
 @ThreadSafe
 final class LeaseIds {

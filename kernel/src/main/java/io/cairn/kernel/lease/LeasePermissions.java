@@ -19,12 +19,15 @@ import org.jspecify.annotations.Nullable;
  * it alive, controls the lifetime of its keys.
  *
  * <p>A lease may have very many keys, so checking all of them at each put would be slow. The
- * registry therefore caches the last user that was allowed to write all the keys. While the same
- * user attaches keys, no key is checked twice.
+ * registry therefore caches the last user that was allowed to write all the keys. As long as only
+ * that user attaches keys, the existing keys are not checked again.
  */
 @ThreadSafe
 public final class LeasePermissions {
-  /** The maximum number of keys that are checked on a thread that also serves other clients. */
+  /**
+   * The maximum number of keys to check on a shared thread, where a long check would delay other
+   * clients.
+   */
   static final int SHORT_KEYS = 256;
 
   private final LeaseRegistry leases;
@@ -78,9 +81,10 @@ public final class LeasePermissions {
   public @Nullable Reason rejectionToAttach(AccessView access, Identity identity, long lease) {
     Reason refusal = rejectionToWrite(access, identity, lease);
     if (refusal == null) {
-      // Cache the user as permitted to write all keys of the lease. If the credential carries its
-      // own roles, the user name does not determine the permissions, so clear the cache instead.
-      // The previously cached user may lack permission to write the new key.
+      // Cache the fact that this user may write all keys of the lease. If the caller's roles come
+      // from its credential, the user name does not determine the permissions, so clear the cache
+      // instead. The old entry cannot stay, because its user may not be allowed to write the new
+      // key.
       leases.noteWriter(
           lease,
           identity.roles().isEmpty()
@@ -114,7 +118,8 @@ public final class LeasePermissions {
    * Checks that {@code identity} has the {@code wanted} access to every key. Returns the reason for
    * refusal, or null.
    *
-   * @param keys tells whether all keys pass a test; called only if needed
+   * @param keys a function that applies a given predicate to the keys, like {@code allMatch}. It is
+   *     called only if the keys must be checked individually
    */
   private static @Nullable Reason rejectionFor(
       AccessView access,

@@ -17,9 +17,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated registry of lease IDs and TTLs, stored in {@link Tables#LEASES}. The key index
- * tracks which keys are attached to a lease ({@link AttachedKeys}), because every stored key-value
- * names its lease.
+ * The replicated registry of lease IDs and TTLs, stored in {@link Tables#LEASES}. The registry does
+ * not list the keys of a lease. Instead, every stored key-value names its lease, and the key index
+ * tracks these attachments ({@link AttachedKeys}).
  *
  * <p><b>Threads.</b> Only the apply lane changes the registry. Any thread may read: the lock is
  * held for a look-up, or for copying all leases.
@@ -162,9 +162,10 @@ public final class LeaseRegistry {
   /**
    * Grants a lease. Runs on the apply lane.
    *
-   * @param ttlSeconds the TTL, which the proposer has raised to the minimum already
+   * @param ttlSeconds the TTL; the proposer has already enforced the minimum
    * @param index the entry that is being applied
-   * @throws StoreException if the TTL is too large or the id is in use; nothing has changed then
+   * @throws StoreException if the TTL is too large or the id is in use; in that case nothing is
+   *     changed
    */
   public Lease grant(long id, long ttlSeconds, long index, List<Mutation> mutations) {
     if (ttlSeconds > TTL_SECONDS_MAX) {

@@ -32,11 +32,12 @@ import org.jspecify.annotations.Nullable;
  * Renews leases and reports their remaining time. Only the leader keeps the deadlines, so it serves
  * these requests for the clients of all members.
  *
- * <p>A renewal promises the whole TTL from the moment of the request. So after the request, a
- * majority has to confirm that this member still leads. Any later leader therefore takes office
- * after the request, and restarts the TTL at that time. An earlier confirmation is not enough,
- * however recent it seems: members may have different election timeouts, and the clock of a machine
- * stops while the machine is suspended.
+ * <p>A renewal promises the whole TTL from the moment of the request. To keep that promise, this
+ * member asks a majority to confirm its leadership after the request has arrived. The confirmation
+ * proves that the next leader can only be elected after the request. That leader restarts the TTL,
+ * so the lease cannot expire early. A confirmation from before the request is not enough, even if
+ * it seems recent: members may have different election timeouts, and the clock of a machine stops
+ * while the machine is suspended.
  */
 @ThreadSafe
 final class LeaseRenewer {
@@ -45,7 +46,7 @@ final class LeaseRenewer {
   /** The memory overhead of a key in a response. */
   private static final int KEY_BYTES = 64;
 
-  /** A response may always contain this many bytes of keys, however small the memory budget is. */
+  /** A response may always hold this many bytes of keys, however small the memory budget is. */
   private static final long KEYS_BYTES_MIN = 4 << 20;
 
   private final ServiceContext context;
@@ -78,8 +79,8 @@ final class LeaseRenewer {
     this.statePublisher = context.statePublisher();
     this.memberStatus = context.memberStatus();
     this.consensus = context.consensus();
-    // The limit equals the size of the value cache, an eighth of the memory budget. Other responses
-    // that are not streamed have the same limit.
+    // Limit the total size of the keys in a response. As for other non-streaming responses, the
+    // limit equals the size of the value cache, which is an eighth of the memory budget.
     this.keysBytesMax = Math.max(KEYS_BYTES_MIN, context.options().memory().cacheBytes());
   }
 
@@ -119,7 +120,8 @@ final class LeaseRenewer {
    * Renews a lease.
    *
    * @param revision the revision for the header of the response
-   * @param again runs instead of completing the response if this member no longer leads
+   * @param again called if this member has lost its leadership; {@code result} is then left
+   *     incomplete
    */
   void renew(long id, long revision, CompletableFuture<KeptAlive> result, Runnable again) {
     whenConfirmed(result, again, () -> renew(id, revision, result, again, false));
@@ -154,8 +156,8 @@ final class LeaseRenewer {
                 StoreFutures.run(
                     result,
                     () -> {
-                      // A follower gets a read index too, so the index alone does not prove
-                      // leadership.
+                      // Check the leadership too. Obtaining a read index does not prove leadership,
+                      // because followers can also obtain one.
                       if (!leadsIn(term)) {
                         again.run();
                       } else if (failure != null) {
@@ -167,8 +169,9 @@ final class LeaseRenewer {
   }
 
   /**
-   * Whether this member is the leader of {@code term}. If this is true after a read index has
-   * arrived, then the member was the leader when it requested the index (C16).
+   * Whether this member is the leader of {@code term}. Callers check this after receiving a read
+   * index. A result of true then proves that this member was also the leader when it requested the
+   * index (C16).
    */
   private boolean leadsIn(long term) {
     Leadership leadership = consensus.status().leadership();
@@ -242,8 +245,8 @@ final class LeaseRenewer {
     if (lease == null) {
       return CompletableFuture.completedFuture(unknown);
     }
-    // Read the keys first, and look up the deadline afterwards. If the lease is revoked during the
-    // read, the missing deadline reveals the revoke.
+    // Read the keys first, and the lease's deadline second. If the lease is revoked while the keys
+    // are being read, the deadline will be missing, which reveals the revocation.
     List<Bytes> keys = withKeys ? findKeys(id) : List.of();
     Long left = clock.remainingMillis(id);
     if (left != null) {
@@ -280,8 +283,8 @@ final class LeaseRenewer {
   }
 
   /**
-   * Runs {@code action} once everything that is committed now has been applied, or fails {@code
-   * result} if that takes more than a second.
+   * Waits until all entries committed so far have been applied, and then runs {@code action}. Fails
+   * {@code result} if the wait takes more than a second.
    */
   private void whenApplied(CompletableFuture<?> result, Consumer<State> action) {
     CompletableFuture<@Nullable State> applied = new CompletableFuture<>();

@@ -21,8 +21,8 @@ final class PrimaryLessor {
   private final LeaseClock clock;
   private final StatePublisher statePublisher;
   private final long extensionMillis;
-  // The term in which this member leads but has not yet applied an entry; 0 if there is no such
-  // term.
+  // The current term, if this member is the leader but has not yet applied an entry of that term;
+  // otherwise 0.
   private long awaitedTerm;
 
   PrimaryLessor(

@@ -30,8 +30,8 @@ public final class AlarmRegistry {
       Comparator.comparing(Alarm::kind).thenComparing(Alarm::memberId, Long::compareUnsigned);
 
   /**
-   * An immutable state of the registry, with precomputed results of the two checks that every write
-   * makes.
+   * An immutable list of the raised alarms. The flags {@code noSpace} and {@code corrupt} are
+   * precomputed, because every write checks them.
    */
   private record Raised(List<Alarm> alarms, boolean noSpace, boolean corrupt) {
     static Raised of(List<Alarm> alarms) {
@@ -109,8 +109,8 @@ public final class AlarmRegistry {
       case GET -> list(alarm.kind());
       case ACTIVATE -> raise(alarm, batch);
       case DEACTIVATE -> end(alarm, batch);
-      // A request with an unknown action is refused before it reaches the log. If a later release
-      // adds actions, they cannot be used at this feature level.
+      // This case should not occur, because an unknown action is refused before it reaches the log.
+      // Actions added by a later release would require a higher feature level.
       case UNKNOWN -> List.of();
     };
   }

@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * Compacts the history automatically while this member is the leader. It retains either a period of
  * time or a number of revisions.
  *
- * <p>With a period T, the revision is sampled every six minutes, or every T/10 if that is shorter.
- * Once T has passed since the start, the store is compacted to the revision that was current T
- * earlier. The compaction is repeated every hour, or every T if that is shorter. With a revision
- * count N, every five minutes the compact revision is raised to N below the current revision. A
- * failed compaction is tried again at the next sample.
+ * <p>If the retention is a period T, the current revision is sampled every six minutes, or every
+ * T/10 if that is shorter. Once T has passed since the start, the store is compacted to the sampled
+ * revision whose age is T. The compaction is repeated every hour, or every T if that is shorter. If
+ * the retention is N revisions, the store is compacted every five minutes, to the current revision
+ * minus N. A failed compaction is tried again at the next sample.
  */
 @ThreadSafe
 public final class AutoCompaction {
@@ -43,7 +43,7 @@ public final class AutoCompaction {
     /** The time until {@link #wanted} is called again. */
     long intervalNanos();
 
-    /** Records the current revision, whether this member leads or not. */
+    /** Records the current revision, whether or not this member is the leader. */
     void sample(long revision);
 
     /** Returns the revision to compact to now, or 0 if no compaction is due. */

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores a history hash for each of the most recent compactions. Each hash is computed before its
  * compaction frees any records. As in etcd, a hash request for one of these compact revisions
- * returns the stored hash. Members can therefore be compared while they compact.
+ * returns the stored hash. The hashes of different members can therefore be compared even during a
+ * compaction.
  */
 @ThreadSafe
 final class CompactionHashes {

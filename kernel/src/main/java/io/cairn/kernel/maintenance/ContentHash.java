@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * each table's name, keys and values. Tables are hashed in name order. The hash excludes the
  * applied index and term, the progress of physical compaction, and the archive's timeline.
  *
- * <p>Members whose compactions have progressed differently have different hashes; compare them by
- * {@link HistoryHash}.
+ * <p>If one member has removed more compacted records than another, their hashes differ. Use {@link
+ * HistoryHash} to compare such members.
  */
 @OnLane("background")
 final class ContentHash implements EngineScan<Integer> {

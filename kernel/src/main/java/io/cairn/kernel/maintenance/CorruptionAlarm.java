@@ -46,7 +46,7 @@ public final class CorruptionAlarm {
     }
   }
 
-  /** Stops retrying to clear the alarm. */
+  /** Stops further attempts to clear the alarm. */
   public void stop() {
     stopped = true;
   }

@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a running member out of service when its engine is damaged or has diverged, if the cluster
- * can spare the member. The member stops through an exception on a lane, as after any failure of
- * the engine.
+ * can spare the member. To stop the member, this class throws an exception on a lane. Other engine
+ * failures stop the member in the same way.
  *
- * <p>A member that will be rebuilt stops only if a majority of the voters respond that their
- * engines are sound, that is, not known to be damaged. The member reports its own engine as damaged
- * before asking the voters. So two members that find damage at the same time do not count each
- * other as sound. Until it is allowed to stop, the member keeps voting, transfers leadership
- * whenever it leads, and is not ready.
+ * <p>Before a member stops for a rebuild, it asks the voters whether their engines are sound (free
+ * of known damage). It stops only if a majority of the voters are sound. The member reports its own
+ * engine as damaged before asking the voters. So two members that find damage at the same time do
+ * not count each other as sound. Until it is allowed to stop, the member keeps voting, transfers
+ * leadership whenever it leads, and reports that it is not ready.
  */
 @ThreadSafe
 public final class DamagedStorage implements Consumer<StorageException.Damaged> {
@@ -108,7 +108,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   }
 
   /**
-   * Keeps the member from stopping itself after damage, because a shutdown is already in progress.
+   * Called when the member begins to shut down. After this call, finding damage does not trigger a
+   * second shutdown.
    */
   public void stop() {
     stopped = true;
@@ -253,9 +254,9 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
                 }
               })
               .exceptionallyCompose(failure ->
-                  // The voter is either down or too old to support the request. To tell which, send
-                  // CompactionHash, which every release supports. If the voter responds, it runs an
-                  // older release.
+                  // Either the voter is down, or its release does not support the request. To tell
+                  // which, send CompactionHash, which every release supports. If the voter
+                  // responds, it runs an older release.
                   StoreFutures.cause(failure) instanceof TimeoutException
                       ? CompletableFuture.completedFuture(null)
                       : calls

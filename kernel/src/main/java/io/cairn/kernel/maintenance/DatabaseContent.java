@@ -39,8 +39,9 @@ public final class DatabaseContent {
   private static final Bytes REMOVED = Bytes.utf8("removed");
 
   /**
-   * The oldest etcd storage version that has all the buckets produced here. Declaring the oldest
-   * version is safest, because etcd accepts earlier storage versions but refuses later ones.
+   * The etcd storage version to declare. This is the oldest version that has all the buckets
+   * written here. An old version is safest, because etcd refuses a storage version that is newer
+   * than its own.
    */
   private static final Bytes STORAGE_VERSION = Bytes.utf8("3.6.0");
 
@@ -77,8 +78,8 @@ public final class DatabaseContent {
   }
 
   /**
-   * The records of complete revisions. Records beyond the stored revision are excluded, because
-   * they belong to an unfinished entry.
+   * Returns the records up to the engine's stored revision. Any later records are excluded, because
+   * they are only part of a log entry's changes.
    */
   private Cursor revisions() {
     long revision = number(Tables.REVISION, 1);

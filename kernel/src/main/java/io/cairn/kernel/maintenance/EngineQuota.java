@@ -50,10 +50,10 @@ public final class EngineQuota implements Quota {
   private final LongAdder admitted = new LongAdder();
   // Whether a sample is scheduled. The thread that sets this flag schedules the sample.
   private final AtomicBoolean sampling = new AtomicBoolean();
-  // The engine's size at the last sample. Written by the lane and read by all threads; {@code
-  // admitted} accounts for later writes.
+  // The engine's size when it was last sampled. Client writes since then are counted in {@code
+  // admitted}. The lane sets this field, and any thread may read it.
   private volatile long sampledBytes;
-  // The proposal in flight that raises the alarm; guarded by this.
+  // The pending proposal to raise the alarm, if any. This object's lock guards the field.
   private @Nullable CompletableFuture<Void> raising;
 
   /** Creates the quota and immediately starts sampling the engine's size on {@code lane}. */

@@ -96,7 +96,7 @@ final class EngineScans {
     return stopped;
   }
 
-  /** Cancels the open backups, and each backup that opens later. */
+  /** Cancels all backups in progress. Backups that start later are cancelled too. */
   void stopBackups() {
     List<DatabaseStream> left;
     synchronized (this) {

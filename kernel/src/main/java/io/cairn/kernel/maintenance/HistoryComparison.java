@@ -37,8 +37,8 @@ import java.util.concurrent.TimeUnit;
  * that had diverged. The leader repeats the comparison until all members report the same hash, or
  * until the next compaction.
  *
- * <p>An operator can also make all members read all their data for a comparison, periodically or
- * before a member serves clients.
+ * <p>An operator can also enable a full comparison, in which every member reads all its data. That
+ * comparison runs periodically, or before a member starts to serve clients.
  */
 @ThreadSafe
 public final class HistoryComparison {
@@ -47,7 +47,10 @@ public final class HistoryComparison {
   /** The timeout of a comparison in which members read all their data. */
   private static final long CONTENT_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
 
-  /** The member id that is reported as faulty if no majority agrees on a hash. */
+  /**
+   * A placeholder for the faulty member's ID. It is reported when no majority agrees on a hash, so
+   * the faulty member cannot be identified.
+   */
   private static final long UNKNOWN_MEMBER = 0;
 
   private final ServiceContext context;
@@ -218,9 +221,10 @@ public final class HistoryComparison {
     }
 
     /**
-     * The members that disagree with the hash reported by a majority of the voters. If there is no
-     * majority but the missing hashes could still form one, the list is empty. If no majority is
-     * possible, the list holds {@code UNKNOWN_MEMBER}.
+     * Returns the members that disagree with the majority hash, which is the hash reported by more
+     * than half of the voters. If there is no majority yet but the missing responses could still
+     * form one, the list is empty. If no majority is possible, the list holds only {@code
+     * UNKNOWN_MEMBER}.
      */
     List<Long> atFault() {
       List<Integer> votes = voters.stream().filter(known::containsKey).map(known::get).toList();
@@ -255,8 +259,9 @@ public final class HistoryComparison {
 
   /**
    * Compares data with the other members, and returns the IDs of the members that report a
-   * different hash. The stage fails with {@link io.cairn.spi.storage.StorageException.Damaged} if
-   * this member's data differs from the majority's and this member's engine can be rebuilt.
+   * different hash. This member may turn out to be the one that differs from the majority. In that
+   * case the stage fails with {@link io.cairn.spi.storage.StorageException.Damaged}, provided that
+   * the engine can be rebuilt.
    */
   public CompletableFuture<List<Long>> findDifferingMembers() {
     return compareContent()
@@ -373,7 +378,7 @@ public final class HistoryComparison {
     }
   }
 
-  /** Requests an engine rebuild from each member that disagrees with the majority's hash. */
+  /** Tells each member whose hash differs from the majority's to rebuild its engine. */
   private void contradict(long revision, Hashes hashes) {
     for (long member : hashes.atFault()) {
       if (member == context.options().memberId()) {

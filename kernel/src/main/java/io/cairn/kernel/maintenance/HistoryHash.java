@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * The hash over the history of keys up to a revision R. The hash is the same on all members and
  * equal to etcd's hash.
  *
- * <p>{@link RecordHasher} uses the index to decide which records are included. The index is pinned
- * for one step at a time, because a long-lived view would keep pages in use. The caller ensures
- * that nothing above the compact revision is freed meanwhile.
+ * <p>{@link RecordHasher} uses the index to decide which records are included. Each step of the
+ * scan opens its own view of the index, because a long-lived view would prevent index pages from
+ * being freed. While the scan runs, the caller must ensure that no record newer than the compact
+ * revision is freed.
  */
 @OnLane("background")
 final class HistoryHash implements EngineScan<Outcome> {
@@ -66,7 +67,7 @@ final class HistoryHash implements EngineScan<Outcome> {
    * Starts to hash {@code view} up to the revision {@code wanted}. A value of 0 hashes the whole
    * view.
    *
-   * @param indexes provides the newest state of the index, pinned
+   * @param indexes supplies a pinned view of the latest key index
    * @throws StoreException if {@code wanted} is a future or a compacted revision
    */
   static HistoryHash open(StorageView view, Supplier<IndexView> indexes, long wanted) {
@@ -84,7 +85,8 @@ final class HistoryHash implements EngineScan<Outcome> {
 
   /**
    * Starts to hash the history that a compaction to {@code revision} is about to free. The hash
-   * covers the history as readers saw it while the compact revision was still {@code floor}.
+   * covers the history as readers saw it before this compaction. {@code floor} is the previous
+   * compact revision.
    *
    * @param bytesMax the maximum number of bytes to hash; a longer history is refused as too large.
    *     The outcome is the same on all members, because they hash the same records
@@ -106,7 +108,10 @@ final class HistoryHash implements EngineScan<Outcome> {
     }
   }
 
-  /** Returns the hash of an empty history, which is how etcd responds to a negative revision. */
+  /**
+   * Returns the hash of an empty history. That is the hash that etcd returns when a client requests
+   * a negative revision.
+   */
   static Outcome ofNothing(long floor, long wanted) {
     return new Outcome(new RecordHasher(floor, wanted, false).hash(), floor, wanted);
   }

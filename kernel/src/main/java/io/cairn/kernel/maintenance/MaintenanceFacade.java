@@ -62,8 +62,8 @@ public final class MaintenanceFacade implements MaintenanceService {
   private static final long COMPACTION_HASH_BYTES_MAX = 16 << 20;
 
   /**
-   * The maximum number of alarms. Clients can raise alarms for any member ID, and every member
-   * keeps them in memory.
+   * The maximum number of alarms. A limit is needed because clients can raise alarms for arbitrary
+   * member IDs, and every member keeps all alarms in memory.
    */
   static final int ALARMS_MAX = 1024;
 
@@ -95,7 +95,7 @@ public final class MaintenanceFacade implements MaintenanceService {
    */
   public CompletableFuture<Void> stop() {
     spaceReclaimer.stop();
-return reads.stop();
+    return reads.stop();
   }
 
   /**
@@ -201,9 +201,9 @@ return reads.stop();
    * Reads and hashes the data, for a comparison between members. This method also works on a
    * learner.
    *
-   * <p>This method never uses a hash that was stored during a compaction. If the store is empty, a
-   * member that has not applied the compaction yet may compute a different hash ({@link
-   * RecordHasher}).
+   * <p>This method never uses a hash that was stored during a compaction. If the store has no keys,
+   * a member that has not yet applied the compaction may compute a different hash for the same data
+   * (see {@link RecordHasher}). The comparison would then report a false mismatch.
    */
   CompletableFuture<KvHash> hashForComparison(long revision) {
     return parts.metrics().revisionHash(() -> computeHash(Caller.LOCAL, revision));

@@ -12,15 +12,14 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hash over the history of keys up to a revision R, as etcd defines it. The caller adds the
- * records up to R in order.
+ * Hashes the key history up to a revision R, in the same way as etcd. The caller adds the records
+ * up to R in order.
  *
- * <p>The hash is a CRC-32C of etcd's bucket name, followed by each record's key and content.
- * Members free compacted records at different times. A record at or below the compact revision C is
- * therefore included only if it is its key's current record at R. Every member still has these
- * records. If no key exists at R, etcd instead includes the records that compaction left at C. That
- * fallback does not apply if the hash is computed during a compaction to R and a key was deleted at
- * R itself.
+ * <p>The hash is a CRC-32C of etcd's bucket name, followed by each record's key and content. The
+ * hash must cover only records that every member still has, but members free compacted records at
+ * different times. A record at or below the compact revision C is therefore included only if a read
+ * at R would return it. If the store is empty at R, this rule falls back to a read at C, as in
+ * etcd. During a compaction to R, the fallback is skipped if revision R deleted a key.
  */
 @OnLane("caller")
 public final class RecordHasher {
@@ -30,7 +29,7 @@ public final class RecordHasher {
   private final long revision;
 
   /**
-   * Whether this hash is computed for a compaction, and a key was deleted at that compaction's
+   * True if the hash is part of a compaction, and a key was deleted in the compaction's target
    * revision.
    */
   private final boolean endsWithDeletion;
@@ -39,8 +38,9 @@ public final class RecordHasher {
   private long bytes;
 
   /**
-   * A record at or below the compact revision is hashed only if it is its key's current record at
-   * revision {@code currentAt}. This field is set when the first record in that range is added.
+   * The revision that determines which compacted records are hashed; -1 until it is first needed. A
+   * record at or below the compact revision is hashed only if a read at {@code currentAt} would
+   * return the record.
    */
   private long currentAt = -1;
 

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the engine reclaim unused space in the background. All requests that arrive before a
- * reclaim operation begins share that operation.
+ * Makes the engine reclaim unused space in the background. If several requests are waiting, one
+ * reclaim operation serves them all.
  */
 @ThreadSafe
 final class SpaceReclaimer {
@@ -25,13 +25,14 @@ final class SpaceReclaimer {
   private final Runnable whenDone;
   private final EventLog log;
 
-  // The pending reclaim operation, which is waiting for the engine or the lane. Guarded by this.
+  // The next reclaim operation, which has not started yet. It is waiting for a flush to finish or
+  // for its turn on the lane. Guarded by this.
   private @Nullable CompletableFuture<Void> waiting;
 
   // The stopping thread sets this flag, and the lane reads it.
-private volatile boolean stopped;
+  private volatile boolean stopped;
 
-SpaceReclaimer(FlushedEngine flushed, Lane lane, Runnable whenDone, EventLog log) {
+  SpaceReclaimer(FlushedEngine flushed, Lane lane, Runnable whenDone, EventLog log) {
     this.flushed = flushed;
     this.lane = lane;
     this.whenDone = whenDone;

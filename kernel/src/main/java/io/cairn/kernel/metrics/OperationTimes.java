@@ -20,8 +20,8 @@ final class OperationTimes {
   private record Outcomes(Histogram refused, Histogram successful) {}
 
   /**
-   * Creates histograms with {@code bounds} exponential bucket bounds. The first bound is {@code
-   * firstBound} seconds, and each later bound is twice the previous one.
+   * Creates the histograms. {@code bounds} is the number of bucket boundaries. The first boundary
+   * is {@code firstBound} seconds, and each later boundary is twice the previous one.
    */
   OperationTimes(double firstBound, int bounds) {
     for (OperationKind kind : OperationKind.values()) {

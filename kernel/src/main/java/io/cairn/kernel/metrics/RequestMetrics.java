@@ -63,7 +63,7 @@ public final class RequestMetrics {
     }
   }
 
-  /** Records a request when its response completes. That may happen after this method returns. */
+  /** Records the metrics of a request once {@code result} completes. This method does not wait. */
   public <R> CompletableFuture<R> ending(
       OperationKind kind, long begunNanos, CompletableFuture<R> result) {
     if (result.isDone()) {

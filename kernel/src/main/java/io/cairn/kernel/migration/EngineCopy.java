@@ -17,10 +17,11 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Copies the tables of an engine that has no writer, and compares two engines.
+ * Copies tables from one engine to another, and compares two engines. The source engine must not be
+ * written to during a copy.
  *
  * <p><b>Blocking.</b> The methods block until everything has been read and written. <b>Failure.</b>
- * {@link StorageException}; a record that does not match its checksum is {@link
+ * The methods throw {@link StorageException}. A checksum mismatch in a record causes {@link
  * StorageException.Damaged}, so damage is not copied.
  */
 @OnLane("caller")

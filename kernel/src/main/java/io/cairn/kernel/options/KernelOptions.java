@@ -50,10 +50,10 @@ public record KernelOptions(
    * @param strictReconfigCheck whether changes that endanger the quorum are refused
    * @param learnersMax the maximum number of learners
    * @param leaseCheckpoints whether the leader records the remaining time of long-lived leases
-   * @param corruptionAlarms whether members whose history differs from the others' raise an alarm,
-   *     which stops writes; otherwise the difference is only logged
-   * @param joinedMembers the members that this member learned of when it joined. The list is used
-   *     until the registry has those members
+   * @param corruptionAlarms whether an alarm is raised if the members' histories differ. The alarm
+   *     stops writes. Without it, the difference is only logged
+   * @param joinedMembers the member list that this member received when it joined. The list is used
+   *     until those members appear in the registry
    * @param comparisons how often the leader compares the members' data
    */
   public record Cluster(
@@ -137,8 +137,8 @@ public record KernelOptions(
     record Everything() implements Retention {}
 
     /**
-     * Keeps the revisions that were current within the last {@code nanos} nanoseconds. The duration
-     * is positive.
+     * Keeps the history of the last {@code nanos} nanoseconds: every revision that was current at
+     * some point in that period. The duration is positive.
      */
     record Period(long nanos) implements Retention {}
 
@@ -172,10 +172,10 @@ public record KernelOptions(
    * @param operations the number of records and small mutations per engine commit
    * @param bytes bytes per engine commit
    * @param millis the maximum time that a change waits to be flushed
-   * @param unflushedBytesMax the number of unflushed bytes above which applying waits for the
-   *     engine
-   * @param barrierBytes the number of bytes, flushed or written to the log, after which a barrier
-   *     is issued
+   * @param unflushedBytesMax the limit on unflushed bytes. Above it, the member waits for the
+   *     engine before it applies more entries
+   * @param barrierBytes a barrier is issued after this many bytes have been flushed or written to
+   *     the log
    */
   public record Flush(
       int operations, long bytes, int millis, long unflushedBytesMax, long barrierBytes) {}

@@ -11,9 +11,9 @@ public interface SpareMemory {
   SpareMemory NONE = borrowedBytes -> 0;
 
   /**
-   * Returns the current limit on borrowed memory, including {@code borrowedBytes}. This method is
-   * called on a lane about once a second while the member has borrowed memory or wants to borrow.
-   * It may block briefly.
+   * Returns how much memory the member may currently borrow in total, including the {@code
+   * borrowedBytes} that it already holds. This method is called on a lane about once a second while
+   * the member has borrowed memory or wants to borrow. It may block briefly.
    */
   long limitBytes(long borrowedBytes);
 }

@@ -34,7 +34,8 @@ public final class LeaderForwarder {
   public interface Work<R> {
     /**
      * Executes the request on this member. The implementation must eventually complete {@code
-     * result}, or run {@code again} if this member has lost leadership.
+     * result}. If this member has lost leadership, it calls {@code again.run()} instead, which
+     * retries the request.
      */
     void locally(CompletableFuture<R> result, Runnable again);
 
@@ -74,8 +75,9 @@ public final class LeaderForwarder {
     this.time = context.time();
     KernelOptions options = context.options();
     this.timeoutNanos = options.requestTimeoutMillis() * NANOS_PER_MILLI;
-    // An attempt has its own timeout, so that there is time to ask the next leader if the current
-    // leader hangs. The timeout includes one second for a leader to apply its committed entries.
+    // Give each attempt its own timeout, so that a hung leader does not use up the time needed to
+    // try the next leader. Allow two election timeouts, plus one second for the leader to apply its
+    // committed entries.
     this.attemptNanos = (2L * options.electionMillis() + 1000) * NANOS_PER_MILLI;
   }
 

@@ -15,8 +15,8 @@ import java.util.List;
  * byte, and then the fields in order. Numbers take eight bytes, big endian.
  *
  * <p>A release may add new kinds of request. A member rejects any request of an unknown version or
- * kind, and the sender retries until the leader changes or the request times out. If the sender
- * cannot do without the response, it must not use a new kind until all members have been upgraded.
+ * kind, and the sender retries until the leader changes or the request times out. So a sender that
+ * depends on the response may use a new kind only after all members have been upgraded.
  */
 final class PeerCodec {
   private static final byte VERSION = 1;
@@ -33,7 +33,10 @@ final class PeerCodec {
   private static final byte CONTRADICTED = 21;
   private static final int HEAD_BYTES = 2;
 
-  /** The reasons for refusals that are not retried, indexed by their number on the wire. */
+  /**
+   * The refusal reasons that do not lead to a retry. On the wire, a reason is encoded as its
+   * position in this list.
+   */
   private static final List<Reason> REFUSALS =
       List.of(
           new Reason.MemberNotFound(),

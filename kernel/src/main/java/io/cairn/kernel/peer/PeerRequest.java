@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.peer;
 
-/** A request to the kernel of another member, in most cases the leader's. */
+/** A request to another member's kernel. Most requests go to the leader. */
 public sealed interface PeerRequest {
   /** Renews a lease. */
   record KeepAlive(long lease) implements PeerRequest {}
@@ -16,7 +16,7 @@ public sealed interface PeerRequest {
   /** Promotes a learner to a voter. */
   record Promote(long member) implements PeerRequest {}
 
-  /** Requests the hash of the history that the compaction to {@code revision} has freed. */
+  /** Requests the hash of the history that was freed by compacting up to {@code revision}. */
   record CompactionHash(long revision) implements PeerRequest {}
 
   /** Requests the hash of all data at {@code revision}. */

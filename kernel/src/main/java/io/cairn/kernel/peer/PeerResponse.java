@@ -35,7 +35,7 @@ public sealed interface PeerResponse {
   record Promoted(long index) implements PeerResponse {}
 
   /**
-   * The hash of the history that a compaction has freed.
+   * The hash of the key history, computed just before a compaction freed that history.
    *
    * @param compactRevision the compact revision before that compaction
    */
@@ -49,7 +49,7 @@ public sealed interface PeerResponse {
    */
   record MemoryLimits(long indexBytes, long leases) implements PeerResponse {}
 
-  /** The member knows of no damage in its storage engine. */
+  /** As far as the member knows, its storage engine is undamaged. */
   record Sound() implements PeerResponse {}
 
   /** A final refusal; another attempt would have the same result. */

@@ -18,15 +18,16 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * Propagates the traces of requests to the leader.
  *
  * <p>A command cannot carry a trace, because the command's content must not depend on tracing. So
- * the proposing member sends the trace to the leader in a separate note, under the command's
- * request id. The leader's span ends when the leader applies a command with this id. The note may
- * be lost; then the trace lacks the leader's span.
+ * the proposing member sends the trace to the leader in a separate message, called a note, which
+ * includes the command's request id. The leader's span ends when the leader applies a command with
+ * this id. The note may be lost; then the trace lacks the leader's span.
  */
 @ThreadSafe
 public final class ProposalTraces implements ProposalObserver {
   /**
-   * The maximum number of pending trace notes from other members. A note stays pending if its
-   * command never arrives, or was applied before the note arrived.
+   * The maximum number of traces from other members that may be waiting for their commands to be
+   * applied. A trace keeps waiting if its command never arrives. It also keeps waiting if the
+   * command was applied so long ago that its ID is not in {@link #applied}.
    */
   private static final int EXPECTED_MAX = 1024;
 
@@ -38,23 +39,21 @@ public final class ProposalTraces implements ProposalObserver {
   private final MemberStatus memberStatus;
   private final PeerCalls calls;
 
-  /** The leader's trace spans for requests that clients sent to other members, by request ID. */
+  /** The spans that the leader has opened for forwarded requests, keyed by request ID. */
   private final Map<Long, TracedRequest> expected = new ConcurrentHashMap<>();
 
   /**
-   * The request ids of the last commands that were applied here. They are kept because a trace note
-   * may arrive after its command. The apply lane writes this array before it looks for the note.
-   * The thread that receives a note stores the note before it reads this array. So at least one of
-   * the two threads sees the other's write and ends the traced request.
+   * The request IDs of the most recently applied commands. They are needed because a trace note may
+   * arrive after its command was applied. The apply lane writes this array and then checks {@link
+   * #expected}. The thread that receives a note writes {@code expected} and then checks this array.
+   * So at least one of the two threads sees the other's write and ends the span.
    */
   private final AtomicLongArray applied = new AtomicLongArray(APPLIED_KNOWN);
 
   // Owned by the apply lane.
   private int appliedCount;
 
-  /**
-   * Creates an instance that sends trace contexts to the leader reported by {@code memberStatus}.
-   */
+  /** Creates an instance. It uses {@code memberStatus} to find the current leader. */
   public ProposalTraces(RequestTracer tracer, MemberStatus memberStatus, PeerCalls calls) {
     this.tracer = tracer;
     this.memberStatus = memberStatus;

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Executes one range request on one state of the index.
  *
  * <p>etcd reads everything and then filters, sorts and limits. This class filters, sorts and limits
- * on the columns of the index, and then fetches only the records that it returns. Requests in key
- * order without filters stop at the limit, and their count comes from the subtree counts.
+ * on the columns of the index, and then fetches only the records that it returns. If a request is
+ * in key order and has no filters, the scan stops at the limit. The total number of keys is then
+ * computed from the counts stored for each subtree.
  *
  * <p>Three quirks of etcd are kept. If a request has a limit, sort order NONE and a sort target
  * other than the key, only the first keys of the range are sorted. Keys-only responses come from
@@ -34,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("owner")
 public final class RangeReader {
-  /** The number of records fetched at a time. A source may stop the read between two chunks. */
+  /**
+   * The number of records that are fetched together as one chunk. The record source may abort the
+   * read between chunks.
+   */
   static final int CHUNK = 512;
 
   /**
@@ -108,7 +112,7 @@ public final class RangeReader {
   }
 
   /**
-   * Reads a part of a range up to the limit, in key order and without filters. The result says
+   * Reads keys in key order, without filters, until the request's limit is reached. The result says
    * whether more keys follow, but does not count the keys of the range.
    *
    * @return null if {@code source} aborted the read
@@ -209,7 +213,8 @@ public final class RangeReader {
   }
 
   /**
-   * Collects the rows that may be in the sorted result. Unless the request sorts by value, the memory depends on the limit, not on the size of the range.
+   * Collects the rows that may be in the sorted result. Unless the request sorts by value, the
+   * memory depends on the limit, not on the size of the range.
    *
    * @return null if {@code source} aborted the read
    */
@@ -239,7 +244,10 @@ public final class RangeReader {
     return rows;
   }
 
-  /** Removes the half of the rows that sorts last, and returns its size in bytes. Equal rows stay in key order. */
+  /**
+   * Removes the half of the rows that sorts last, and returns its size in bytes. Equal rows stay in
+   * key order.
+   */
   private long dropWorseHalf(List<Row> rows) {
     List<Row> worse;
     if (request.target() == SortTarget.KEY) {
@@ -358,7 +366,7 @@ public final class RangeReader {
     private final int[] subs;
     private final @Nullable Bytes[] records;
 
-    /** Once this many bytes are collected, the remaining pending records need not be fetched. */
+    /** The collector may stop fetching records once it has this many bytes. */
     private long bytesMin = Long.MAX_VALUE;
 
     private int pending;

@@ -17,9 +17,9 @@ public interface RecordSource {
   boolean fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into);
 
   /**
-   * Works like {@link #fetch}, but may stop once the records have {@code bytesMin} bytes.
+   * Works like {@link #fetch}, but may stop early, once it has fetched {@code bytesMin} bytes.
    *
-   * @return the number of records fetched, counted from the first; 0 if fetching them would block
+   * @return n if the first n records were fetched; 0 if fetching would block
    */
   default int fetchSome(
       long bytesMin, long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
@@ -27,7 +27,8 @@ public interface RecordSource {
   }
 
   /**
-   * Called periodically with the additional memory that the read takes for keys and rows.
+   * Called periodically as the read collects keys and rows. {@code bytes} is the additional memory
+   * that they use.
    *
    * @return false if the source refuses the memory; the read then stops without a result
    * @throws io.cairn.spi.store.StoreException if the read is refused, because it takes too much

@@ -8,15 +8,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether records that came from the engine are worth caching in additional memory. They
- * are worth caching if the same records are read repeatedly; a scan that reads each record once
- * should take no memory.
+ * Decides whether to spend additional memory on caching a record read from the engine. Caching pays
+ * off only if the same records are read repeatedly; a scan that reads each record once should take
+ * no memory.
  *
  * <p>This class samples about one record per 256 KiB. The choice depends on the revision, so a
- * given record is either always or never sampled. When a sampled record is read again, sixteen
- * times 256 KiB is added to a budget. Records are admitted while the budget lasts, and each
- * admitted record's size is deducted. So if at least one read in sixteen is a repeat, all records
- * are admitted.
+ * given record is either always or never sampled. Each repeated read of a sampled record earns 4
+ * MiB of credit (16 times 256 KiB). Admitting a record to the cache costs its size in credit, and
+ * admission stops when the credit runs out. So if at least one read in sixteen is a repeat, all
+ * records are admitted.
  */
 @ThreadSafe
 final class CacheAdmission {
@@ -33,8 +33,8 @@ final class CacheAdmission {
   private final long windowSeconds;
   private final AtomicLong creditBytes = new AtomicLong();
 
-  // The samples, created on first use and guarded by this. Each word holds a fingerprint and the
-  // time of the read in seconds.
+  // The sample table, which is created on first use and guarded by this object's lock. Each element
+  // holds a record's fingerprint, and the time in seconds at which the record was read.
   private long @Nullable [] samples;
 
   /**

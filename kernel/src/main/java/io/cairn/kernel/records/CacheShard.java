@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * One shard of the {@link SecondaryCache}: a queue of segments, and a table of their records.
  *
  * <p>Records are appended to the newest segment. The oldest segment is swept when space is needed
- * or when it has grown old. A sweep gives a second chance to records that were read since they were
- * written: it moves them to the end of the queue. It evicts the other records.
+ * or when it has grown old. A sweep evicts the segment's unread records. Records that have been
+ * read get a second chance and move to the end of the queue.
  *
- * <p><b>Threads.</b> Readers copy a record under the read lock, so no memory is in use when it is
- * overwritten or freed. Readers never wait: a reader gets a cache miss while a writer holds the
- * lock.
+ * <p><b>Threads.</b> Readers copy a record under the read lock, so a writer never overwrites or
+ * frees memory that is being read. Readers never wait: a reader gets a cache miss while a writer
+ * holds the lock.
  */
 @ThreadSafe
 final class CacheShard implements AutoCloseable {
@@ -50,7 +50,7 @@ final class CacheShard implements AutoCloseable {
   /**
    * Creates an empty shard, which accepts no records until {@link #tidy} has set a limit.
    *
-   * @param idleNanos the age at which a segment's unread records are evicted
+   * @param idleNanos once a segment is this old, its records are evicted unless they have been read
    */
   CacheShard(SegmentSupply supply, long idleNanos) {
     this.supply = supply;
@@ -214,9 +214,10 @@ final class CacheShard implements AutoCloseable {
   }
 
   /**
-   * Empties a segment that has left the queue. Surviving records move to the newest segment. If the
-   * newest segment is full or is also due for a sweep, {@code swept} is requeued as the newest
-   * segment, and its surviving records are compacted in place.
+   * Evicts records from a segment that has been removed from the queue. Any records that are kept
+   * are copied to the newest segment. If the newest segment is full or too old, {@code swept} is
+   * reused instead: it returns to the queue as the newest segment, and its remaining records are
+   * packed at its start.
    *
    * @return whether the segment is in the queue again
    */

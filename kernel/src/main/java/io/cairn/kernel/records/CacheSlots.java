@@ -61,8 +61,8 @@ final class CacheSlots {
     long h = (main >>> LINE_BITS) * 0x9e37_79b9_7f4a_7c15L + sub * 0xc2b2_ae3d_27d4_eb4fL;
     h = (h ^ (h >>> 32)) * 0xd6e8_feb8_6659_fd93L;
     h ^= h >>> 32;
-    // Rotate the position within the cache line. Otherwise revisions that are eight apart would all
-    // use the same word of their lines.
+    // Choose the slot within the cache line from the hash as well as the revision. With the
+    // revision alone, revisions 0, 8, 16 and so on would all map to the first slot of a line.
     return (h & ~IN_LINE) | ((h + main) & IN_LINE);
   }
 
@@ -71,8 +71,9 @@ final class CacheSlots {
   }
 
   /**
-   * Returns the next slot to probe: the same word of the next cache line. After the last line,
-   * probing continues with the next word of the first line.
+   * Returns the next slot to probe, which is one cache line further on. At the end of the table,
+   * probing wraps around and shifts by one slot. With 16 slots, the order is 0, 8, 1, 9, 2, and so
+   * on.
    */
   int next(int i) {
     int next = i + LINE_WORDS;

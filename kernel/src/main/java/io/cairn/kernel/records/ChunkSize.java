@@ -35,8 +35,8 @@ final class ChunkSize {
   }
 
   /**
-   * The chunk length for a record of {@code bytes} bytes that does not fit into the caller's normal
-   * chunks.
+   * Returns the chunk length for an oversized record of {@code bytes} bytes. A record is oversized
+   * if it does not fit into the caller's normal chunks.
    */
   static int forLarge(int bytes) {
     if (bytes <= USUAL) {

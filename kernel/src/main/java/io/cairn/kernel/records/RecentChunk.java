@@ -40,8 +40,8 @@ final class RecentChunk {
   }
 
   /**
-   * Whether the chunk has space for another framed record and for that record's row in the {@link
-   * RecordTable}.
+   * Whether another record fits into the chunk. The record needs {@code frameLength} bytes plus a
+   * row in the {@link RecordTable}.
    */
   boolean fits(int frameLength) {
     return frameLength <= data.length - used - (records + 1) * RecordTable.ROW_BYTES;
@@ -69,9 +69,9 @@ final class RecentChunk {
   }
 
   /**
-   * Drops the reference to the array, which then lives only as long as views and slices use it.
-   * Otherwise a chunk in the old generation would keep the array alive until the garbage
-   * collector's next marking cycle.
+   * Drops the reference to the array, so that the array can be collected once no view or slice uses
+   * it. Discarding the chunk is not enough. A dead chunk in the old generation keeps its array
+   * alive until the garbage collector's next marking cycle.
    */
   void release() {
     data = RELEASED;

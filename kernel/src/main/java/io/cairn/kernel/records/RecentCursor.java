@@ -26,7 +26,10 @@ public final class RecentCursor {
     }
   }
 
-  /** Determines the revision of the record just before the cursor's first record. */
+  /**
+   * Initializes {@code main} and {@code sub} for the cursor's starting position, which is one
+   * record before the first record to return.
+   */
   private void locate() {
     RecentChunk c = view.chunk(chunk);
     main = c.firstMain;

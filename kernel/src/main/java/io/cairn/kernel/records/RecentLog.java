@@ -10,14 +10,13 @@ import io.cairn.spi.store.WireCursor;
 import java.util.Arrays;
 
 /**
- * The newest records in revision order, encoded. The flush lane writes them to the engine, watchers
- * read them, and they are the newest part of the value cache.
+ * Holds the newest records in encoded form, in revision order. The flush lane writes these records
+ * to the engine, and watchers read them. The log also serves as a cache of the newest values.
  *
- * <p>Each record is kept as the watch event that it causes (rule V3 of {@link EventFormat}), so
- * that any range of the log is a sequence of encoded events that a transport can copy unchanged.
- * The stored record is a slice of the event. For a put, the slice is the whole key-value. For a
- * deletion it is only the first field, the key, without the modification revision that follows in
- * the event.
+ * <p>Each record is encoded as a watch event (rule V3 of {@link EventFormat}). A transport can
+ * therefore send any range of the log unchanged. The engine stores only a slice of each event. For
+ * a put, the slice is the whole key-value. For a deletion, the event has a key and a modification
+ * revision, and the slice covers only the key field.
  *
  * <p>Records are stored back to back in arrays of about 2 MiB ({@link ChunkSize}; a larger record
  * gets a larger array). When the log exceeds its budget, it drops flushed arrays, oldest first.
@@ -176,9 +175,9 @@ public final class RecentLog {
   }
 
   /**
-   * Drops the oldest flushed chunks if the log exceeds its memory budget. Called while an entry is
-   * being applied. The caller must then flush all records of the entry's revision before publishing
-   * them.
+   * Drops the oldest flushed chunks while an entry is still being applied, if the log exceeds its
+   * memory budget. This may drop part of the current revision. The caller must therefore flush that
+   * whole revision before publishing it.
    */
   public void dropUnpublished() {
     drop(false);
@@ -204,10 +203,10 @@ public final class RecentLog {
   }
 
   /**
-   * Returns the position up to which the log must be flushed before the chunks that precede chunk
-   * {@code c} can be dropped. If a revision extends from those chunks into chunk {@code c}, the
-   * result is the end of that revision. Readers look for a dropped revision in the engine, so a
-   * watcher would miss events if the engine had only part of it.
+   * Returns how far the log must be flushed in order to drop all chunks before chunk {@code c}.
+   * Normally this is the start of chunk {@code c}. If a revision straddles that boundary, the whole
+   * revision must be flushed. Readers look for a dropped revision in the engine, so a watcher would
+   * miss events if the engine had only part of the revision.
    */
   private long endOfRevisionsBefore(int c) {
     RecentChunk chunk = chunks[c];

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
  * An immutable view of {@link RecentLog}: the records from {@link #firstRevision} to {@link
  * #lastRevision}. A view keeps its arrays in memory.
  *
- * <p>A <em>position</em> is the number of bytes logged before a record since the log began. Chunks
- * are found by binary search (there are only a few); within a chunk everything is found directly.
+ * <p>A record's <em>position</em> is its byte offset, counted from the first byte ever logged.
+ * Chunks are found by binary search (there are only a few); a look-up within a chunk needs no
+ * search.
  */
 @ThreadSafe
 public final class RecentView {
@@ -20,9 +21,9 @@ public final class RecentView {
   private final RecentChunk[] chunks;
 
   /**
-   * The arrays of the chunks. Each view has its own list of them. A shared list would be promoted
-   * to the old generation, where it would keep dropped arrays alive until the garbage collector's
-   * next marking cycle.
+   * The byte array of each chunk. Views do not share this list, because the garbage collector would
+   * promote a long-lived list to the old generation. The arrays of dropped chunks could then not be
+   * freed until the next marking cycle.
    */
   private final byte[][] arrays;
 
@@ -205,7 +206,10 @@ public final class RecentView {
     return Bytes.of(arrays[c], start, frameEnd(c, n) - start);
   }
 
-  /** The key of a record: the first field of its key-value. */
+  /**
+   * Returns the key of record {@code n} in chunk {@code c}. The key is the first field of the
+   * encoded key-value pair.
+   */
   Bytes key(int c, int n) {
     int at = RecordTable.kvStart(arrays[c], n) + 1;
     int length = 0;

@@ -14,9 +14,9 @@ import java.util.zip.CRC32C;
  * The stored format of a value: a checksum (four bytes, big endian) followed by the content. The
  * checksum is the CRC-32C of the table's name, the key and the content.
  *
- * <p>Not every engine verifies its pages, and no engine detects that it has returned the value of
- * another key. The checksum detects both damaged pages and misplaced values before the bytes are
- * used.
+ * <p>Some engines do not check their pages for damage. Also, an engine would not notice if it
+ * returned the wrong key's value. The checksum detects both damaged pages and misplaced values
+ * before the bytes are used.
  *
  * <p><b>Threads.</b> Immutable.
  */

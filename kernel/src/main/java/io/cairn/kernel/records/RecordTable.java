@@ -9,9 +9,10 @@ import java.nio.ByteOrder;
  * The offsets of records and revisions, stored at the end of a {@link RecentChunk}'s array.
  *
  * <p>Records fill the array from the start, and the rows of this table fill it from the end. Row n
- * describes record n. Row n also holds the record number at which the chunk's n-th revision begins.
- * There are enough rows for that, because every revision has at least one record. Separate arrays
- * would add much work for the garbage collector.
+ * describes record n. The rows double as an index of revisions: row n also points to the first
+ * record of the chunk's n-th revision. There are always enough rows, because a chunk never has more
+ * revisions than records. The table shares the chunk's array because separate arrays would add much
+ * work for the garbage collector.
  */
 final class RecordTable {
   /**
@@ -23,8 +24,8 @@ final class RecordTable {
   private static final int AT_FIRST = 4;
   private static final int AT_MARKS = 8;
 
-  // The last byte of a row holds two flags and the length of the frame header that precedes the
-  // key-value.
+  // The last byte of a row holds two flags and, in its low six bits, the length of the record's
+  // frame header. The key-value follows that header.
   private static final int TOMBSTONE = 0x40;
   private static final int CREATION = 0x80;
   private static final int HEADER_MASK = 0x3f;
@@ -42,15 +43,15 @@ final class RecordTable {
   }
 
   /**
-   * Registers record {@code n} as the first record of a revision. The revision is counted from the
-   * chunk's first revision.
+   * Stores {@code n} as the number of a revision's first record. {@code revision} is relative to
+   * the chunk's first revision.
    */
   static void setFirst(byte[] data, int revision, int n) {
     INT.set(data, row(data, revision) + AT_FIRST, n);
   }
 
   /**
-   * Returns the record number at which a revision begins. {@code revision} is relative to the
+   * Returns the number of the first record in a revision. {@code revision} is an offset from the
    * chunk's first revision.
    */
   static int first(byte[] data, int revision) {

@@ -17,22 +17,23 @@ import org.jspecify.annotations.Nullable;
  * off-heap memory that the machine can spare.
  *
  * <p>The cache is empty until the same records are read repeatedly ({@link CacheAdmission}), and
- * writes never fill it. While the cache holds records or is offered records, a lane queries the
- * memory limit once a second and releases any excess memory. The lane also evicts records that have
- * not been read for five to ten minutes. So the cache is only as large as the working set, and
- * holds compacted records for ten minutes at most.
+ * writes never add records to it. While the cache is in use, a lane queries the memory limit once a
+ * second and releases any excess memory. The lane also evicts records that have not been read for
+ * five to ten minutes. So the cache is only as large as the working set, and holds compacted
+ * records for ten minutes at most.
  *
  * <p><b>Ownership.</b> Readers get copies. Call {@link #close} after the last use of the cache.
  */
 @ThreadSafe
 public final class SecondaryCache implements AutoCloseable {
   /**
-   * The size of the largest record that is cached. Caching a larger record would save little,
-   * because copying the record costs much more than looking it up in the engine.
+   * The size of the largest record that is cached. The cache saves the engine lookup, but a record
+   * must still be copied. For larger records, the copy costs much more than the lookup, so the
+   * saving would be small.
    */
   static final int RECORD_BYTES_MAX = 64 << 10;
 
-  /** The age at which a segment's unread records are evicted. */
+  /** When a segment reaches this age, the records in it that have not been read are evicted. */
   static final long IDLE_NANOS = 300_000_000_000L;
 
   /**

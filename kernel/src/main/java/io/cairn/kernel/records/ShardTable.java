@@ -53,7 +53,7 @@ final class ShardTable implements AutoCloseable {
     return entries >= slots() / 4 * 3;
   }
 
-  /** Whether the entries would fit into a table of half the size with ample free slots. */
+  /** Whether the table could be halved and still have plenty of free slots. */
   boolean isSparse() {
     return slots() > SLOTS_MIN && entries < slots() / 8;
   }
@@ -109,8 +109,8 @@ final class ShardTable implements AutoCloseable {
   }
 
   /**
-   * Returns a table with {@code slots} slots and the same entries. The new table replaces this
-   * table.
+   * Copies the entries into a new table with {@code slots} slots, closes this table, and returns
+   * the new table.
    */
   ShardTable resize(int slots) {
     ShardTable resized = new ShardTable(slots);

@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Dropped arrays are left to the garbage collector and never overwritten, so slices that were
  * returned stay valid.
  *
- * <p>Writes alone fill no more than 16 MiB. Beyond that the cache grows with the bytes that reads
- * had to fetch from the engine, up to its budget. So the cache grows only if reads benefit from it.
+ * <p>If there are only writes, the cache stays within 16 MiB. It grows further, up to its budget,
+ * as reads miss the cache and fetch records from the engine. So the cache grows only if reads
+ * benefit from it.
  *
  * <p>The cache shrinks, down to an eighth of its budget, while other components need the heap
  * ({@link #yieldBytes}).
@@ -47,7 +48,10 @@ public final class ValueCache implements AutoCloseable {
   private static final long UNREAD_BYTES_MAX = 16 << 20;
   private static final int SLOTS_MIN = 512;
 
-  /** The size of a record header: main (8 bytes), sub (4), length (4), and a read flag (1). */
+  /**
+   * The size of a record header: main revision (8 bytes), sub-revision (4), length (4), and a read
+   * flag (1).
+   */
   private static final int HEADER = 17;
 
   private static final int AT_SUB = 8;
@@ -68,9 +72,9 @@ public final class ValueCache implements AutoCloseable {
     final int number;
 
     /**
-     * The array of records. It is replaced by an empty array when the chunk is dropped, so that the
-     * collector can free the records even if this object is in the old generation. Readers load the
-     * field once.
+     * The array of records. Dropping the chunk sets this field to an empty array. The garbage
+     * collector can then free the records, even if the chunk object lingers in the old generation.
+     * The chunk can be dropped at any time, so a reader must read this field only once.
      */
     byte[] data;
 
@@ -102,7 +106,7 @@ public final class ValueCache implements AutoCloseable {
    */
   private long limitBytes;
 
-  /** The total bytes of the records that were inserted because a read had missed the cache. */
+  /** The total size of the records that were inserted after cache misses. */
   private long demandBytes;
 
   private int oldest;
@@ -142,9 +146,9 @@ public final class ValueCache implements AutoCloseable {
    * Looks up the first {@code count} revisions and stores their records in {@code into}. Elements
    * of {@code into} that are already set are skipped.
    *
-   * <p>A lookup usually misses the CPU cache twice: in the table, and at the record. Each step
-   * therefore has its own short loop, in which the processor can overlap the misses of several
-   * lookups.
+   * <p>A lookup usually misses the CPU cache twice: in the table, and at the record. So one short
+   * loop reads all the table entries, and a second loop reads the records. The processor can then
+   * wait for several misses in parallel.
    */
   public void findAll(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
     CacheSlots table = slots;
@@ -193,8 +197,8 @@ public final class ValueCache implements AutoCloseable {
   }
 
   /**
-   * Copies a record that was read from the engine into the cache, unless it is cached already or
-   * larger than an eighth of the budget.
+   * Caches a copy of a record that was read from the engine. The record is skipped if it is already
+   * cached, or is larger than an eighth of the budget.
    */
   public void insert(long main, int sub, Bytes record) {
     insert(main, sub, record, true);
@@ -305,8 +309,9 @@ public final class ValueCache implements AutoCloseable {
     RING.setRelease(ring, fresh.number & (ring.length - 1), fresh);
     chunks++;
     chunkBytesHeld += capacity;
-    // Carry over at most half a chunk of recently read records. Otherwise a cache whose records are
-    // all being read would never accept new ones.
+    // Copy recently read records from the evicted chunks, but fill at most half of the new chunk.
+    // Without this limit, there would be no space for new records if all the old ones kept being
+    // read.
     int room = Math.min(capacity - size, capacity / 2);
     for (Chunk chunk : dropped) {
       for (int at = 0; at < chunk.used; at += HEADER + lengthAt(chunk, at)) {
@@ -322,8 +327,8 @@ public final class ValueCache implements AutoCloseable {
 
   private boolean mayAdd(int capacity) {
     long bytes = chunkBytesHeld + capacity;
-    // Allow the cache to be one eighth larger than the records that reads have inserted, because
-    // some space at the end of each array stays unused.
+    // The cache may grow to the number of bytes that reads have inserted, plus one eighth. The
+    // extra eighth covers the unused space at the end of each array.
     boolean isOfUse = bytes <= UNREAD_BYTES_MAX || chunkBytesHeld <= demandBytes + demandBytes / 8;
     return isOfUse && bytes + slots.bytes() <= limitBytes;
   }
@@ -343,9 +348,9 @@ public final class ValueCache implements AutoCloseable {
   }
 
   /**
-   * Rebuilds the table without the entries of dropped chunks. The new table is at most half full. A
-   * table that need not grow is rebuilt in place, so readers may miss cached records for a few
-   * milliseconds.
+   * Rebuilds the table without the entries of dropped chunks. The new table is at most half full.
+   * If the existing table is large enough, it is cleared and refilled. During those few
+   * milliseconds, readers may miss cached records.
    */
   private void rebuildTable() {
     CacheSlots table = slots;

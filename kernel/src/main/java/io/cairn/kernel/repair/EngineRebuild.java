@@ -26,13 +26,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Replaces a damaged engine of a member whose log is intact. Each step is durable, and after a
- * restart the rebuild continues with the next step.
+ * Replaces a member's damaged storage engine. The member's log must be intact. Each step is
+ * durable, and after a restart the rebuild continues with the next step.
  *
  * <ol>
  *   <li>{@link #request} marks the engine, and the member stops.
- *   <li>The next start does not open that engine: {@link #fetch} receives a snapshot into the next
- *       engine and puts it in use, and the member stops again.
+ *   <li>The next start does not open that engine: {@link #fetch} loads a snapshot into a new engine
+ *       and switches to that engine. The member then stops again.
  *   <li>The third start is an ordinary one. {@link #isDue} moves the old engine aside, and {@link
  *       #finish} ends the repair once the member is serving clients.
  * </ol>
@@ -48,7 +48,7 @@ public final class EngineRebuild {
   private final Repairs repairs;
   private final EventLog log;
 
-  /** Rebuilds engines in the data directory {@code disk}. */
+  /** Creates an instance for the data directory {@code disk}. */
   public EngineRebuild(Disk disk, Repairs repairs, EventLog log) {
     this.marks = new DamageMarks(disk);
     this.repairs = repairs;
@@ -94,7 +94,8 @@ public final class EngineRebuild {
       return false;
     }
     if (isPending()) {
-      // The replacement engine is damaged too, so rebuilding it counts as another repair.
+      // The replacement engine is damaged too. Abandon the current repair, so that the next rebuild
+      // counts as a new repair.
       repairs.abandon();
     }
     marks.mark(String.valueOf(damage.getMessage()));
@@ -201,9 +202,9 @@ public final class EngineRebuild {
   }
 
   /**
-   * Clears any alarm that the damage has raised, and then ends a pending rebuild. After a crash
-   * between these steps, the next start repeats both. Call this method when the member is up to
-   * date.
+   * Finishes a pending rebuild: clears any corruption alarm, and then records that the repair is
+   * complete. If the member crashes between these steps, it repeats both at the next startup. Call
+   * this method when the member has caught up.
    */
   public void finish(CorruptionAlarm alarm) {
     if (isPending()) {

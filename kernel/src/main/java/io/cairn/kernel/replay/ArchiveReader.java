@@ -91,7 +91,7 @@ public final class ArchiveReader {
     return List.copyOf(damage.values());
   }
 
-  /** Returns the newest point to which the archive extends. */
+  /** Returns the newest point in the archive. */
   public Point newest() throws ArchiveException {
     if (listed.segments().isEmpty()) {
       throw new ArchiveException("timeline " + timeline.name() + " has no bases and no deltas");
@@ -153,7 +153,10 @@ public final class ArchiveReader {
     return read(target, passes -> collect(passes.get(), range, keysOnly, bytesMax));
   }
 
-  /** Verifies every object of the timeline, and returns the {@link #damage}. */
+  /**
+   * Verifies every object of the timeline, and returns a description of each damaged one ({@link
+   * #damage}).
+   */
   public List<String> checkAllObjects() throws IOException {
     LongConsumer counter = counter(listed.segments().stream().mapToLong(Segment::bytes).sum());
     for (Segment segment : listed.segments()) {
@@ -207,8 +210,8 @@ public final class ArchiveReader {
     if (before != null && before.to().index() >= delta.from().index()) {
       return before.to();
     }
-    // The preceding delta has expired or is missing, so it cannot tell when this delta begins. If a
-    // base ends at this delta's starting point, use the base's timestamp instead.
+    // The start time of this delta is unknown, because the preceding delta has expired or is
+    // missing. If a base ends where this delta begins, use the base's timestamp as the start time.
     boolean reachedEarlier =
         listed.segments().stream()
             .anyMatch(other -> other.to().equals(delta.from()) && other.millis() <= millis);

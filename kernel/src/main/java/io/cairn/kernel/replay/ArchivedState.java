@@ -114,7 +114,10 @@ public final class ArchivedState implements AutoCloseable {
     return new Source(revision());
   }
 
-  /** Computes the {@code HashKV} result of a member that was restored from {@link #withHistory}. */
+  /**
+   * Computes the hash that {@code HashKV} would return on a member restored from {@link
+   * #withHistory}.
+   */
   public int hashKv(StorageView restored) {
     RecordHasher hasher = new RecordHasher(compactRevision(), revision());
     try (IndexView keys = index.view();

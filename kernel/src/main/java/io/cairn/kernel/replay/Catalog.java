@@ -76,8 +76,8 @@ public final class Catalog {
         Range range = new Range(revision, segment.millis(), revision, segment.millis());
         long covered =
             segment.kind() == Segment.Kind.CHANGES ? segment.from().revision() : revision;
-        // A delta of changes can restore every revision from its first reachable point to its end.
-        // Merge that range with overlapping or adjacent ranges.
+        // A CHANGES delta can be replayed in part, so its intermediate revisions are restorable
+        // too. Merge its revisions with any earlier range that overlaps or touches them.
         while (!ranges.isEmpty()
             && ranges.getLast().lastRevision() + 1
                 >= Math.min(covered + 1, range.firstRevision())) {

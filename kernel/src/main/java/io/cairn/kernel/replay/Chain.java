@@ -6,7 +6,7 @@ import io.cairn.kernel.archive.Segment;
 import java.util.List;
 
 /**
- * A base and the deltas that lead from it towards a target.
+ * The archive segments to replay in order to reach a target point: one base, followed by deltas.
  *
  * @param segments the base, and then the deltas in order
  * @param end the target if the chain reaches it, otherwise the end of the last segment

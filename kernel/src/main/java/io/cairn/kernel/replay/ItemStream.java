@@ -21,7 +21,10 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Iterates over the items of a sequence of objects, and prefetches a bounded number of objects. */
+/**
+ * Reads several archive objects in order, and iterates over the items in them. A bounded number of
+ * objects is prefetched.
+ */
 @OnLane("caller")
 final class ItemStream {
   private static final int AHEAD_OBJECTS_MAX = 16;

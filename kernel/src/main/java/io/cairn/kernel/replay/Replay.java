@@ -186,7 +186,8 @@ final class Replay {
   private Item nextItem() throws IOException {
     Item item = deltaItems.next();
     if (item == null) {
-      throw new IllegalArgumentException("the delta is truncated: it does not reach the end position that its name states");
+      throw new IllegalArgumentException(
+          "the delta is truncated: it does not reach the end position that its name states");
     }
     return item;
   }

@@ -3,11 +3,11 @@
  * Reads an archive to find the restorable revisions, and to reconstruct the store at one of these
  * revisions.
  *
- * <p>No commands are executed. The records of a base and of the deltas after it form one ascending
- * sequence, and changes to leases and users are stored as row mutations. The archive is read twice.
- * The first pass verifies every object and builds the key index. The second pass uses the index to
- * leave out the records that compaction has made unreadable. So the result does not depend on the
- * base that was used, and is never larger than the original store.
+ * <p>No commands are executed. The records of a base (a full backup) and its later deltas form one
+ * ascending sequence. Changes to leases and users are stored as row mutations. The archive is read
+ * twice. The first pass verifies every object and builds the key index. The second pass uses the
+ * index to leave out the records that compaction has made unreadable. So the result does not depend
+ * on the base that was used, and is never larger than the original store.
  *
  * <p>This package does not depend on files or engines. Start at {@link
  * io.cairn.kernel.replay.ArchiveReader}.

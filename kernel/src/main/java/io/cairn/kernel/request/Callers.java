@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class Callers {
   /**
-   * The identity of the member itself. User root always exists while authentication is enabled, and
-   * this credential never becomes outdated.
+   * The identity that the member uses for its own requests. It names the root user, which always
+   * exists while authentication is enabled. This identity never becomes outdated.
    */
   private static final Identity SELF = new Identity("root", Long.MAX_VALUE);
 
@@ -36,7 +36,8 @@ public final class Callers {
    * Creates an instance that identifies callers with {@code authenticator} while authentication is
    * enabled.
    *
-   * @param rolesKnown completes when every member supports credentials that grant roles
+   * @param rolesKnown completes when every member supports taking a caller's roles from its
+   *     credentials
    */
   public Callers(
       AccessControl access,

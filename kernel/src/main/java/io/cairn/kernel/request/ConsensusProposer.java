@@ -25,8 +25,8 @@ public final class ConsensusProposer implements Proposer {
   private static final long APPLY_LAG_MAX = 5000;
 
   /**
-   * A command above this size is replaced by one decoded from its payload. The decoded command
-   * shares the payload's memory, so the bytes are held only once.
+   * A command larger than this is replaced with a copy that is decoded from its payload. Unlike the
+   * original, the copy shares the payload's memory, so the bytes are held only once.
    */
   private static final int LARGE_BYTES = 8 << 10;
 
@@ -96,8 +96,8 @@ public final class ConsensusProposer implements Proposer {
   }
 
   /**
-   * Decodes the command from its payload. The result refers only to the payload, so the client's
-   * message can be freed.
+   * Decodes a copy of the command from its encoded payload. The copy holds no reference to the
+   * client's original message, so that message can be freed.
    */
   @SuppressWarnings("unchecked") // The cast is safe: decoding returns the encoded type.
   private static <R> Command<R> decoded(Bytes payload) {

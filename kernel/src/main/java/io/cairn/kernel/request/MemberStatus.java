@@ -94,7 +94,7 @@ public final class MemberStatus {
 
   /**
    * Returns a refusal if the caller requires a leader and there is none, or if this member has been
-   * withdrawn from service. This is the only status check for requests that a learner may serve.
+   * withdrawn from service. Requests that are allowed on a learner need no other status check.
    */
   public @Nullable Reason rejectionWithoutLeader(Caller caller) {
     if (isWithdrawn) {

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A proposal in flight and the future that its caller waits for. They are one object, to save an
- * allocation on every write. Applying sets the outcome; the future is completed only after the
- * state that contains the outcome has been published.
+ * allocation on every write. The outcome is stored when the proposal is applied. The future is
+ * completed later, once the resulting state has been published.
  *
  * @param <R> the result
  */

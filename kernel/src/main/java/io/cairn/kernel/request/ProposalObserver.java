@@ -3,7 +3,7 @@ package io.cairn.kernel.request;
 
 import java.util.concurrent.CompletableFuture;
 
-/** An observer that is notified of commands before they are proposed. */
+/** Receives a notification before each command is proposed. */
 @FunctionalInterface
 public interface ProposalObserver {
   /**

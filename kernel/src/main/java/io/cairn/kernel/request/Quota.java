@@ -29,7 +29,7 @@ public interface Quota {
    *
    * @param cost the write's {@link #cost}; a cost of 0 always fits
    * @return null if the write fits; otherwise a stage that completes when the alarm has been
-   *     raised. The stage never fails, and the write must then be refused
+   *     raised. The stage never fails. When it completes, the caller must refuse the write
    */
   @Nullable CompletableFuture<Void> exceededBy(long cost);
 

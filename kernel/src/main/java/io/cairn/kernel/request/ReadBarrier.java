@@ -46,8 +46,8 @@ public final class ReadBarrier {
   }
 
   /**
-   * Waits until this member can make an internal linearizable read, and provides the state to read.
-   * The future completes on the apply lane or on a consensus lane.
+   * Waits until a linearizable read is possible, and provides the state to read. This overload is
+   * for the member's internal reads. The future completes on the apply lane or on a consensus lane.
    */
   public CompletableFuture<State> pass() {
     return pass(Caller.Call.ENDLESS);
@@ -73,8 +73,9 @@ public final class ReadBarrier {
             StoreException refusal = new StoreException(reasonOf(failure));
             executor.execute(() -> passed.completeExceptionally(refusal));
           } else {
-            // Complete the future even if the call has ended, because completion releases the
-            // call's reservations, such as the memory of a large request.
+            // If the call ends during the wait, fail the future instead of leaving it pending.
+            // Resources such as the memory of a large request are released only when the future
+            // completes.
             statePublisher.whenApplied(
                 Math.max(index, statePublisher.exposedIndex()),
                 call::ended,

@@ -40,9 +40,9 @@ public final class StoreFutures {
   }
 
   /**
-   * Runs a step that completes {@code future} eventually. If the step throws, the future fails.
-   * Without this method, an exception inside a stage would be lost, and the caller would wait
-   * forever.
+   * Runs {@code step}, which is responsible for completing {@code future}, and fails the future if
+   * the step throws. Otherwise an exception thrown in a callback would be lost, and the caller
+   * would wait forever.
    */
   public static void run(CompletableFuture<?> future, Runnable step) {
     try {
@@ -73,7 +73,10 @@ public final class StoreFutures {
         : new StoreException(new Reason.Internal(cause.toString()));
   }
 
-  /** The cause of a stage's failure, without the wrappers that stages add. */
+  /**
+   * Returns the underlying cause if {@code failure} is a {@code CompletionException} that wraps
+   * one. Otherwise returns {@code failure} itself.
+   */
   public static Throwable cause(Throwable failure) {
     return failure instanceof CompletionException && failure.getCause() != null
         ? failure.getCause()

@@ -11,8 +11,8 @@ import io.cairn.spi.store.Reason.TimedOut;
 
 /**
  * Determines the probable cause of a proposal's timeout. It checks whether the leader has failed or
- * a connection has broken since the proposal was made. Proposals have no timestamp, so each is
- * assumed to be one request timeout old.
+ * a connection has broken since the proposal was made. Proposals have no timestamp, so a proposal's
+ * age is assumed to equal the request timeout.
  */
 @ThreadSafe
 public final class TimeoutClassifier {

@@ -23,8 +23,8 @@ public final class TokenBarrier implements Authenticator {
   private final ReadBarrier barrier;
 
   /**
-   * Creates a wrapper around {@code authenticator}. If a log entry issued the caller's token, the
-   * wrapper first waits until that entry has been applied.
+   * Creates a wrapper around {@code authenticator}. Some tokens are issued through a log entry.
+   * Before such a token is checked, the wrapper waits until this member has applied the entry.
    */
   public TokenBarrier(
       LoginAuthenticator authenticator,
@@ -39,9 +39,9 @@ public final class TokenBarrier implements Authenticator {
 
   @Override
   public CompletionStage<Identity> identify(Caller caller, AccessView view) {
-    // A forged token may name an index beyond the commit index, so wait for a read barrier instead
-    // of waiting for that index. Use a fresh view, because the given view may predate the entry
-    // that issued the token.
+    // Do not wait for the log index in the token: a forged token may name an index that has not
+    // been committed. Wait for a read barrier instead. Also ignore the `view` argument and take a
+    // fresh view, because the argument may be older than the token.
     return authenticator.issuedAt(caller) <= statePublisher.state().appliedIndex()
         ? authenticator.identify(caller, access.view())
         : StoreFutures.then(

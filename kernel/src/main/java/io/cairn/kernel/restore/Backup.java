@@ -35,8 +35,8 @@ public final class Backup {
       List.of(ALARM, AUTH, ROLES, USERS, "cluster", KEY, LEASE, "members", "members_removed", META);
 
   /**
-   * The maximum number of entries in a small bucket. It exceeds both the number of etcd's meta
-   * entries and the maximum number of alarms.
+   * The maximum number of entries in a small bucket, such as {@code meta} or {@code alarm}. A valid
+   * backup stays below this limit.
    */
   private static final int SMALL_MAX = 10_000;
 
@@ -50,8 +50,8 @@ public final class Backup {
    * The state of compaction.
    *
    * @param compactRevision the oldest readable revision; -1 if there never was a compaction
-   * @param finished the compact revision up to which unreadable records have been deleted from the
-   *     database; -1 for none
+   * @param finished the revision of the last compaction that has finished deleting its records; -1
+   *     if there is none
    */
   record Compaction(long compactRevision, long finished) {}
 

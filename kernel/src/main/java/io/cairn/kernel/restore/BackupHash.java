@@ -11,8 +11,8 @@ import io.cairn.spi.store.StoreException;
 import java.io.IOException;
 
 /**
- * The hash over the history of keys in a backup: the value that a member with this content would
- * return for {@code HashKV}.
+ * The hash of a backup's key history. A member with the same content returns the same hash from
+ * {@code HashKV}.
  *
  * @param hashRevision the revision up to which records are hashed
  * @param compactRevision the compact revision, -1 if there never was a compaction

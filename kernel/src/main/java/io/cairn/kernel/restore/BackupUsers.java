@@ -47,8 +47,8 @@ final class BackupUsers {
     while (entries.next()) {
       try {
         Mutation mutation = row.apply(entries.value());
-        // Invalid UTF-8 is decoded as U+FFFD, so two names may collide. Reject that, or one user
-        // would get the rights of another.
+        // Invalid UTF-8 is decoded as U+FFFD, so two different names may decode to the same string.
+        // Reject such a backup, because one user would get the permissions of another.
         if (mutation instanceof Mutation.Put put && !keys.add(put.key())) {
           throw new IllegalArgumentException(
               "two user or role names differ only in invalid UTF-8 bytes; delete one user or role"

@@ -23,8 +23,8 @@ import java.io.IOException;
 @OnLane("caller")
 final class HistoryEntries {
   /**
-   * The highest revision that a backup may contain. No real store reaches this limit, which leaves
-   * enough numbers for new revisions after a restore.
+   * The highest revision that a backup may contain. The limit ensures that a restored store does
+   * not run out of revision numbers. No real store reaches it.
    */
   static final long REVISION_MAX = 1L << 62;
 

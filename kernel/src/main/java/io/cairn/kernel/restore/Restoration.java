@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * nothing. The second pass writes to an engine. The digests of both passes must agree.
  *
  * <p>This class restores the leases, the alarms, and the history of keys, including each key's
- * revisions, version and lease. The members are the founders of the new cluster.
+ * revisions, version and lease. The member list is replaced with the founders of the new cluster.
  *
  * <p><b>Blocking.</b> A pass blocks until everything has been read and written. <b>Failure.</b>
  * {@link BackupException} for invalid content; {@link io.cairn.spi.storage.StorageException} from
@@ -161,8 +161,8 @@ public final class Restoration {
           source.history((key, record) ->
               put(new Mutation.Put(Tables.REVISIONS, key, RECORDS.seal(key, record))));
       long compactRevision = source.compactRevision();
-      // Compaction may have removed the newest record, but the store's revision is never below the
-      // compact revision.
+      // The revision was taken from the last record in the history, but compaction may have removed
+      // later records. The store's revision must be at least the compact revision.
       revision = Math.max(revision, compactRevision);
       if (bump > 0) {
         if (bump > HistoryEntries.REVISION_MAX - revision) {

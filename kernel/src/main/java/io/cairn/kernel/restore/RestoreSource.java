@@ -23,7 +23,7 @@ public interface RestoreSource {
   /** The oldest readable revision, or -1 if there never was a compaction. */
   long compactRevision();
 
-  /** The revision up to which compacted records have been removed from the history, or -1. */
+  /** The revision up to which compaction has physically removed records, or -1. */
   long compacted();
 
   /**

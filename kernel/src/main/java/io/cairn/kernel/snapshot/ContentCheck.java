@@ -5,7 +5,10 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import java.util.zip.CRC32C;
 
-/** Counts and hashes records in key order: CRC-32C over keys and contents. */
+/**
+ * Counts records, and computes a CRC-32C of their keys and contents. Records must be added in key
+ * order.
+ */
 @OnLane("snapshot")
 final class ContentCheck {
   private final CRC32C crc = new CRC32C();

@@ -6,10 +6,10 @@ import io.cairn.spi.environment.OnLane;
 /**
  * Determines whether a snapshot transfer sends records faster than clients write new ones.
  *
- * <p>A record is old if it existed when the transfer began, and new otherwise. The transfer counts
- * as falling behind once the new records exceed half the size of the old records. The monitor
- * compares totals, because a single large revision or a short burst of writes says nothing about
- * the rates.
+ * <p>A record is old if it existed when the transfer began, and new otherwise. The monitor adds up
+ * the bytes sent for each kind. The transfer counts as falling behind once {@code newBytes >
+ * oldBytes / 2}. Totals are used because a single large revision or a short burst of writes says
+ * nothing about the long-term rates.
  */
 @OnLane("snapshot")
 final class ConvergenceMonitor {

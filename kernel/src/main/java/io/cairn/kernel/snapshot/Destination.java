@@ -6,7 +6,7 @@ import io.cairn.kernel.index.KeyIndex;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.StorageEngine;
 
-/** The receiving member, as seen by an {@link IncomingSnapshot}. */
+/** The operations that an {@link IncomingSnapshot} needs from the receiving member. */
 @OnLane("snapshot")
 interface Destination {
   EngineHome home();

@@ -80,8 +80,8 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
   }
 
   /**
-   * Looks for data left by a snapshot transfer from before the member restarted. Call this method
-   * after consensus has recovered its log.
+   * Looks for snapshot data that the member received before it restarted. Call this method after
+   * consensus has recovered its log.
    */
   public void start() {
     next.start();
@@ -123,8 +123,8 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
   }
 
   /**
-   * Refuses to send further snapshots, because the member's state is wrong. Any thread may call
-   * this method.
+   * Marks this member's data as damaged, so that the member sends no more snapshots. Any thread may
+   * call this method.
    */
   public void distrust() {
     isDistrusted = true;

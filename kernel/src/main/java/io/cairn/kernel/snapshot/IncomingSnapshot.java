@@ -49,14 +49,17 @@ final class IncomingSnapshot implements SnapshotSink {
   private StorageEngine engine;
   private ResumePoint progress;
 
-  /** The kind of the last snapshot part received. Parts arrive in ascending order of their kind. */
+  /**
+   * The kind of the most recently received snapshot part. Parts must arrive in order of kind, so
+   * this number never decreases.
+   */
   private int stage;
 
   private long bytesSinceBarrier;
 
   /**
-   * The key up to which (exclusive) the received records have been checked against the sender's
-   * list of surviving records.
+   * The sender lists the records that it still has, and the received records are checked against
+   * that list. All records below this key have been checked.
    */
   private Bytes compared = Bytes.EMPTY;
 
@@ -64,7 +67,9 @@ final class IncomingSnapshot implements SnapshotSink {
   private boolean tablesCleared;
   private PartFormat.@Nullable End end;
 
-  /** Builds the index from the records received so far; null if there are none. */
+  /**
+   * The loader that builds the key index as records arrive, or null if no records have been loaded.
+   */
   private @Nullable SnapshotLoader builder;
 
   private @Nullable ReceivedState received;
@@ -344,7 +349,10 @@ final class IncomingSnapshot implements SnapshotSink {
       StoredNumbers numbers = StoredNumbers.of(view);
       if (!numbers.equals(sent)) {
         throw new IllegalStateException(
-            "the received snapshot has the metadata " + numbers + ", but the sender reported " + sent);
+            "the received snapshot has the metadata "
+                + numbers
+                + ", but the sender reported "
+                + sent);
       }
     }
   }

@@ -44,9 +44,10 @@ final class NextEngine {
   private static final int HEADROOM_PERCENT = 10;
 
   /**
-   * Each time a transfer is refused for lack of disk space, the required space is reduced by the
-   * fraction {@code 1 / SHRINKS_BY}, because the cluster's data may have shrunk. The leader offers
-   * the snapshot once a second, so a transfer is accepted again within a quarter of an hour.
+   * After a transfer has filled the disk, further transfers are refused unless more space is free.
+   * However, the snapshot may become smaller over time, so each refusal lowers the required space
+   * by the fraction {@code 1 / SHRINKS_BY}. The leader retries once a second, so a transfer is
+   * accepted again after about 16 minutes.
    */
   private static final int SHRINKS_BY = 10_000;
 
@@ -79,8 +80,8 @@ final class NextEngine {
   /**
    * Creates an instance that keeps the receiving engine in {@code home}.
    *
-   * @param committed the committed index that this member knows
-   * @param lane removes a leftover engine, which may take a long time
+   * @param committed supplies this member's commit index
+   * @param lane the lane on which a leftover engine is removed; the removal may take a long time
    */
   NextEngine(EngineHome home, long cluster, LongSupplier committed, Lane lane, EventLog log) {
     this.home = home;
@@ -92,7 +93,7 @@ final class NextEngine {
 
   /** The state in which an abandoned transfer leaves the receiving engine. */
   enum Remains {
-    /** The engine is kept, and the next transfer resumes in it. */
+    /** The engine is kept, so that the next transfer can resume where this transfer stopped. */
     KEPT,
     /** The engine has failed. Its content is known only after it has been reopened. */
     CLOSED,
@@ -103,13 +104,13 @@ final class NextEngine {
   }
 
   /**
-   * The engine that receives a snapshot, and the progress that any earlier transfer made in that
-   * engine.
+   * The engine that receives a snapshot, and the point at which to resume if an earlier transfer
+   * was interrupted.
    */
   record Opened(StorageEngine engine, ResumePoint progress) {}
 
   /**
-   * Looks for data left by a snapshot transfer from before the member restarted. Call this method
+   * Checks whether a snapshot transfer left data behind before the last restart. Call this method
    * after consensus has recovered its log.
    */
   void start() {

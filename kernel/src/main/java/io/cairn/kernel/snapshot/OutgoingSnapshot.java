@@ -25,13 +25,14 @@ import org.jspecify.annotations.Nullable;
  * Sends a snapshot of this member's state.
  *
  * <table>
- *   <caption>Its stages</caption>
- *   <tr><th>stage</th><th>reads</th><th>until</th></tr>
+ *   <caption>The stages of a transfer</caption>
+ *   <tr><th>stage</th><th>reads</th><th>finishes when</th></tr>
  *   <tr><td>begin</td><td>the stored indexes and revisions</td><td>one part is made</td></tr>
  *   <tr><td>chasing</td><td>the unsent records, from a new view for each part</td><td>the remaining
- * records do not fill a part; that final view is kept and is called the cut</td></tr>
- *   <tr><td>survivors</td><td>all records of the cut</td><td>they are hashed; skipped if no record
- *   was removed since the first one was sent</td></tr>
+ * records do not fill a part. The last view, called the cut, stays open for the later
+ * stages</td></tr>
+ *   <tr><td>survivors</td><td>all records of the cut</td><td>all are hashed. This stage is skipped
+ * if no record has been removed since sending began</td></tr>
  *   <tr><td>tables</td><td>the small tables of the cut</td><td>all are sent</td></tr>
  *   <tr><td>end</td><td>the stored indexes and revisions of the cut</td><td>one part is
  *   made</td></tr>
@@ -46,8 +47,8 @@ final class OutgoingSnapshot implements SnapshotSource {
   static final int PART_BYTES = 256 << 10;
 
   /**
-   * The number of bytes that one call reads while listing the records that survived compaction. The
-   * resulting snapshot parts are much smaller.
+   * How many bytes of records to read per snapshot part in the survivors stage. This stage only
+   * lists the records that survived compaction, so the part itself is much smaller.
    */
   private static final long SCAN_BYTES = 4 << 20;
 
@@ -83,8 +84,8 @@ final class OutgoingSnapshot implements SnapshotSource {
    */
   private Bytes last = Bytes.EMPTY;
 
-  // The checksum of all records sent so far. While the sender lists the records that survived
-  // compaction, the checksum instead covers the records in the snapshot's final view.
+  // The checksum of all records sent so far. In the survivors stage, this field instead holds the
+  // checksum of the records in the final view (the cut).
   private ContentCheck check = new ContentCheck();
 
   // The final view of the engine, which determines the snapshot's state. This view is called the
@@ -100,8 +101,8 @@ final class OutgoingSnapshot implements SnapshotSource {
   private @Nullable Cursor entries;
 
   /**
-   * The receiver may hold records that the sender has since removed. All such records sort before
-   * this key.
+   * Compaction may remove records from this member after they have been sent. This key is the
+   * exclusive upper bound of the range in which that may have happened.
    */
   private Bytes survivorsEnd = Bytes.EMPTY;
 
@@ -110,7 +111,7 @@ final class OutgoingSnapshot implements SnapshotSource {
   /**
    * Starts a transfer.
    *
-   * @param store the store of the published state
+   * @param store the store that holds the state to send
    * @param wanted where the receiver asks to resume, null for the beginning
    * @param whenDamaged is notified of a damaged record before {@link #next} throws. A leader that
    *     cannot send a snapshot must step down
@@ -202,8 +203,8 @@ final class OutgoingSnapshot implements SnapshotSource {
               .add(now.compactRevision())
               .add(now.revision());
       PartFormat.Keys keys = new PartFormat.Keys();
-      // Stop at the stored revision, because later records belong to a log entry that is only
-      // partly flushed.
+      // Stop at the revision that the engine has stored as its current one. Any later records
+      // belong to a log entry that is only partly flushed.
       Bytes end = RevisionKey.firstOf(now.revision() + 1);
       boolean more = false;
       try (Cursor records = view.scan(Tables.REVISIONS, keyAfter(last), end)) {

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  *   <caption>Parts</caption>
  *   <tr><th>kind</th><th>fields</th></tr>
  *   <tr><td>1 begin</td><td>format, cluster, sender, whether it resumes an earlier transfer, and if so after which record (key)</td></tr>
- *   <tr><td>2 records</td><td>compact revision and revision of the view, then per record: main
- * revision minus the previous one, doubled, plus 1 for a tombstone; sub revision; content</td></tr>
+ *   <tr><td>2 records</td><td>compact revision and revision of the view, then per record: {@code 2
+ * * (main revision - previous main revision)}, plus 1 for a tombstone; sub revision;
+ * content</td></tr>
  *   <tr><td>3 survivors</td><td>the exclusive end of the listed key range, whether this is the last
  * survivors part,
  *       and one byte string with the keys of the records, encoded as in a records part</td></tr>

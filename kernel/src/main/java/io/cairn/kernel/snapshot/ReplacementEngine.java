@@ -31,8 +31,9 @@ public final class ReplacementEngine implements Destination, AutoCloseable {
     this.home = home;
     this.cluster = cluster;
     this.indexBytes = indexBytes;
-    // The commit index is needed only to remove a leftover engine when a state is published. This
-    // class publishes no state, so 0 will do.
+    // The commit index does not matter here, so pass 0. NextEngine uses it only to decide whether
+    // to remove a leftover engine after a state is published, and this class never publishes a
+    // state.
     this.next = new NextEngine(home, cluster, () -> 0, lane, log);
   }
 

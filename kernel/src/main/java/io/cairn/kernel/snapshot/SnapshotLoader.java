@@ -27,8 +27,8 @@ import java.util.List;
 @OnLane("snapshot")
 final class SnapshotLoader implements AutoCloseable {
   /**
-   * The number of bytes to read back from the engine after each snapshot part arrives. It exceeds
-   * the size of a part, so that the loader catches up.
+   * The number of bytes to read back from the engine after each snapshot part arrives. This is more
+   * than one part, so that the loader can catch up with the transfer.
    */
   private static final long READ_BYTES = 1 << 20;
 
@@ -51,8 +51,8 @@ final class SnapshotLoader implements AutoCloseable {
   }
 
   /**
-   * Reads the next batch of records before {@code until}. Every record before {@code until} must
-   * already have arrived.
+   * Reads the next batch of records, stopping before the key {@code until}. All records below that
+   * key must already have been received.
    */
   void readAhead(Bytes until) {
     recovery.readAhead(until, Scale.bytes(READ_BYTES), check::add);

@@ -15,9 +15,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a stored snapshot without an engine. Records that were compacted away during the transfer
- * must be skipped, but the list of surviving records is stored after all records. The reader
- * therefore uses two sources: one for the records, and one for the remaining parts.
+ * Reads a stored snapshot without an engine. The reader must skip any records that were compacted
+ * away during the transfer. The snapshot lists the surviving records, but this list comes after the
+ * records themselves. The reader therefore reads at two positions at once: in the records, and in
+ * the parts that follow them.
  *
  * <p><b>Failure.</b> Methods throw {@link IllegalArgumentException} if the parts are malformed.
  */
@@ -40,16 +41,16 @@ public final class SnapshotReader {
   private Bytes record = Bytes.EMPTY;
 
   /**
-   * A cursor over the current part from {@link #laterParts}, positioned after the part's kind
-   * field.
+   * A cursor over the part that was last read from {@link #laterParts}. The part's first field, its
+   * kind, has already been consumed.
    */
   private WireCursor later = new WireCursor(Bytes.EMPTY);
 
   private long laterKind;
 
   /**
-   * The end of the range that the sender's list of surviving records covers. Within that range,
-   * unlisted records have been compacted away and are skipped.
+   * The snapshot contains a list of the records that survived compaction. The list covers only the
+   * records before this key. Such a record is skipped unless it is on the list.
    */
   private Bytes survivorsEnd = Bytes.EMPTY;
 
@@ -60,7 +61,7 @@ public final class SnapshotReader {
   /**
    * Creates a reader over the parts of a stored snapshot.
    *
-   * @param recordParts the parts for which {@link #isRecordPart} holds
+   * @param recordParts the parts for which {@link #isRecordPart} returns true
    * @param laterParts all other parts
    */
   public SnapshotReader(Parts recordParts, Parts laterParts) throws IOException {
@@ -75,7 +76,9 @@ public final class SnapshotReader {
     nextSurvivor();
   }
 
-  /** Whether {@code part} is the first part of a snapshot or holds records. */
+  /**
+   * Whether {@code part} holds records. The first part of a snapshot also counts as a record part.
+   */
   public static boolean isRecordPart(Bytes part) {
     return part.byteAt(0) == PartFormat.BEGIN || part.byteAt(0) == PartFormat.RECORDS;
   }

@@ -10,11 +10,11 @@
  *   <li><em>records</em>: table {@code revisions} in key order. Each part is read through a
  *       separate short-lived view, so that the sender's engine can free space meanwhile. The
  *       transfer also sends the records that are written meanwhile;
- *   <li>when a view has fewer records left than fit into a part, that view becomes the
- *       <em>cut</em>. The flush lane commits whole entries together with the matching small tables
- *       and numbers: applied index, term and revisions (O4). So every view is the state after some
- *       entry. Everything from here on is read through the cut, starting with the remaining
- *       records;
+ *   <li>once the remaining records fit into one part, the sender keeps its current view open. This
+ *       view is called the <em>cut</em>. The flush lane commits whole entries together with the
+ *       matching small tables and numbers: applied index, term and revisions (O4). So every view is
+ *       the state after some entry. Everything from here on is read through the cut, starting with
+ *       the remaining records;
  *   <li><em>survivors</em>, if they are needed: the keys of the records that still exist;
  *   <li><em>table</em>: the small tables, including {@code meta}, which holds all the numbers;
  *   <li><em>end</em>: the numbers again, and count and hash of all records of the cut.
@@ -39,14 +39,14 @@
  *
  * <p>The receiver could also <em>lack</em> a record that the cut holds. This is possible only if a
  * second sender resumes the transfer: the first sender may have deleted records that the second
- * still holds. So a sender resumes another sender's transfer only if it has deleted everything
- * below the highest compact revision that the receiver has seen. A record that is unreadable at one
- * compact revision stays unreadable at higher ones. The new sender has therefore deleted every
- * record that the first sender had deleted. The new sender must also have reached the receiver's
- * revision, or the receiver would hold records newer than the snapshot. If either condition fails,
- * the transfer starts from the beginning. If the receiver lacks a listed survivor, it refuses the
- * snapshot and discards the received data. So an error in this reasoning wastes a transfer but
- * cannot corrupt a store.
+ * still holds. So a new sender may resume only if its own compaction has finished up to the highest
+ * compact revision of any earlier sender. A record that is unreadable at one compact revision stays
+ * unreadable at higher ones. The new sender has therefore deleted every record that the first
+ * sender had deleted. The new sender must also have reached the receiver's revision, or the
+ * receiver would hold records newer than the snapshot. If either condition fails, the transfer
+ * starts from the beginning. If the receiver lacks a listed survivor, it refuses the snapshot and
+ * discards the received data. So an error in this reasoning wastes a transfer but cannot corrupt a
+ * store.
  *
  * <p>At the end the receiver counts and hashes what it has stored, and compares the result with the
  * sender's. Equal records, compact revisions and tables give equal results, and equal {@code

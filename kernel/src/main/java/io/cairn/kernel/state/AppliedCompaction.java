@@ -4,7 +4,7 @@ package io.cairn.kernel.state;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A compaction that has been applied, but whose records have not been freed yet.
+ * A compaction that has been applied but has not yet freed the obsolete records.
  *
  * @param former the previous compact revision, -1 if there was none
  * @param revision the new compact revision
@@ -12,12 +12,12 @@ import java.util.concurrent.CompletableFuture;
  */
 public record AppliedCompaction(long former, long revision, StateStore store) {
 
-  /** Runs before the records of a compaction are freed, for example to hash them. */
+  /** A hook that runs before a compaction frees records, for example to hash those records. */
   @FunctionalInterface
   public interface Witness {
     /**
-     * Returns a stage that delays the freeing of records. Records above {@link #former} are freed
-     * only after the stage has completed, normally or exceptionally.
+     * Called before records are freed. Records with a revision above {@link #former} are kept until
+     * the returned stage completes, normally or exceptionally.
      */
     CompletableFuture<?> beforeFreeing(AppliedCompaction compaction);
   }

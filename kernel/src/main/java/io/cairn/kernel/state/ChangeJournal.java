@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the recent changes that leave no record in the history of keys: leases, users and
- * roles, the compact revision, and the times of entries. The archiver needs these changes to make
- * every revision restorable. Followers keep the journal too, so that a new leader can continue the
- * archive.
+ * Records recent changes to leases, users, roles and the compact revision, along with timestamps
+ * for log entries. The key history contains none of this information, but the archiver needs it to
+ * make every revision restorable. Followers keep the journal too, so that a new leader can continue
+ * the archive.
  *
  * <p>The journal records nothing until it is enabled. When it reaches its memory limit, it drops
  * the oldest changes.
@@ -32,7 +32,8 @@ public final class ChangeJournal {
   public static final List<Table> TABLES = List.of(Tables.LEASES, Tables.AUTH);
 
   /**
-   * The length of a time window. The journal records a timestamp for the last batch in each window.
+   * The resolution of the batch timestamps. Time is divided into windows of this length, and only
+   * the last batch in each window is recorded.
    */
   private static final long WINDOW_MILLIS = 100;
 
@@ -141,8 +142,8 @@ public final class ChangeJournal {
   }
 
   /**
-   * Reads the clock, without letting the journal's time go backwards. Records the last batch of the
-   * previous window if that window has ended.
+   * Updates the journal's time from the wall clock, but never moves it backwards. If a time window
+   * has ended, adds that window's last batch to the journal.
    */
   private void advanceTime() {
     millis = Math.max(millis, time.wallMillis());

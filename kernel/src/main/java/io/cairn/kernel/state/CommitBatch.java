@@ -17,10 +17,10 @@ import java.util.function.Supplier;
 /**
  * The mutations of one commit to the engine.
  *
- * <p>A record stays in the recent log until the engine reads the record's mutation from this list.
- * Only then is the record copied and prefixed with its checksum. Copying in advance would create
- * megabytes of young objects. Every garbage collection during the commit would move them while the
- * process is paused.
+ * <p>The mutation for a record is built lazily, when the engine reads that element of the list.
+ * Only then is the record copied from the recent log and prefixed with its checksum. Copying in
+ * advance would create megabytes of young objects. Every garbage collection during the commit would
+ * have to move those objects, which would lengthen the pause.
  */
 @OnLane("owner")
 final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
@@ -37,8 +37,8 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
 
   /** Appends a mutation that stores a record. The record's bytes must not change afterwards. */
   void addRecord(long main, int sub, boolean isTombstone, Bytes record) {
-    // The lambda captures the array and its bounds instead of the slice. The lambda is then the
-    // only object that the batch retains per record.
+    // Let the lambda capture the array, offset and length instead of the Bytes object. The lambda
+    // is then the only object that the batch retains for each record.
     byte[] array = record.array();
     int offset = record.offset();
     int length = record.length();
@@ -56,8 +56,8 @@ final class CommitBatch extends AbstractList<Mutation> implements RandomAccess {
   }
 
   /**
-   * Adds a mutation. A put of a user or role replaces the earlier put of the same row in this
-   * batch. This saves space, because one role can take megabytes.
+   * Adds a mutation. If the batch writes the same user or role twice, the second put replaces the
+   * first. This saves space, because one role can take megabytes.
    */
   @Override
   public boolean add(Mutation mutation) {

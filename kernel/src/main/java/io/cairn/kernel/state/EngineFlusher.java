@@ -25,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Flushes published state to the engine, many batches of entries per commit.
+ * Flushes published state to the engine. One commit covers many batches of entries.
  *
  * <p>The committed data is always a prefix of the applied entries. It includes their records, their
  * changes to the small tables, and the matching applied index. There are two exceptions. An entry
@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * committed while it is still being applied ({@link #flushAhead}). The records of a partly
  * committed entry lie beyond the stored revision, so scans of the engine stop before them, and
  * recovery removes them. A durability barrier is issued once enough bytes have been written to the
- * engine or the consensus log to justify the barrier's cost. Only then may the log be truncated.
- * Crash recovery loads all entries since the last barrier into memory.
+ * engine or the consensus log to justify the barrier's cost. The log may be truncated only after a
+ * barrier. Crash recovery loads all entries since the last barrier into memory.
  *
  * <p>A state is held back until its entries are durable in the consensus log ({@link #logged}), so
  * the engine is never ahead of the log. The state's records may be committed earlier, like those of
@@ -50,8 +50,8 @@ public final class EngineFlusher implements FlushedEngine {
   private static final long ENTRY_BYTES = 64;
 
   /**
-   * The delay of {@link #scheduleBarrier}. Under load, the volume of writes triggers barriers more
-   * often than this.
+   * How long {@link #scheduleBarrier} delays its barrier. Under load, ordinary writes trigger a
+   * barrier before this delay has passed.
    */
   private static final long BARRIER_DELAY_NANOS = 5_000_000_000L;
 
@@ -113,7 +113,7 @@ public final class EngineFlusher implements FlushedEngine {
    * Creates a flusher that starts from the currently published state. That state must already be
    * fully written to its engine.
    *
-   * @param whenDamaged receives the damage that readers of the engine report
+   * @param whenDamaged is called when a reader finds that the engine is damaged
    */
   public EngineFlusher(
       StatePublisher statePublisher,
@@ -142,9 +142,9 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Makes {@link #flush} also wait for the state that the next {@link #submit} will queue. Call
-   * this method before publishing the state, because another thread may request a flush as soon as
-   * the state is visible.
+   * Announces that a state is about to be submitted, so that {@link #flush} waits for that state
+   * too. Call this method before publishing the state, because another thread may request a flush
+   * between the publication and {@link #submit}.
    */
   public void announce() {
     synchronized (queue) {
@@ -155,7 +155,7 @@ public final class EngineFlusher implements FlushedEngine {
   /**
    * Queues a published state for the engine. The flusher takes ownership of {@code mutations}.
    *
-   * @param commandBytes the size of the commands that have led from the previous state to this one
+   * @param commandBytes the total size of the commands applied since the previous state
    */
   public void submit(State state, List<Mutation> mutations, long commandBytes) {
     synchronized (queue) {
@@ -180,8 +180,8 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Schedules a commit, which starts immediately if a caller waits or enough data is queued. The
-   * caller holds the queue's lock.
+   * Schedules a commit. The commit starts immediately if {@code isAwaited} is true or enough data
+   * is queued. The queue's lock must be held.
    */
   private void scheduleFlush(boolean isAwaited) {
     if (isAwaited
@@ -209,8 +209,8 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Whether the queue has capacity to hold back more states until their entries are durable ({@link
-   * #logged}). Any thread may call this method.
+   * Whether the queue can take more states. States wait in the queue until their entries are
+   * durable ({@link #logged}). Any thread may call this method.
    */
   public boolean canHoldMore() {
     return queuedMutationBytes <= options.unflushedBytesMax();
@@ -227,8 +227,8 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Whether the unflushed records up to {@code position} in the recent log exceed the limit on
-   * unflushed bytes.
+   * Whether the recent log holds more unflushed bytes than allowed, counting up to {@code
+   * position}.
    */
   public boolean isBehind(long position) {
     return position - recent.flushedPosition() > options.unflushedBytesMax();
@@ -256,15 +256,16 @@ public final class EngineFlusher implements FlushedEngine {
         batch.commit(null, position);
       }
     }
-    // This method does not complete the futures that flush() has returned. Each call of flush()
-    // wakes the flush lane, which completes them.
+    // Callers that wait on flush() need not be notified here. Each call of flush() wakes the flush
+    // lane, which completes the caller's future.
   }
 
   /**
    * Schedules a durability barrier in five seconds. It is skipped if another barrier occurs first,
    * so repeated calls add at most one barrier in five seconds. This method is called after a
-   * compaction. Some engines free space by merging files, and cannot start until a barrier has
-   * written the deletions to a file. The deletions alone are too small to trigger a barrier.
+   * compaction. Some engines free space by merging files, so a barrier must first write the
+   * compaction's deletions to a file. A barrier normally occurs once enough bytes have been
+   * written, but the deletions are too small to trigger one.
    */
   public void scheduleBarrier() {
     long seen = barrierCount;
@@ -350,7 +351,10 @@ public final class EngineFlusher implements FlushedEngine {
     }
   }
 
-  /** Completes the pending flush futures for the batches that {@link #install} dropped. */
+  /**
+   * Releases the callers that are still waiting for a flush after {@link #install} has dropped the
+   * queued batches.
+   */
   @OnLane("apply")
   public void installed(long sequence) {
     synchronized (commits) {
@@ -431,8 +435,8 @@ public final class EngineFlusher implements FlushedEngine {
   }
 
   /**
-   * Completes the futures that wait for flush units up to {@code sequence}. No lock is held while
-   * they complete.
+   * Notifies the callers that are waiting for flush units up to and including {@code sequence}.
+   * Their futures are completed outside the lock.
    */
   private void release(long sequence) {
     List<Waiter> ready = new ArrayList<>();
@@ -452,7 +456,7 @@ public final class EngineFlusher implements FlushedEngine {
     long position = recent.flushedPosition();
     RecentCursor cursor = records.fromPosition(Math.min(position, records.end()));
     EngineBatch batch = new EngineBatch();
-    // The newest state whose changes are all in this batch or in earlier batches.
+    // The last flush unit that ends within the current batch, or null if there is none yet.
     @Nullable FlushUnit whole = null;
     for (FlushUnit unit : units) {
       while (position < unit.end()) {

@@ -5,12 +5,13 @@ import io.cairn.spi.storage.Mutation;
 import java.util.List;
 
 /**
- * A published state that waits to be flushed to the engine. The unit holds no reference to the
- * state's records, so they can be flushed and dropped while the unit is still waiting.
+ * A published state that waits to be flushed to the engine. The unit identifies its records only by
+ * their position in the recent log. The records can therefore be flushed and freed before the unit
+ * itself is processed.
  *
  * @param end the position in the recent log at which the state's records end
- * @param mutations the changes to the small tables and the deletions of compacted records since the
- *     previous state
+ * @param mutations the mutations since the previous state. They change the small tables or delete
+ *     compacted records
  * @param commandBytes the size of the commands since the previous state
  * @param operations the number of revisions and mutations since the previous state
  * @param mutationBytes the estimated memory of the mutations

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class PublishedEngine implements StorageEngine {
   private final StatePublisher statePublisher;
 
-  /** Creates a proxy for the engine of whichever state {@code statePublisher} published last. */
+  /** Creates a proxy that always delegates to the engine of the latest published state. */
   public PublishedEngine(StatePublisher statePublisher) {
     this.statePublisher = statePublisher;
   }

@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The lanes for reads that may block or take a long time. Callers must limit the number of tasks
- * that they submit. If the client's call has ended, they must stop the read before its next chunk.
+ * that they submit. Once a client's call has ended, the caller must not read further chunks for
+ * that call.
  */
 @ThreadSafe
 public final class ReadLanes {

@@ -7,8 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds stored key-values by revision: first in the recent log, then in the caches, and then in the
- * engine. A record never changes, so no view of the engine is needed; a record below the compact
- * revision may be missing. Tombstones are never looked up by revision, and are not found here.
+ * engine. Records never change, so a lookup does not need a consistent view of the engine. Records
+ * below the compact revision may be missing. Tombstones are never looked up by revision, and are
+ * not found here.
  */
 @ThreadSafe
 public interface RecordReader {

@@ -11,17 +11,20 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tracks the revisions that are still being read for unfinished responses. Compaction refuses new
- * reads of these revisions at once, but frees their records only when those responses have ended.
+ * Tracks the revisions that are still being read for unfinished responses. If such a revision is
+ * compacted, new reads of it are refused at once. Its records, however, are kept until the
+ * responses have finished.
  *
  * <p>A client that reads slowly, or not at all, must not keep disk space in use forever. So once a
  * response's revision has been compacted, the response keeps its pin for {@link #HELD_MILLIS_MAX},
  * or until {@code heldBytesMax} bytes have been written, whichever comes first. Then the pin is
- * revoked, and the next part of the response is refused as compacted.
+ * revoked, and reading the next part of the response fails with a "compacted" error.
  */
 @ThreadSafe
 public final class RevisionPins {
-  /** How long a response may keep its revision pinned after that revision has been compacted. */
+  /**
+   * How long an unfinished response may keep its pin after the pinned revision has been compacted.
+   */
   public static final long HELD_MILLIS_MAX = 120_000;
 
   private static final long HELD_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(HELD_MILLIS_MAX);
@@ -47,8 +50,8 @@ public final class RevisionPins {
   /**
    * Creates an empty set of pins for the states that {@code statePublisher} publishes.
    *
-   * @param heldBytesMax how many bytes may be written to the store while a pin keeps compacted
-   *     records from being freed
+   * @param heldBytesMax how many bytes may be written to the store while a pin delays a compaction.
+   *     Beyond this limit, the pin is revoked
    */
   public RevisionPins(StatePublisher statePublisher, TimeSource time, long heldBytesMax) {
     this.statePublisher = statePublisher;
@@ -75,8 +78,8 @@ public final class RevisionPins {
   }
 
   /**
-   * Pins all revisions that are currently readable. They also stay readable in any state that the
-   * caller obtains later.
+   * Pins all revisions that are currently readable, so that they remain readable in later states of
+   * the store.
    */
   public Pin pinAll() {
     return pinAll(_ -> HELD_NANOS_MAX);
@@ -113,8 +116,8 @@ public final class RevisionPins {
   }
 
   /**
-   * Makes the state of a snapshot visible, and revokes the pins below its compact revision. Both
-   * happen in one step, so a reader that has lost its pin finds the new state when it retries.
+   * Publishes {@code snapshot}, and revokes the pins on revisions that the snapshot has compacted.
+   * The two steps are atomic, so a reader that loses its pin sees the new state when it retries.
    */
   @OnLane("apply")
   public void install(State snapshot) {
@@ -140,8 +143,8 @@ public final class RevisionPins {
     // Written only by the pin's owner, under the lock of RevisionPins.
     private volatile long revision;
 
-    // Whether this pin is holding back a compaction. If so, the next three fields hold the compact
-    // revision, the time and the count of written bytes from when the delay began. All four fields
+    // Whether this pin is delaying a compaction. When the delay begins, the next three fields
+    // record the compact revision, the time, and the total bytes written so far. All four fields
     // are guarded by the lock of RevisionPins.
     private boolean overtaken;
     private long overtakenBy;
@@ -164,8 +167,8 @@ public final class RevisionPins {
     }
 
     /**
-     * Checks that the pin has not been revoked. If the check passes, the pinned revision is
-     * readable in any state obtained before the check.
+     * Checks that the pin has not been revoked. A reader must call this method after obtaining a
+     * {@link State}. If the check passes, the pinned revision is readable in that state.
      *
      * @throws StoreException if the pin was revoked and compaction has freed the revision
      */
@@ -178,16 +181,16 @@ public final class RevisionPins {
     }
 
     /**
-     * Whether the pin is still in effect. If so, the pinned revision is readable in any state
-     * obtained before this call.
+     * Whether the pin is still in effect. A reader must call this method after obtaining a {@link
+     * State}. If the result is true, the pinned revision is readable in that state.
      */
     public boolean isKept() {
       return kept;
     }
 
     /**
-     * Moves the pin to a later revision. The pin's time and byte limits are reset once it no longer
-     * holds back a compaction.
+     * Moves the pin to a later revision. A pin may delay a compaction only for a limited time and a
+     * limited number of written bytes. If the move unblocks the compaction, both counts are reset.
      */
     public void advance(long to) {
       synchronized (RevisionPins.this) {

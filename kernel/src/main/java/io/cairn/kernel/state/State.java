@@ -14,7 +14,7 @@ import io.cairn.kernel.records.RecentView;
  * @param compactRevision the oldest revision that can be read, -1 if there never was a compaction
  * @param index the root of the key index, which must be pinned before use
  * @param recent the newest records, up to {@code revision}
- * @param store the engine and the index that hold this state, once the state is flushed
+ * @param store the engine and the index; they hold this state once it has been flushed
  */
 public record State(
     long revision,

@@ -44,12 +44,12 @@ public final class StatePublisher {
   // the lock only if there are waiters.
   private final PriorityQueue<Waiter> waiters =
       new PriorityQueue<>(Comparator.comparingLong(Waiter::index));
-  // Guarded by `waiters`. The number of waiters at which to prune next: twice the number that
-  // remained after the last pruning.
+  // Guarded by `waiters`. The queue is pruned when it reaches this size. After each pruning, the
+  // threshold is set to twice the remaining size.
   private int pruneThreshold = Scale.count(WAITERS_KEPT);
-  // Written under the lock of `waiters`, but read without the lock. No wake-up is lost. If a waiter
-  // is added before publish() reads this flag, publish() sees the waiter. A waiter that is added
-  // later checks the state itself.
+  // Written under the lock of `waiters`, but read without the lock. The unlocked read cannot cause
+  // a lost wake-up: if a waiter is added before publish() reads this flag, publish() sees the
+  // waiter. A waiter that is added later checks the state itself.
   private volatile boolean anyWaiters;
   // Written by the apply lane only; one volatile write publishes the state and all objects that it
   // refers to.
@@ -68,8 +68,8 @@ public final class StatePublisher {
   }
 
   /**
-   * Records that an effect of the entry at {@code index} is visible to clients, although the
-   * entry's state has not been published yet.
+   * Records that clients can already see an effect of the entry at {@code index}, although the
+   * resulting state has not been published yet.
    */
   public void expose(long index) {
     exposedIndex = index;
@@ -96,8 +96,8 @@ public final class StatePublisher {
 
   /**
    * Makes {@code next} visible and calls the listeners. Unlike {@link #publish}, this method does
-   * not run the waiting actions. A caller that holds a lock uses this method to keep the actions
-   * from running under that lock.
+   * not run the waiting actions. A caller that holds a lock should use this method, and call {@link
+   * #release} after unlocking.
    */
   public void show(State next) {
     State before = state;
@@ -141,9 +141,9 @@ public final class StatePublisher {
 
   /**
    * Runs {@code action} once {@code index} is applied, unless the caller gives up. Once {@code
-   * ended} returns true, {@code dropped} may run instead of the action, on any thread. Abandoned
-   * actions are dropped because a member can lag for hours, for example while it receives a
-   * snapshot. Clients that time out and retry would otherwise fill the member's memory.
+   * ended} returns true, {@code dropped} may run instead of the action, on any thread. A member can
+   * lag for hours, for example while it receives a snapshot. Meanwhile clients time out and retry,
+   * so their abandoned actions would fill the memory if they were not dropped.
    */
   public void whenApplied(
       long index, BooleanSupplier ended, Consumer<State> action, Runnable dropped) {

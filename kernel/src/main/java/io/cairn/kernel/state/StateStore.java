@@ -32,8 +32,8 @@ public final class StateStore {
   private final StorageEngine engine;
   private final KeyIndex index;
 
-  // The reference count of the engine: the number of its users, plus one until the store is
-  // retired. At 0 no new use can begin.
+  // The reference count of the engine. Each user holds one reference, and the store itself holds
+  // one until it is retired. Once the count reaches 0, no new reference can be taken.
   private final AtomicInteger uses = new AtomicInteger(1);
 
   /** Creates a store that takes ownership of the engine and the index. */
@@ -104,7 +104,7 @@ public final class StateStore {
     release();
   }
 
-  /** Whether the store is retired and the last use has ended. */
+  /** Whether the store has been retired and neither its engine nor its index is in use. */
   public boolean isUnused() {
     return uses.get() == 0 && !index.isRead();
   }
@@ -115,7 +115,7 @@ public final class StateStore {
     index.close();
   }
 
-  /** A view that is included in the engine's reference count until the view is closed. */
+  /** A view that holds a reference to the engine, and releases the reference when closed. */
   private final class CountedView implements StorageView {
     private final StorageView view;
 

@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * Closes each retired store once it is unused. A read, backup or hash that began before the store
- * was retired may still be using it. This class polls for such users, so it adds no cost to reads.
+ * was retired may still be using it. This class polls the store until they have finished, which
+ * adds no cost to reads.
  */
 @ThreadSafe
 public final class StoreRetirement {
@@ -25,7 +26,10 @@ public final class StoreRetirement {
   private final List<Retired> retired = new ArrayList<>();
   private boolean isCheckScheduled;
 
-  /** Creates an instance that polls and closes retired stores on {@code lane}. */
+  /**
+   * Creates an instance that runs on {@code lane}. It periodically checks the retired stores and
+   * closes the unused ones.
+   */
   public StoreRetirement(Scheduler scheduler, Lane lane) {
     this.scheduler = scheduler;
     this.lane = lane;

@@ -15,7 +15,7 @@ import java.util.List;
  * @param appliedTerm that entry's term
  * @param revision the store's revision; records beyond it belong to an entry that is not complete
  * @param compactRevision the oldest readable revision, -1 if there never was a compaction
- * @param compacted the compact revision up to which unreadable records have been deleted from this
+ * @param compacted the revision of the last compaction that has finished deleting records from this
  *     engine, -1 for none
  */
 public record StoredNumbers(

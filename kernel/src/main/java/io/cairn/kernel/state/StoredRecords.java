@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the records of published revisions in the recent log, the caches and the engine.
  *
- * <p>Even a read of an older state uses the newest state's recent log and engine. This is safe
- * because records never change, and only compacted records can be missing from the newest engine.
+ * <p>Records are always looked up in the current recent log and the current engine, even for a read
+ * of an older state. This is safe because records never change, and only compacted records can be
+ * missing from the current engine.
  */
 @ThreadSafe
 public final class StoredRecords implements RecordReader {
@@ -40,8 +41,8 @@ public final class StoredRecords implements RecordReader {
   private final Consumer<StorageException.Damaged> whenDamaged;
 
   /**
-   * Counts the scans of all threads, so that only every nth scan adds its records to a full cache.
-   * The counter's exact value does not matter.
+   * Counts scans across all threads. When the cache is full, only one scan in {@link
+   * #SCANS_PER_KEPT} may add its records. The count need not be exact.
    */
   private final AtomicInteger scans = new AtomicInteger();
 
@@ -101,7 +102,7 @@ public final class StoredRecords implements RecordReader {
   private boolean fetch(List<Miss> misses, int count, long bytesMax, @Nullable Bytes[] into) {
     boolean isFull = cache.isFull();
     boolean mayEvict = isFull && isWorthEvicting(misses.size(), count);
-    // Engines find the records fastest in key order.
+    // Sort the lookups, because engines are fastest when keys are read in order.
     Collections.sort(misses);
     List<Bytes> keys = new ArrayList<>(misses.size());
     misses.forEach(miss -> keys.add(RevisionKey.encode(miss.main(), miss.sub(), false)));
@@ -139,9 +140,10 @@ public final class StoredRecords implements RecordReader {
   }
 
   /**
-   * Reports damage if a record is missing and cannot have been compacted. Only compaction removes
-   * records, and the compact revision is published before any record is removed. Unpublished
-   * records are skipped: only the apply lane reads them, and it looks them up separately.
+   * Reports damage if a record at or above the compact revision is missing. Such a record must
+   * exist: only compaction removes records, and it publishes the new compact revision first.
+   * Unpublished records are skipped: only the apply lane reads them, and it looks them up
+   * separately.
    */
   private void checkNoneMissing(List<Miss> misses, @Nullable Bytes[] found) {
     State state = statePublisher.state();
@@ -160,10 +162,10 @@ public final class StoredRecords implements RecordReader {
   }
 
   /**
-   * Whether a read may evict records from a full cache to store the records that it has fetched. A
-   * scan that is larger than the cache would evict every record that other reads use. The evictions
-   * would also cost about as much as the scan itself. Therefore only a fraction of a scan's reads
-   * may evict. Records that are scanned repeatedly still enter the cache after a few scans.
+   * Whether this read may add its records to a full cache, which evicts other records. Ordinary
+   * reads always may, but reads that look like a scan may do so only occasionally. Otherwise a
+   * large scan would flush the whole cache, and the evictions would cost about as much as the scan
+   * itself. Records that are scanned repeatedly still get cached after a few scans.
    */
   private boolean isWorthEvicting(int misses, int count) {
     return misses < Math.max(Scale.count(SCAN_MISSES_MIN), count - count / 8)

@@ -43,8 +43,8 @@ public final class Tables {
   public static final Bytes APPLIED_TERM = Bytes.utf8("applied-term");
 
   /**
-   * The store's revision as of the last applied entry. It is stored separately, because compaction
-   * may have removed the newest record.
+   * The store's revision as of the last applied entry. It cannot be derived from the newest record,
+   * because compaction may have removed that record.
    */
   public static final Bytes REVISION = Bytes.utf8("revision");
 

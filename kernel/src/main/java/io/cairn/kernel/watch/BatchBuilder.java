@@ -12,20 +12,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Collects the events of one response, revision by revision.
  *
- * <p>A response ends at a revision boundary: after {@link #REVISIONS_MAX} revisions, or before the
- * revision that would make the response larger than {@link #BYTES_MAX}. A revision that exceeds
- * this size by itself gets a response of its own. If the watcher allows fragments, that revision is
- * split as in etcd: each fragment contains at least one event, and more events are added while the
- * fragment's encoded size stays below the threshold. A revision larger than {@link
- * #WHOLE_BYTES_MAX} is split for every watcher, because the events of a bulk deletion can exceed
- * the heap if they include previous values.
+ * <p>A response normally holds whole revisions. It is limited to {@link #REVISIONS_MAX} revisions
+ * and {@link #BYTES_MAX} bytes. A revision that exceeds this size by itself gets a response of its
+ * own. If the watcher allows fragments, that revision is split as in etcd: each fragment contains
+ * at least one event, and more events are added while the fragment's encoded size stays below the
+ * threshold. A revision larger than {@link #WHOLE_BYTES_MAX} is split even if the watcher does not
+ * allow fragments. Otherwise the previous values of a bulk deletion could exhaust the heap.
  */
 @OnLane("owner")
 final class BatchBuilder {
   static final int REVISIONS_MAX = 1000;
   static final int BYTES_MAX = 1 << 20;
 
-  /** The size above which a revision is split even for a watcher that does not allow fragments. */
+  /**
+   * A revision larger than this is split across responses, even if the watcher does not allow
+   * fragments.
+   */
   static final int WHOLE_BYTES_MAX = 16 << 20;
 
   /** The result of adding a revision. */
@@ -63,8 +65,8 @@ final class BatchBuilder {
    * Creates a builder.
    *
    * @param mayBlock whether previous key-values may be fetched from the engine
-   * @param recordsMax how many records may be visited for one response; if blocking is allowed, the
-   *     current revision is finished even beyond this limit
+   * @param recordsMax how many records may be visited for one response; a builder that may block
+   *     exceeds this limit if necessary to finish the current revision
    */
   BatchBuilder(
       PreviousRecords previous,
@@ -190,8 +192,8 @@ final class BatchBuilder {
   }
 
   /**
-   * The size limit of a response when whole revisions are added in bulk, rather than event by
-   * event.
+   * Returns the maximum size of a response to {@code target}. This limit is for callers that add
+   * whole revisions at once instead of single events.
    */
   long bytesMax(Watcher target) {
     return target.fragment

@@ -18,19 +18,19 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads events for watchers on a dedicated lane, if the events are not in memory or reading them
- * would take too long on the stream's thread.
+ * Reads watch events on a dedicated lane. A stream uses this class for events that are not in
+ * memory, and for reads that would take too long on its own thread.
  *
  * <p>Each stream has at most one read in progress or waiting to be consumed. A stream requests the
  * next read only when its client can take more, and joins the end of the queue each time. So all
- * streams get equal turns, however much they have to catch up on. Watchers that want the same
- * events share the reads ({@link SharedBatches}).
+ * streams get equal turns, regardless of their backlog. Watchers that want the same events share
+ * the reads ({@link SharedBatches}).
  *
- * <p>The total size of the results that streams have not yet consumed is limited. When a read
- * exceeds that limit, the lane waits until streams have consumed enough results. After {@link
+ * <p>Each read produces a batch, which stays in memory until its stream consumes it. When the
+ * batches exceed the memory limit, the lane waits for the streams to consume them. After {@link
  * #TAKEN_WITHIN_NANOS} the lane evicts the oldest batches, whose clients have probably stopped
- * reading. Evicted batches are read again when their streams ask for them. If the lane did not
- * wait, then with many streams each batch would be evicted before its stream could consume it.
+ * reading. Evicted batches are read again when their streams ask for them. The wait matters when
+ * there are many streams: without it, each batch would be evicted before it could be consumed.
  */
 @ThreadSafe
 final class CatchUp {
@@ -41,8 +41,8 @@ final class CatchUp {
   static final int RECORDS_PER_TURN = 1 << 16;
 
   /**
-   * How long a stream has to consume its batch while other reads wait for memory. After this time
-   * the batch may be evicted.
+   * The time limit for a stream to consume its batch while other reads are waiting for memory.
+   * After this time the batch may be evicted.
    */
   static final long TAKEN_WITHIN_NANOS = 100_000_000;
 
@@ -63,7 +63,7 @@ final class CatchUp {
   private final LinkedHashMap<Watcher, WatchBatch> held = new LinkedHashMap<>();
   private long heldBytes;
 
-  /** Whether a read task is scheduled on the lane, or the lane is waiting for memory. */
+  /** True while a read task is scheduled on the lane, and while the lane is waiting for memory. */
   private boolean reading;
 
   /** The timer that ends the wait for memory; null while the lane does not wait. */
@@ -211,8 +211,8 @@ final class CatchUp {
   }
 
   /**
-   * Reports a damaged record. The exception must not stop the lane, because that would stop the
-   * member, and the cluster may need the member for its majority.
+   * Reports a damaged record instead of letting the exception escape. An uncaught exception on the
+   * lane would stop this member, which could cost the cluster its majority.
    */
   private Reason report(StorageException.Damaged damage) {
     flushed.damaged(damage);

@@ -8,8 +8,8 @@ import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.WireCursor;
 
 /**
- * Encodes events when the recent log does not hold them in the form that a watcher needs, and
- * computes the size of responses.
+ * Encodes watch events and computes the size of responses. The recent log may already hold an event
+ * in the form that a watcher needs. This class encodes only the other events.
  */
 final class EventBytes {
   /**
@@ -47,7 +47,7 @@ final class EventBytes {
     return Bytes.of(out);
   }
 
-  /** The size of a watch response, excluding its events but including the fragment flag. */
+  /** The size of a watch response without its events. The size includes the fragment flag. */
   static int responseSize(ResponseHeader header, long watchId) {
     int inHeader =
         numberSize(header.clusterId())

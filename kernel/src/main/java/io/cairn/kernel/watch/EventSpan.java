@@ -35,7 +35,7 @@ record EventSpan(
     return nextSub > 0 ? next : next - 1;
   }
 
-  /** Whether the event under the cursor is in the message. */
+  /** Whether the cursor's current event belongs to the message. */
   boolean has(EventCursor event) {
     boolean before = event.main() == from && event.sub() < fromSub;
     return !before && !endsBefore(event) && watcher.wants(event);

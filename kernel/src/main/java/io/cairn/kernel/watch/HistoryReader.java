@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 final class HistoryReader {
   /**
-   * The estimated cost of looking up one revision, as a multiple of the cost of reading one record
-   * sequentially. The actual factor is 5 to 25, depending on the engine.
+   * The estimated cost of looking up one revision, relative to reading one record sequentially. The
+   * actual ratio is 5 to 25, depending on the engine.
    */
   private static final int RECORDS_PER_CHOICE = 16;
 
@@ -72,8 +72,8 @@ final class HistoryReader {
   }
 
   /**
-   * Searches a nonempty list of revisions that are known to have events for the watcher. Does not
-   * block.
+   * Reads the watcher's events in the given revisions from memory. The list must not be empty, and
+   * each revision is known to have such events. Does not block.
    *
    * @return null if the catch-up lane has to read some of the revisions
    */
@@ -82,7 +82,8 @@ final class HistoryReader {
     builder.begin(watcher, revisions[0], watcher.nextSub);
     @Nullable RecentEvents events = null;
     for (long revision : revisions) {
-      // Reuse the cursor for consecutive revisions, because it is already on the next revision.
+      // Reading a revision leaves the cursor on the following revision. Open a new cursor only if a
+      // different revision is needed.
       if (events == null || !events.isOn() || events.main() != revision) {
         // The first revision is the oldest: if it is in memory, so are the others.
         RecentCursor cursor = view.from(revision);
@@ -105,14 +106,14 @@ final class HistoryReader {
   }
 
   /**
-   * Searches the revisions from {@code from} to {@code to}, until the response is full or the
-   * builder has visited enough records. The first {@code fromSub} changes of {@code from} have
-   * already been sent. May block.
+   * Reads the watcher's events in the revisions {@code from} to {@code to}. Stops early if the
+   * response is full or the builder reaches its limit on visited records. Skips the first {@code
+   * fromSub} changes of revision {@code from}, which have already been sent. May block.
    */
   WatchBatch anywhere(Watcher watcher, long from, int fromSub, long to, BatchBuilder builder) {
     builder.begin(watcher, from, fromSub);
-    // Take the view of the recent log before the view of the engine. Records reach the engine
-    // before they leave the recent log, so this order misses no record.
+    // Records move from the recent log to the engine, and leave the log only after the engine has
+    // them. Open the log's view first and the engine's view second, so that no record is missed.
     RecentView view = statePublisher.state().recent();
     RecentCursor cursor = view.from(from);
     WatchBatch watchBatch;
@@ -138,11 +139,11 @@ final class HistoryReader {
   }
 
   /**
-   * Reads the events of a message again. May block.
+   * Rereads the events that belong to a watch message. May block.
    *
    * <p>Since the first read, a compaction may have removed some of the events or their previous
-   * values. Records never change, so comparing the total size of the two reads detects any such
-   * removal.
+   * values. This method detects a removal by comparing the total sizes of the two reads. The size
+   * is a sufficient check, because records never change.
    *
    * @throws StoreException if compaction has removed something
    */
@@ -191,8 +192,8 @@ final class HistoryReader {
 
   /**
    * Opens a cursor over the stored events in the revisions {@code from} to {@code to}. Revisions
-   * without events for the watcher may be skipped. So if a watcher covers few keys and has fallen
-   * far behind, only its own events are read.
+   * without events for the watcher may be skipped. This saves work when a watcher covers few keys
+   * and has fallen far behind.
    *
    * @param fromSub how many changes of the first revision are skipped. A large revision is read in
    *     many parts, each of which begins where the previous one ended
@@ -209,8 +210,8 @@ final class HistoryReader {
     if (revisions == null) {
       return new StoredEvents(flushed.engine(), from, fromSub, to);
     }
-    // If no revision has events for the range, read the last revision anyway. That is harmless, and
-    // avoids a special case for an empty list.
+    // If no revision has events in the watched key range, read revision `to` anyway. The extra read
+    // is harmless, and avoids a special case for an empty list.
     long[] chosen = revisions.length == 0 ? new long[] {to} : revisions;
     return new StoredEvents(flushed.engine(), chosen, chosen[0] == from ? fromSub : 0);
   }
@@ -232,8 +233,9 @@ final class HistoryReader {
   }
 
   /**
-   * Returns the unfiltered events in a range of revisions from the recent log. The batch ends early
-   * if the response is full. All watchers of the whole key space share these events.
+   * Reads a range of revisions from the recent log, and returns all their events without filtering.
+   * The batch ends early if the response is full. All watchers of the whole key space share these
+   * events.
    *
    * @return null if the range is not completely in memory, or if it may have to be split into
    *     fragments
@@ -249,8 +251,8 @@ final class HistoryReader {
     if (watchBatch.bytes() <= bytesMax) {
       return watchBatch;
     }
-    // The range is too large for one response. Find the longest range that fits, or take a single
-    // revision. This is rare, so a search is acceptable.
+    // The events do not fit into one response. Find out how many revisions fit; if none does, take
+    // just the first. This case is rare, so the cost of a binary search is acceptable.
     long fits = from - 1;
     long high = to - 1;
     while (fits < high) {

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 interface PreviousRecords {
   /**
-   * The encoded key-value of {@code key} as of the revision before {@code revision}.
+   * Returns the encoded key-value that {@code key} had at {@code revision - 1}.
    *
    * @param mayBlock whether the engine may be read
    * @return empty if the key did not exist, or if compaction has removed that revision; null if the
-   *     record is not in memory and the call may not block
+   *     record is not in memory and {@code mayBlock} is false
    */
   @Nullable Bytes before(Bytes key, long revision, boolean mayBlock);
 }

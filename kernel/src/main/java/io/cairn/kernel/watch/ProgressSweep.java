@@ -12,9 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The notification promises that all events up to its revision have been sent. In addition, a
  * client that resumes from that revision must not get an event twice. So during a sweep the stream
- * sends no events above {@link #revision}: the events sent before the notification are exactly
- * those that it covers. etcd achieves the same under the lock of its store, where it queues the
- * notification after the events.
+ * sends no events above {@link #revision}. etcd gives the same guarantees by locking its store and
+ * queueing the notification after the events.
  */
 @OnLane("caller")
 final class ProgressSweep {

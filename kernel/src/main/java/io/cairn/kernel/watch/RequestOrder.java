@@ -14,14 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the requests of a stream in order. Requests are queued while a caller is being
- * authenticated. They are also queued while the stream sends messages that must follow each other
- * without a response in between. Responses are queued here too, until the stream sends them.
+ * authenticated. They are also queued while the stream sends messages that must stay together, so
+ * that no response is sent in between. A second queue holds the responses until the stream sends
+ * them.
  */
 @OnLane("caller")
 final class RequestOrder {
   /**
-   * The limit on queued requests and on queued responses. If a client exceeds the limit, its stream
-   * is closed.
+   * The maximum length of the request queue and of the response queue. If a client exceeds this
+   * limit, its stream is closed.
    */
   static final int WAITING_MAX = 16_384;
 

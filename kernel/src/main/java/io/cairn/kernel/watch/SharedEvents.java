@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 final class SharedEvents {
-  /** The minimum key-value size at which sharing an event is cheaper than encoding it again. */
+  /**
+   * An event is shared only if its key-value has at least this size. Smaller events are cheaper to
+   * encode again.
+   */
   static final int KEY_VALUE_BYTES_MIN = 4096;
 
   private static final int SLOTS = 256;
@@ -24,8 +27,8 @@ final class SharedEvents {
   private record Encoded(long main, int sub, WeakReference<byte[]> event) {}
 
   /**
-   * Any thread may overwrite an entry. This is harmless, because the evicted event can be encoded
-   * again.
+   * Any thread may overwrite any slot. Losing a cached event is harmless, because the event can be
+   * encoded again.
    */
   private final AtomicReferenceArray<@Nullable Encoded> entries = new AtomicReferenceArray<>(SLOTS);
 
@@ -43,7 +46,8 @@ final class SharedEvents {
   }
 
   /**
-   * Makes {@code event} available to other watchers. The event must occupy its whole backing array.
+   * Makes {@code event} available to other watchers. The event must not be a slice of a larger
+   * array.
    */
   void add(EventCursor cursor, Bytes event) {
     entries.set(

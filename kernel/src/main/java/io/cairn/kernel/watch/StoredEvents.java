@@ -21,8 +21,8 @@ final class StoredEvents implements EventCursor {
   private Cursor records;
 
   /**
-   * The revisions to read, if the cursor reads only selected revisions. {@code begun} counts the
-   * revisions that the cursor has started to read.
+   * The revisions to read; empty if the cursor reads a contiguous range instead. The field {@code
+   * begun} is the index of the next revision in this array.
    */
   private final long[] chosen;
 
@@ -34,8 +34,7 @@ final class StoredEvents implements EventCursor {
 
   /**
    * Opens a cursor over the events of the revisions {@code from} to {@code to}, both inclusive. The
-   * cursor skips the first {@code fromSub} changes of revision {@code from}, and is positioned on
-   * the event that follows them.
+   * cursor starts in revision {@code from}, after skipping {@code fromSub} changes.
    */
   StoredEvents(StorageEngine engine, long from, int fromSub, long to) {
     this.view = engine.view();
@@ -46,8 +45,7 @@ final class StoredEvents implements EventCursor {
 
   /**
    * Opens a cursor over the events of {@code revisions}, which must be nonempty and ascending. The
-   * cursor skips the first {@code fromSub} changes of the first revision, and is positioned on the
-   * event that follows them.
+   * cursor starts in the first revision, after skipping {@code fromSub} changes.
    */
   StoredEvents(StorageEngine engine, long[] revisions, int fromSub) {
     this.view = engine.view();

@@ -55,12 +55,12 @@ final class StreamDelivery {
   // stream at a time.
   private final LinkedHashSet<Watcher> toFetch = new LinkedHashSet<>();
 
-  // Requests are queued while any of the following three fields is set, because their responses
-  // must not interrupt the messages being sent.
+  // While any of the next three fields is set, the stream is sending a sequence of messages that
+  // must not be interrupted. New client requests are queued until the sequence is complete.
 
   /**
-   * The watcher that has been sent only some fragments of a revision. The remaining fragments
-   * precede all other messages.
+   * The watcher that is partway through receiving a fragmented revision. The remaining fragments
+   * are sent before any other message.
    */
   private @Nullable Watcher partlySent;
 
@@ -72,7 +72,10 @@ final class StreamDelivery {
   /** The newest revision at which events were sent or a watcher was created. */
   private long newestSent;
 
-  /** Locates the events of the latest message in the history. */
+  /**
+   * Identifies the events in the latest message, so that {@link #readAgain} can reread them from
+   * the history.
+   */
   private @Nullable EventSpan latest;
 
   StreamDelivery(
@@ -157,8 +160,9 @@ final class StreamDelivery {
    * @throws StoreException if the caller has lost all its rights
    */
   @Nullable WatchMessage next() {
-    // Only this thread sets `gone`, so no lock is needed. Drop the reference to a cancelled
-    // watcher, because its keys are no longer charged to the memory account.
+    // Drop the reference to a cancelled watcher. It would keep the watcher's keys in memory,
+    // although the client is not charged for them any more. Reading `gone` needs no lock, because
+    // only this thread sets it.
     if (latest != null && latest.watcher().gone) {
       latest = null;
     }
@@ -166,8 +170,8 @@ final class StreamDelivery {
       if (inbox.isSignalled()) {
         takeSignals();
       }
-      // Read the revision before checking permissions. The stream then never sends a revision that
-      // was published after a permission was revoked.
+      // Read the revision before checking permissions. In the opposite order, a permission could be
+      // revoked in between, and the stream would send newer events that the caller may not read.
       long published = statePublisher.state().revision();
       AccessView access = rights.unsettled();
       if (access != null && !settle(access)) {
@@ -204,9 +208,9 @@ final class StreamDelivery {
         return null;
       }
     }
-    // Yield the thread to other streams, and schedule this stream to continue afterwards. The
-    // stream must wake itself: its queue may still hold work, and other threads wake it only after
-    // the queue has drained.
+    // Yield the thread to other streams, and schedule this stream to continue afterwards. No other
+    // thread would schedule it: they wake a stream only if its queue was empty, and this queue may
+    // still hold work.
     inbox.wake();
     return null;
   }
@@ -230,23 +234,23 @@ final class StreamDelivery {
   }
 
   /**
-   * The next message for {@code watcher}, or null if there is none or the watcher's events have yet
-   * to be fetched.
+   * Returns the next message for {@code watcher}. Returns null if there is nothing to send, or if
+   * the events must be fetched first.
    *
    * @param first whether all other messages of the stream wait for this watcher
    * @param published the newest revision whose events may be sent
    */
   private @Nullable WatchMessage advance(Watcher watcher, boolean first, long published) {
-    // Read the hub's revision first, and then the watcher's queue. Any revision that is queued
-    // afterwards is then higher than notedUpTo.
+    // Read the hub's revision before the watcher's queue. This order guarantees that all revisions
+    // up to notedUpTo have been queued by the time the queue is read.
     long notedUpTo = hub.revision();
     long limit = sweep == null ? published : Math.min(published, sweep.revision());
     StreamInbox.PendingEvents stock = watcher.compacted ? null : inbox.take(watcher, limit);
     if (stock == null) {
       return null;
     }
-    // Start the next catch-up read even if this watcher has no fetched events. Its events may have
-    // been fetched and then evicted.
+    // Try to start the next catch-up read, even if no fetched events were found. The previous read
+    // may have finished all the same, and its events may have been evicted since.
     fetchNext();
     @Nullable WatchBatch watchBatch = stock.fetched();
     if (watchBatch != null) {
@@ -301,8 +305,9 @@ final class StreamDelivery {
       ResponseHeader header = memberStatus.header(watchBatch.revision());
       return new WatchMessage.Events(header, watcher.id, watchBatch.runs(), watchBatch.fragment());
     }
-    // A progress notification must not report a revision older than events already sent. The stream
-    // may have sent events from a batch that the hub is still processing.
+    // The stream may already have sent events from a batch that the hub is still processing. In
+    // that case, hold back the progress notification, because it would report a revision older than
+    // those events.
     boolean isCurrent = upToDate && watcher.next <= notedUpTo + 1;
     if (watcher.progressDue && isCurrent && watcher.startRevision <= notedUpTo) {
       watcher.progressDue = false;
@@ -358,14 +363,15 @@ final class StreamDelivery {
     if (partlySent == watcher) {
       partlySent = null;
     }
-    // Drop the pending progress request. The client has to repeat the request, as it does after a
-    // compaction.
+    // Drop the pending progress request, just as when a compaction cancels a watcher. The client
+    // has to repeat the request.
     sweep = null;
     resumeRequests();
   }
 
   private void takeSignals() {
-    // next() checks the rights before each message; this signal only wakes an idle stream.
+    // Just clear the signal, whose only purpose is to wake an idle stream. Permissions need no
+    // check here, because next() checks them before every message.
     var _ = inbox.takeAccessChanged();
     if (inbox.takeIdentified()) {
       order.proceed();
@@ -388,9 +394,9 @@ final class StreamDelivery {
   }
 
   /**
-   * Starts to serve a progress request. As in etcd, the request is dropped if a watcher is catching
-   * up or has not started yet, and the client asks again. If the client has seen a revision that
-   * the hub is still processing, the request is deferred.
+   * Starts to serve a progress request. If any watcher is catching up or has a future start
+   * revision, the request is dropped, as in etcd, and the client has to ask again. If the client
+   * has seen a revision that the hub is still processing, the request is deferred.
    */
   private void beginSweep() {
     long revision = hub.revision();

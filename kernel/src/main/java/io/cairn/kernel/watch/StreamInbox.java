@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * may have events to send, and the fields of {@link Watcher} that several threads use.
  *
  * <p>One lock guards everything, and is held only for a few array operations at a time. Wake-ups
- * are coalesced: once woken, the stream is not woken again until it has drained its queue. A client
- * that stops reading therefore causes no further wake-ups, and costs only one stored revision
- * number per event.
+ * are coalesced: once woken, the stream is not woken again until it has drained its queue. So if a
+ * client stops reading, there are no further wake-ups. The only cost is storing one revision number
+ * per event.
  */
 @ThreadSafe
 final class StreamInbox {
@@ -24,7 +24,7 @@ final class StreamInbox {
    *
    * @param fetched the events that the catch-up lane has read
    * @param to the revision up to which the watcher is catching up
-   * @param noted the revisions with events for the watcher from {@code to} on
+   * @param noted the later revisions that have events for the watcher
    */
   @SuppressWarnings("ArrayRecordComponent") // Instances are never compared with equals().
   record PendingEvents(@Nullable WatchBatch fetched, long to, long[] noted) {}
@@ -32,9 +32,9 @@ final class StreamInbox {
   /**
    * The data that has not been sent to the client yet.
    *
-   * @param slowWatchers the watchers that are catching up on history
-   * @param revisions the revisions that are queued for the other watchers; a watcher of the whole
-   *     key space counts as one revision
+   * @param slowWatchers the number of watchers that are catching up on history
+   * @param revisions the number of revisions queued for the other watchers. If a watcher covers the
+   *     whole key space, its entire backlog is counted as 1
    */
   record Backlog(int slowWatchers, long revisions) {}
 
@@ -70,8 +70,9 @@ final class StreamInbox {
   // The following methods run on the stream's thread.
 
   /**
-   * Removes and returns the next watcher, or returns null if the queue is empty. Polling an empty
-   * queue re-enables wake-ups, unless a signal is pending ({@link #isSignalled}).
+   * Removes and returns the next watcher, or returns null if the queue is empty. If the queue is
+   * empty and no signal is pending ({@link #isSignalled}), the stream becomes idle and can be woken
+   * again.
    */
   @Nullable Watcher poll() {
     synchronized (lock) {
@@ -87,8 +88,8 @@ final class StreamInbox {
   }
 
   /**
-   * Whether a signal is pending, which means that one of the following three methods would return
-   * true.
+   * Whether a signal is pending. There are three signals: access control has changed, the progress
+   * interval has passed, or a request has been authenticated.
    */
   boolean isSignalled() {
     return ticked || identified || accessChanged;
@@ -224,8 +225,8 @@ final class StreamInbox {
   }
 
   /**
-   * Creates the catch-up read for a watcher whose events must be sent before any other message.
-   * This read does not wait for the stream's other reads.
+   * Creates an urgent catch-up read, which does not wait for the stream's other reads. It is used
+   * when the watcher's events must be sent before any other message.
    */
   CatchUp.Reading readingFor(Watcher watcher, long limit) {
     synchronized (lock) {
@@ -316,8 +317,8 @@ final class StreamInbox {
   }
 
   /**
-   * Records that any of the revisions {@code from} to {@code to} may have events for {@code
-   * watcher}. Called on the apply lane, under the hub's lock.
+   * Records that {@code watcher} may have missed events in the revision range {@code [from, to]}.
+   * Called on the apply lane, under the hub's lock.
    *
    * @return whether the caller must wake the stream after releasing its locks
    */

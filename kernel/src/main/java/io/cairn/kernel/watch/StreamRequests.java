@@ -78,8 +78,8 @@ final class StreamRequests {
             if (callers.view() == view) {
               createAs(identity, request, view);
             } else {
-              // Users or roles have changed meanwhile, so the identity would be rejected as
-              // outdated. Authenticate the caller again.
+              // Users or roles changed while the caller was being authenticated. The resulting
+              // identity would be rejected as outdated, so authenticate the caller again.
               create(request);
             }
           }

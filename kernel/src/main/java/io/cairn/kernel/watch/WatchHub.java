@@ -48,7 +48,8 @@ final class WatchHub {
   // empty, the watcher has no events up to that revision.
   private volatile long revision;
 
-  // The access control state that streams were last notified of. Owned by the apply lane.
+  // The access control state at the time of the last notification to the streams. Owned by the
+  // apply lane.
   private AccessView access;
 
   WatchHub(
@@ -77,7 +78,7 @@ final class WatchHub {
     noLeaderNotifier.start();
   }
 
-  /** Ends all streams, with a reason that makes clients connect to another member. */
+  /** Closes all streams. The clients receive an error that makes them connect to another member. */
   void close() {
     List<ClientStream> open;
     synchronized (lock) {
@@ -115,16 +116,16 @@ final class WatchHub {
   }
 
   /**
-   * Registers and starts a watcher. The watcher is notified of every revision after the returned
-   * revision. Called on the thread of the watcher's stream.
+   * Registers and starts a watcher. Its notifications begin with the revision after the one that
+   * this method returns. Called on the thread of the watcher's stream.
    *
    * @return the revision that was published when the watcher was registered
    */
   long add(Watcher watcher) {
     synchronized (lock) {
       registry.add(watcher);
-      // The watcher cannot miss a revision above `now`. The hub queues revisions under this lock,
-      // so it can queue a newer revision only after the watcher is registered.
+      // The watcher cannot miss a revision above `now`. The hub takes this same lock to queue each
+      // new revision, so it will find the watcher already registered.
       long now = statePublisher.state().revision();
       watcher.stream.inbox().begin(watcher, now);
       return now;
@@ -163,7 +164,7 @@ final class WatchHub {
     stream.nextTick(tick);
   }
 
-  /** Called on the apply lane after {@code after} has become visible. */
+  /** Called on the apply lane once the new state, {@code after}, is visible to readers. */
   private void published(State before, State after) {
     noticeAccess();
     if (after.revision() == before.revision()) {
@@ -212,8 +213,9 @@ final class WatchHub {
   }
 
   /**
-   * Makes watchers catch up on revisions whose changed keys are not known, and collects the streams
-   * to wake.
+   * A visitor that tells each watcher to catch up on a range of revisions. It is used when the hub
+   * does not know which keys those revisions changed. It also collects the streams that must be
+   * woken.
    */
   private record Gap(long from, long to, List<StreamInbox> streams) implements Consumer<Watcher> {
     @Override
@@ -224,7 +226,10 @@ final class WatchHub {
     }
   }
 
-  /** Queues a revision for each visited watcher, and collects the streams to wake. */
+  /**
+   * A visitor that adds a revision to each watcher's queue. It also collects the streams that must
+   * be woken.
+   */
   private static final class Wakes implements Consumer<Watcher> {
     private final List<StreamInbox> streams = new ArrayList<>();
     private long revision;

@@ -7,7 +7,7 @@ import io.cairn.kernel.options.KernelOptions;
  * Parameters of watches.
  *
  * @param progressMillis the interval of progress notifications
- * @param electionMillis the interval at which streams that require a leader are checked
+ * @param electionMillis how often to check for a leader on behalf of streams that require one
  * @param fragmentBytes the encoded size at which a response is split, if the watcher allows
  *     fragments
  * @param catchUpBytes the memory limit for events that were read from the engine and not yet

@@ -17,21 +17,19 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks after each change of access control whether the caller of a stream may still read the
- * watched keys.
+ * Checks that the caller of a watch stream may still read the watched keys. The check runs whenever
+ * access control changes.
  *
  * <p>The check uses the identity that the caller had when it created its watchers. That identity
- * stays valid even if the token expires, or roles change after the token was issued. It becomes
- * invalid when the user is deleted or the user's password changes.
+ * stays valid even if the token expires or roles change. It becomes invalid when the user is
+ * deleted or the user's password changes.
  */
 @OnLane("caller")
 final class WatchRights {
   private final Callers callers;
   private final Caller caller;
 
-  /**
-   * The most recent access control state against which all watchers passed the permission check.
-   */
+  /** The access control state as of the last time that all watchers passed the permission check. */
   private @Nullable AccessView settled;
 
   /**
@@ -45,7 +43,7 @@ final class WatchRights {
 
   private @Nullable CompletableFuture<Identity> awaited;
 
-  /** The access control state at the start of the pending authentication, {@link #awaited}. */
+  /** The access control state at the time when the authentication in {@link #awaited} began. */
   private @Nullable AccessView awaitedIn;
 
   WatchRights(Callers callers, Caller caller) {
@@ -64,7 +62,7 @@ final class WatchRights {
     return view == settled ? null : view;
   }
 
-  /** Records that every remaining watcher is permitted in {@code view}. */
+  /** Records that all remaining watchers have passed the permission check against {@code view}. */
   void settle(AccessView view) {
     settled = view;
   }
@@ -80,9 +78,9 @@ final class WatchRights {
   }
 
   /**
-   * Authenticates the caller if its identity is still unknown, which happens when its watchers were
-   * created with authentication disabled. If users or roles change during the attempt, the attempt
-   * is repeated.
+   * Authenticates the caller if it has no identity yet. That is the case if its watchers were
+   * created while authentication was disabled. If users or roles change during the attempt, the
+   * attempt is repeated.
    *
    * @param whenKnown runs on any thread when authentication completes, unless it completes
    *     immediately
@@ -106,7 +104,7 @@ final class WatchRights {
     return result.isDone();
   }
 
-  /** Returns the reason why the caller has lost all its rights, or null if it has not. */
+  /** Checks that the caller's identity is still valid. Returns the reason for refusal, or null. */
   @Nullable Reason rejectionOfCaller(AccessView view) {
     CompletableFuture<Identity> result = awaited;
     awaited = null;

@@ -13,22 +13,23 @@ import org.jspecify.annotations.Nullable;
  * catching up, and its events below {@code liveFrom} are found by searching the history. From
  * {@link #liveFrom} on, the apply lane queues ("notes") the numbers of the revisions that have
  * events for the watcher. The queue is limited by {@link #NOTED_MAX} and by the client's memory
- * account. If the queue overflows, the numbers are dropped and the watcher catches up again. For a
- * watcher of the whole key space no numbers are noted: every published revision has events for it.
+ * account. If the queue overflows, the numbers are dropped and the watcher catches up again. A
+ * watcher of the whole key space needs no queue, because every published revision has events for
+ * it.
  *
  * <p>Fields are grouped by the lock or thread that owns them; no other fields are shared between
  * threads.
  */
 final class Watcher {
-  /** The maximum number of queued revisions. etcd queues the same number of responses. */
+  /** The maximum number of queued revisions. It matches etcd's limit on queued responses. */
   static final int NOTED_MAX = 128;
 
   /** The memory used by a watcher and its registry entries, excluding the watched keys. */
   private static final int WATCHER_BYTES = 448;
 
   /**
-   * The minimum length of the array of queued revisions. Its memory is included in {@link
-   * #WATCHER_BYTES}.
+   * The minimum capacity of the revision queue. {@link #WATCHER_BYTES} includes the memory for this
+   * many revisions.
    */
   private static final int NOTED_MIN = 4;
 
@@ -53,12 +54,12 @@ final class Watcher {
   /** The bytes that were charged to the client's memory account when the watcher was requested. */
   final int chargedBytes;
 
-  /** Guarded by the hub's lock: the watcher's position in its group. */
+  /** The watcher's position in its group. The hub's lock guards this field. */
   int groupSlot;
 
   // The following fields are guarded by the stream's lock.
 
-  /** The first revision from which the apply lane queues events for this watcher. */
+  /** The apply lane queues events for this watcher starting at this revision. */
   long liveFrom;
 
   /** Whether the stream's queue holds the watcher. */
@@ -79,7 +80,7 @@ final class Watcher {
   private long[] noted = NOTHING_NOTED;
   private int notedFirst;
   private int notedCount;
-  // The first queued revision that was dropped from the queue; 0 if none was.
+  // The first revision that was dropped or left out of the queue; 0 if there is none.
   private long forgottenFrom;
   private long newestNoted;
 
@@ -89,14 +90,14 @@ final class Watcher {
   long next;
 
   /**
-   * The number of changes in revision {@link #next} that have already been sent, if that revision
-   * is split into fragments.
+   * A revision may be sent in several fragments. This field counts the changes of revision {@link
+   * #next} that have already been sent.
    */
   int nextSub;
 
   /**
-   * Whether the watcher's next revision has been compacted. The watcher then stays registered only
-   * until the client cancels it.
+   * Whether compaction has removed the next revision that the watcher needs. Such a watcher gets no
+   * more events, but stays registered until the client cancels it.
    */
   boolean compacted;
 
@@ -104,7 +105,8 @@ final class Watcher {
   boolean sentSinceTick;
 
   /**
-   * Whether the watcher should get a progress notification, provided that it has no events to send.
+   * Whether a progress notification is due. It is sent only if no events are waiting for the
+   * watcher.
    */
   boolean progressDue;
 
@@ -121,7 +123,7 @@ final class Watcher {
     this.chargedBytes = bytesFor(request);
   }
 
-  /** Returns the memory needed by the watcher that {@code request} creates. */
+  /** Returns how much memory a watcher for {@code request} needs. */
   static int bytesFor(WatchRequest request) {
     return WATCHER_BYTES + request.key().length() + request.rangeEnd().length();
   }
@@ -216,8 +218,9 @@ final class Watcher {
    */
   void catchUpTo(long revision) {
     if (next >= liveFrom) {
-      // The watcher had caught up, so it has no unsent events before the first queued revision. A
-      // partly sent revision is still queued, and sending resumes where it stopped.
+      // The watcher was not catching up, so it has no unsent events before the first revision that
+      // was queued. Start the search there. If that revision has been partly sent, sending resumes
+      // where it stopped.
       long from = forgottenFrom != 0 ? forgottenFrom : notedCount > 0 ? notedAt(0) : next;
       next = Math.max(next, from);
     }
@@ -250,7 +253,9 @@ final class Watcher {
     }
   }
 
-  /** Whether the watcher has an unsent published revision at or below {@code revision}. */
+  /**
+   * Whether a published revision at or below {@code revision} has yet to be sent to the watcher.
+   */
   boolean isBehind(long revision) {
     if (watchesEverything || next < liveFrom) {
       return next <= revision;

@@ -200,10 +200,21 @@ final class RangePagesTest {
     put(2000, 1);
     for (SortTarget target : List.of(SortTarget.KEY, SortTarget.CREATE, SortTarget.VERSION)) {
       for (SortOrder order : List.of(SortOrder.ASCEND, SortOrder.DESCEND)) {
-        RangeResult whole = world.done(world.kernel().kv().range(new NarrowCall(MEGABYTE).caller(), keysOnly(order, target, 0)));
-        RangeResult first = world.done(world.kernel().kv().range(NarrowCall.withoutLine(0).caller(), keysOnly(order, target, 3)));
+        RangeResult whole =
+            world.done(
+                world
+                    .kernel()
+                    .kv()
+                    .range(new NarrowCall(MEGABYTE).caller(), keysOnly(order, target, 0)));
+        RangeResult first =
+            world.done(
+                world
+                    .kernel()
+                    .kv()
+                    .range(NarrowCall.withoutLine(0).caller(), keysOnly(order, target, 3)));
 
-        assertThat(first).isEqualTo(new RangeResult(whole.header(), whole.kvs().subList(0, 3), true, 2000));
+        assertThat(first)
+            .isEqualTo(new RangeResult(whole.header(), whole.kvs().subList(0, 3), true, 2000));
       }
     }
   }

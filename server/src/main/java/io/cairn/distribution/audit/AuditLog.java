@@ -23,8 +23,8 @@ import java.util.List;
 /**
  * Writes audit records, one per line, on a separate lane.
  *
- * <p>Requests never wait for the log. Records are dropped when the disk is full or slower than the
- * requests. Dropped records are counted, logged, and reported in the next line that is written.
+ * <p>Requests never wait for the log. Records are dropped when the disk is full or cannot keep up.
+ * Dropped records are counted, logged, and reported in the next line that is written.
  *
  * <p>The queue is bounded in bytes. Each {@link Priority} may fill the queue only up to its own
  * threshold, so the space above that threshold stays free for more important records.

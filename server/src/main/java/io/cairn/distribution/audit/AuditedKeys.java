@@ -57,8 +57,8 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
   }
 
   /**
-   * Records the call only if its response can contain keys. A plain count reveals no key, and the
-   * console polls for counts.
+   * Audits the call only if its response can contain keys. Requests for counts alone are not
+   * audited: they reveal no keys, and the console sends them repeatedly.
    */
   @Override
   public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
@@ -110,17 +110,18 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
   }
 
   /**
-   * Whether a write is recorded.
+   * Whether a write to {@code range} must be recorded in the audit log.
    *
-   * @param returnsPrevious whether it returns the previous values, which counts as a read
+   * @param returnsPrevious whether the write returns the previous values. Such a write also counts
+   *     as a read
    */
   private boolean isAudited(KeyRange range, boolean returnsPrevious) {
     return AuditOptions.concerns(options.writes(), range) || (returnsPrevious && isRead(range));
   }
 
   /**
-   * Creates a record for each audited range in the executed branch, or in both branches if the
-   * transaction was refused.
+   * Creates an audit record for each audited key range in the branch that the transaction executed.
+   * If the transaction was refused, both branches are recorded.
    */
   private List<What> auditRecords(TxnRequest request, @Nullable TxnResult result) {
     List<What> auditRecords = new ArrayList<>();

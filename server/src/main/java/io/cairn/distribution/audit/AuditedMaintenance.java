@@ -10,7 +10,10 @@ import io.cairn.spi.store.MaintenanceService;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
-/** Records maintenance calls, especially backups, which contain every key. */
+/**
+ * Records maintenance calls in the audit log. Backups matter most, because a backup contains every
+ * key.
+ */
 @ThreadSafe
 record AuditedMaintenance(MaintenanceService maintenance, Recorder recorder)
     implements MaintenanceService {

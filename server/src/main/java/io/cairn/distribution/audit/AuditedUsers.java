@@ -36,8 +36,8 @@ record AuditedUsers(AuthService auth, Recorder recorder) implements AuthService 
   }
 
   /**
-   * Records the check only if it fails. An accepted request is recorded later, after the transport
-   * has read it.
+   * Writes an audit record only if the large request is refused. An accepted request is audited
+   * later, after the transport has read it.
    */
   @Override
   public CompletionStage<?> authorizeLargeRequest(Caller caller) {

@@ -25,8 +25,8 @@ final class AuditedWatch implements WatchStream {
   private final Recorder recorder;
 
   /**
-   * The key ranges of the watch creation requests that await a response. Responses arrive in
-   * request order.
+   * The key range of each create request that is still waiting for its response. Responses arrive
+   * in request order.
    */
   private final Queue<KeyRange> asked = new ArrayDeque<>();
 
@@ -60,7 +60,7 @@ final class AuditedWatch implements WatchStream {
       case WatchMessage.Created _ -> recordOutcome(null);
       case WatchMessage.Refused refused -> recordOutcome(new StoreException(refused.reason()));
       case WatchMessage.Canceled _, WatchMessage.Events _, WatchMessage.Progress _ -> {
-        // These are not responses to a create request.
+        // Only responses to create requests are audited.
       }
       case null -> {
         // There is no message.

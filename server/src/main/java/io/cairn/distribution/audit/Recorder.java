@@ -49,7 +49,10 @@ final class Recorder {
     return call(caller, result -> List.of(what), call);
   }
 
-  /** Runs {@code call} and writes the audit records that {@code told} derives from the result. */
+  /**
+   * Runs {@code call}, passes its result to the function {@code told}, and writes the audit records
+   * that the function returns.
+   */
   @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
   <R> CompletionStage<R> call(Caller caller, Told<R> told, Supplier<CompletionStage<R>> call) {
     if (caller == Caller.LOCAL) {
@@ -62,8 +65,8 @@ final class Recorder {
         result.whenComplete((value, failure) -> {
           Actor actor = known(before);
           if (actor.name().isEmpty() && !actor.isAdministrator()) {
-            // Identify the caller again, because this member may have learned of a new token during
-            // the call.
+            // Try again to identify the caller. If the caller's token is new, this member may have
+            // learned of it only during the call.
             actor = known(identify(caller));
           }
           for (What what : told.of(value)) {
@@ -141,8 +144,9 @@ final class Recorder {
 
   /**
    * Returns the actor if the token has already been verified, and otherwise an anonymous actor.
-   * Waiting for the verification would keep the request in memory. For any call in which the store
-   * needed the caller's identity, the verification has already finished.
+   * This method does not wait, because waiting would keep the request in memory. If the store
+   * needed the caller's identity to serve the call, the token has been verified by this point
+   * anyway.
    */
   private static Actor known(CompletableFuture<Actor> actor) {
     return actor.state() == Future.State.SUCCESS ? actor.resultNow() : new Actor("", false);
@@ -174,8 +178,8 @@ final class Recorder {
   @FunctionalInterface
   interface Told<R> {
     /**
-     * Returns one element for each audit record. The argument {@code result} is null if the call
-     * failed.
+     * Returns the call descriptions to log, one per audit record. {@code result} is null if the
+     * call failed.
      */
     List<What> of(@Nullable R result);
   }
@@ -183,7 +187,7 @@ final class Recorder {
   /**
    * The description of a call in an audit record.
    *
-   * @param call the method
+   * @param call the name of the API method
    * @param keys the keys that the call concerns
    */
   record What(String call, List<Detail> details, @Nullable KeyRange keys) {
@@ -192,8 +196,9 @@ final class Recorder {
     }
 
     /**
-     * Whether the call reads or writes keys. Such a call has a key range and no details. An
-     * administrative call may also have a key range, but then it has details too.
+     * Whether the call reads or writes keys. A key range alone does not show this, because some
+     * administrative calls have one too. Those calls are recognized by their non-empty {@code
+     * details}.
      */
     boolean isAboutData() {
       return keys != null && details.isEmpty();

@@ -30,8 +30,8 @@ public final class ArchiveSettings {
   private static final int KEY_FILE_BYTES_MAX = 1 << 20;
 
   /**
-   * The minimum retention period. A smaller value was almost certainly given in the wrong unit, and
-   * would cause the backup to be deleted.
+   * The minimum retention period. A smaller value almost certainly means that the operator used the
+   * wrong unit. Accepting such a value would delete the backup.
    */
   private static final long RETENTION_NANOS_MIN = TimeUnit.HOURS.toNanos(1);
 

@@ -48,7 +48,8 @@ final class CompactionOptions {
         }
         yield revisions == 0 ? new Compaction.Off() : new Compaction.Revisions(revisions);
       }
-      case "" -> throw ConfigException.invalid("--auto-compaction-mode must be 'periodic' or 'revision'");
+      case "" ->
+          throw ConfigException.invalid("--auto-compaction-mode must be 'periodic' or 'revision'");
       default -> throw ConfigException.invalid("unknown auto-compaction-mode \"" + mode + "\"");
     };
   }
@@ -74,8 +75,7 @@ final class CompactionOptions {
       }
       return value;
     } catch (IllegalArgumentException | ArithmeticException e) {
-      throw ConfigException.invalid(
-          "invalid --" + RETENTION + ": " + e.getMessage());
+      throw ConfigException.invalid("invalid --" + RETENTION + ": " + e.getMessage());
     }
   }
 }

@@ -25,9 +25,9 @@ import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /**
- * Parses a configuration file as leniently as etcd does, because scripts append to such files. If a
- * key is repeated, its last value wins. Only the first YAML document is read. Repeated keys and
- * further documents cause a warning.
+ * Parses a configuration file as leniently as etcd does. Scripts that append to the file may repeat
+ * a key or add a YAML document. The last value of a repeated key wins, and only the first document
+ * is read. Both cases cause a warning.
  */
 final class ConfigDocument {
   private static final long BYTES_MAX = 1 << 20;
@@ -97,8 +97,8 @@ final class ConfigDocument {
   }
 
   /**
-   * Warns of repeated keys at the top level and in the sections below it. {@code section} is empty
-   * for the top level.
+   * Warns of keys that are repeated at the top level or within a section. For the top level, pass
+   * an empty {@code section}.
    */
   private static void warnOfRepeatedKeys(Node node, String section, List<Notice> notices) {
     if (!(node instanceof MappingNode mapping)) {

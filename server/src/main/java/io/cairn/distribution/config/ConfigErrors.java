@@ -10,9 +10,9 @@ final class ConfigErrors {
   private boolean areSyntax;
 
   /**
-   * Runs a check, and records the error if the check throws a {@link ConfigException}. An {@link
-   * IllegalArgumentException} is recorded too, because the check may call code that knows nothing
-   * about configuration options.
+   * Runs a check, and records the error if the check throws a {@link ConfigException}. The check
+   * may call general-purpose code that throws {@link IllegalArgumentException} instead, so that
+   * exception is recorded too.
    */
   void check(Runnable check) {
     try {

@@ -43,7 +43,7 @@ final class ConfigFile {
           "client-transport-security", SecurityOptions.CLIENT_KEYS,
           "peer-transport-security", SecurityOptions.PEER_KEYS);
 
-  /** For each section other than the security sections, maps the section's keys to option names. */
+  /** The file's non-security sections. Each section has a map from its keys to option names. */
   private static final Map<String, Map<String, String>> SECTIONS =
       Map.of(
           "socket-options",
@@ -52,8 +52,8 @@ final class ConfigFile {
           DiscoveryOptions.KEYS);
 
   /**
-   * This key has no effect, as in etcd, because a client's address is never checked against its
-   * certificate.
+   * This key is meant to disable the check that a client's certificate matches its address. Neither
+   * etcd nor Cairn makes that check, so the key has no effect.
    */
   private static final String ANY_CLIENT_ADDRESS =
       "client-transport-security.skip-client-san-verification";
@@ -195,7 +195,7 @@ final class ConfigFile {
   }
 
   /**
-   * Guesses which option was meant by an unknown key in a security section. Some guides put flag
+   * Guesses the intended option when a security section has an unknown key. Some guides put flag
    * names or the retired {@code ca-file} in these sections, although etcd ignores such keys.
    */
   private @Nullable Option intendedBy(String key, Map<String, String> names) {
@@ -205,8 +205,8 @@ final class ConfigFile {
   }
 
   /**
-   * Applies the value of an alternative key, but only if the standard key is absent. A file with
-   * both keys then has the same meaning as in etcd.
+   * Sets an option from an alternative key. If the file also has the option's standard key, the
+   * standard key wins. The result then matches etcd, which ignores alternative keys.
    */
   private void take(Synonym synonym) {
     String name = synonym.option().name();
@@ -268,7 +268,8 @@ final class ConfigFile {
     if (text.isEmpty() && UNSET_IF_EMPTY.contains(option.name())) {
       return;
     }
-    // An escape sequence can produce half of a surrogate pair, which no file name can contain.
+    // Reject unpaired surrogates. An escape sequence can produce one, but it would be invalid in a
+    // file name.
     if (!UTF_8.newEncoder().canEncode(text)) {
       throw wrong("the value of '" + option.name() + "' is not valid Unicode");
     }

@@ -28,24 +28,24 @@ final class ConfigResolver {
   private static final int ELECTION_MILLIS_MAX = 50_000;
 
   /**
-   * The upper limit of the request size. A Java array holds at most 2 GiB, and several requests may
-   * share one message.
+   * The highest request size limit that can be configured. One message may carry several requests,
+   * and must fit into a Java array, which holds at most 2 GiB.
    */
   private static final int REQUEST_BYTES_MAX = 1 << 30;
 
   /** The minimum memory budget. The launcher's minimum heap size is half this value. */
   private static final long MEMORY_BYTES_MIN = 256L << 20;
 
-  /** The sampling rate, in samples per million, at which every request is traced. */
+  /** The maximum sampling rate, in samples per million. At this rate every request is traced. */
   private static final int SAMPLES_MAX = 1_000_000;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long REQUEST_WARNING_NANOS = 300_000_000;
 
   /**
-   * The minimum interval between comparisons of the members' data. It guards against a missing
-   * unit: in a configuration file, 60 means 60 nanoseconds, which would make the server compare
-   * constantly.
+   * The minimum interval between comparisons of the members' data. This limit guards against a
+   * forgotten time unit. For example, 60 in a configuration file means 60 nanoseconds, and the
+   * server would compare constantly.
    */
   private static final long COMPARISON_NANOS_MIN = 1_000_000_000L;
 
@@ -275,7 +275,8 @@ final class ConfigResolver {
       case "existing" -> true;
       default ->
           throw values.isFromFile()
-              ? ConfigException.invalid("initial-cluster-state must be \"new\" or \"existing\", not \"" + state + "\"")
+              ? ConfigException.invalid(
+                  "initial-cluster-state must be \"new\" or \"existing\", not \"" + state + "\"")
               : ConfigException.syntax(
                   "invalid value \""
                       + state
@@ -299,8 +300,7 @@ final class ConfigResolver {
     }
     if (election > ELECTION_MILLIS_MAX) {
       throw ConfigException.invalid(
-          "--election-timeout[%dms] must be at most 50000ms"
-              .formatted(election));
+          "--election-timeout[%dms] must be at most 50000ms".formatted(election));
     }
   }
 

@@ -47,9 +47,9 @@ final class ConfigText {
   }
 
   /**
-   * Replaces tabs with spaces where YAML permits tabs: in JSON, and after a key or a value. The
-   * YAML library rejects such tabs. Tabs that indent a block are kept, because YAML does not define
-   * their width.
+   * Replaces tabs with spaces in JSON text and after a key or a value. YAML permits tabs there, but
+   * the YAML library rejects them. Tabs used for indentation are left unchanged, because YAML does
+   * not define their width.
    */
   static String withoutTabs(String text) {
     return text.stripLeading().startsWith("{")

@@ -135,7 +135,8 @@ public final class Configuration implements Settings {
   }
 
   /**
-   * Returns the text of {@code --help}. All arguments except the directory of drop-ins are ignored.
+   * Returns the text of {@code --help}. All arguments are ignored except the option that sets the
+   * drop-in plugin directory.
    */
   public static String help(
       List<String> arguments,
@@ -165,7 +166,8 @@ public final class Configuration implements Settings {
       if (flags.containsKey(option.name())) {
         errors.add(
             ConfigException.invalid(
-                "%s and --%s are both set; remove one of them".formatted(option.variable(), option.name())));
+                "%s and --%s are both set; remove one of them"
+                    .formatted(option.variable(), option.name())));
         continue;
       }
       if (value.isEmpty()) {
@@ -230,10 +232,10 @@ public final class Configuration implements Settings {
   }
 
   /**
-   * Resolves options that have no effect in this configuration. As in etcd, an error in them does
-   * not prevent the start.
+   * Parses options that have no effect in this configuration. If they are invalid, the server logs
+   * a warning and still starts, because etcd starts too.
    *
-   * @param why the reason that the options are unused, for the warning
+   * @param why the reason that the options are unused; this text appears in the warning
    * @return {@code fallback} if the options are invalid
    */
   <T> T orIgnored(String why, Supplier<T> options, T fallback) {
@@ -315,8 +317,8 @@ public final class Configuration implements Settings {
   }
 
   /**
-   * Returns the option's value, clamped to the range of an {@code int}. Clamping is harmless for
-   * limits, because such large values are never reached.
+   * Returns the option's value, clamped to the range of an {@code int}. Clamping a limit is
+   * harmless, because a limit of {@code Integer.MAX_VALUE} is never reached.
    */
   public int count(String name) {
     return Math.clamp(number(name), Integer.MIN_VALUE, Integer.MAX_VALUE);

@@ -81,9 +81,9 @@ final class DiscoveryOptions {
   }
 
   /**
-   * Returns the method for discovering the initial members.
+   * Determines how the initial members are discovered.
    *
-   * @throws ConfigException naming the options that exclude each other, or that are wrong
+   * @throws ConfigException if options conflict or are invalid; the message names them
    */
   Discovery resolve() {
     String domain = values.text("discovery-srv");
@@ -93,8 +93,8 @@ final class DiscoveryOptions {
       throw ConfigException.invalid(
           "v2 proxy is deprecated, and --discovery-fallback can't be configured as \"proxy\"");
     }
-    // Treat --initial-cluster as unset in two cases: it is empty, which can happen with templates,
-    // or the configuration file has the default value from etcd's sample file.
+    // Treat --initial-cluster as unset if it is empty, which can happen with templates. Do the same
+    // if the configuration file just repeats the default value from etcd's sample file.
     String initial = values.text("initial-cluster");
     boolean isStatic =
         values.isGiven("initial-cluster")

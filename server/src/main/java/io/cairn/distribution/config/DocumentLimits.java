@@ -53,8 +53,9 @@ final class DocumentLimits {
       for (Event event : new Parse(settings).parseString(text)) {
         if (event instanceof CollectionStartEvent start) {
           open.push(new Open(start.getAnchor(), size++));
-          // A collection that contains an alias to itself would expand forever. Give the anchor the
-          // maximum size while its collection is open, so that such an alias exceeds the limit.
+          // A collection that contains an alias to itself would expand forever. So until the
+          // collection has been parsed completely, pretend that it has the maximum size. Any alias
+          // to it then exceeds the limit.
           start.getAnchor().ifPresent(anchor -> sizes.put(anchor, EXPANDED_SIZE_MAX));
         } else if (event instanceof CollectionEndEvent) {
           Open ended = open.pop();
@@ -75,8 +76,8 @@ final class DocumentLimits {
         }
       }
     } catch (YamlEngineException e) {
-      // Leave syntax errors to the caller, which tolerates an error after the first document. The
-      // text after an error needs no check, because no objects are built from it.
+      // Leave syntax errors to the caller, which reports them only if they are in the first YAML
+      // document. The text after an error needs no check, because it is never converted to objects.
     }
   }
 

@@ -49,8 +49,8 @@ final class FeatureGates {
   }
 
   /**
-   * Whether the feature gate is enabled, either by name, by a gate for its whole stage (such as
-   * {@code AllAlpha}), or by default.
+   * Whether the feature gate is enabled. The gate's own setting takes precedence. Next comes the
+   * setting for its stage, such as {@code AllAlpha}, and finally the gate's default.
    */
   boolean isOpen(String name) {
     Feature gate =
@@ -80,7 +80,8 @@ final class FeatureGates {
         throw ConfigException.invalid("unrecognized feature gate: " + name);
       }
       if (equals < 0) {
-        throw ConfigException.invalid("the feature gate " + name + " has no value; append =true or =false");
+        throw ConfigException.invalid(
+            "the feature gate " + name + " has no value; append =true or =false");
       }
       Boolean value = FlagParser.truth(gate.substring(equals + 1).strip());
       if (value == null) {

@@ -73,8 +73,7 @@ final class LogOptions {
       return Optional.empty();
     }
     if (outputs.stream().filter(Log::isFile).count() != 1) {
-      throw ConfigException.invalid(
-          "log rotation requires exactly one file in --log-outputs");
+      throw ConfigException.invalid("log rotation requires exactly one file in --log-outputs");
     }
     String json = values.text("log-rotation-config-json");
     Object content;

@@ -7,7 +7,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Suggests the closest known name for a misspelled name. */
 final class NearestName {
-  /** A name may contain one typo, and one more for each group of this many letters. */
+  /**
+   * The number of typos allowed in a name is {@code 1 + length / LETTERS_PER_TYPO}. For example, a
+   * name of 12 letters may have three typos.
+   */
   private static final int LETTERS_PER_TYPO = 6;
 
   private NearestName() {}

@@ -26,7 +26,10 @@ final class Secrets {
             .collect(Collectors.toSet());
   }
 
-  /** Normalizes a name, so that an option, its flag and its variable have the same form. */
+  /**
+   * Normalizes an option name, flag or environment variable. For example, {@code --data-dir} and
+   * {@code ETCD_DATA_DIR} both become {@code data_dir}.
+   */
   private static String plain(String name) {
     return name.toLowerCase(Locale.ROOT).replace('-', '_').replaceFirst("^(_+|etcd_)", "");
   }

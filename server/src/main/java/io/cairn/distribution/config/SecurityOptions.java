@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The layout of the TLS options in etcd's configuration file. A TLS plugin declares the options.
+ * Describes where the TLS options appear in etcd's configuration file. The options themselves are
+ * declared by a TLS plugin.
  */
 final class SecurityOptions {
   /** Maps each key in the configuration file's client TLS section to its option name. */

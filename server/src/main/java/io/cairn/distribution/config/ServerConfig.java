@@ -78,8 +78,8 @@ public record ServerConfig(
    * @param leaseCheckpoints whether the leader periodically records the remaining TTL of leases
    *     with a long TTL
    * @param corruptionAlarms whether an alarm blocks writes when members have different data
-   * @param dialsFromAdvertisedAddress whether connections to other members come from the address
-   *     that the advertised peer URLs name
+   * @param dialsFromAdvertisedAddress whether connections to other members use the advertised peer
+   *     address as their source address
    * @param initialElectionTickAdvance whether a member shortens its first election timeout after a
    *     start
    * @param comparesAtStart whether a member compares its data with its peers' data before it serves
@@ -117,7 +117,10 @@ public record ServerConfig(
       String token,
       List<String> advertisedPeerUrls,
       Discovery discovery) {
-    /** Creates an origin whose initial members are configured statically. */
+    /**
+     * Creates an {@code Origin} that takes the initial members from the configuration and does not
+     * use discovery.
+     */
     public Origin(
         Map<String, List<String>> initial,
         boolean joins,
@@ -133,7 +136,7 @@ public record ServerConfig(
     record None() implements Discovery {}
 
     /**
-     * The SRV records of a domain list the initial members.
+     * The initial members are looked up in a domain's SRV records.
      *
      * @param suffix the suffix of etcd's service names, with its hyphen; may be empty
      */
@@ -217,7 +220,8 @@ public record ServerConfig(
    * @param collector host and port of a collector that accepts OTLP over gRPC in plain text
    * @param service the service name in traces
    * @param instance the instance id of this member; may be empty
-   * @param samplesPerMillion the sampling rate for requests whose clients make no sampling decision
+   * @param samplesPerMillion the sampling rate. It applies only if the client has not decided
+   *     whether to trace the request
    */
   public record Tracing(String collector, String service, String instance, int samplesPerMillion) {}
 
@@ -234,7 +238,7 @@ public record ServerConfig(
       boolean json,
       List<String> outputs,
       Optional<RotatingFile.Policy> rotation) {
-    /** Whether an output is a file, rather than a standard stream or the journal. */
+    /** Whether an output is a file, rather than a standard stream or systemd's journal. */
     public static boolean isFile(String output) {
       return !List.of("stderr", "stdout", JOURNAL).contains(output);
     }

@@ -22,7 +22,9 @@ public record DiscoveredOrigin(String self, Origin origin) {
   private static final String DIRECTORY = "discovery";
   private static final String FILE = DIRECTORY + "/founders";
 
-  /** Stores the founders. This must happen before the member has an identity. */
+  /**
+   * Saves the list of founding members. Call this method before the member's identity is created.
+   */
   public void write(Disk disk) throws IOException {
     StringBuilder text = new StringBuilder();
     text.append("token ").append(origin.token()).append('\n');
@@ -42,8 +44,8 @@ public record DiscoveredOrigin(String self, Origin origin) {
   }
 
   /**
-   * Reads the founders that an earlier start has stored. Returns nothing if none were stored, as
-   * when the configuration lists the founders.
+   * Reads the list of founding members that was saved during an earlier startup. Returns nothing if
+   * no list was saved, for example because the configuration names the founders.
    */
   public static Optional<DiscoveredOrigin> read(Disk disk, Origin configured) throws IOException {
     if (!disk.exists(FILE)) {

@@ -26,9 +26,10 @@ public record FounderDiscovery(
     return switch (origin.discovery()) {
       case Discovery.None _ -> new DiscoveredOrigin(name, origin);
       case Discovery.Dns dns -> {
-        // Forged DNS records could name any host that has a certificate, so require certificates
-        // for the discovery domain. As in etcd, that check is skipped if the operator has
-        // configured a CA. That CA is trusted to issue certificates only to members.
+        // A forged DNS record could point to an unrelated host with a valid certificate. Therefore
+        // require peer certificates to be valid for the discovery domain. As in etcd, skip this
+        // check if the operator has configured a CA, which is trusted to issue certificates only to
+        // members.
         if (!tls.hasPeerCas()) {
           network.expectCertificatesFor(SearchList.withoutRoot(dns.domain()));
         }

@@ -31,9 +31,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Finds the founders of a cluster through a shared token. Each founder registers itself in another
- * cluster and waits until the expected number of members have registered. The keys and values have
- * etcd's format, so etcd and Cairn members could find each other.
+ * Finds the founding members of a new cluster. An existing cluster serves as the registry. Each
+ * founder registers there under a shared token, and waits until the expected number of members have
+ * registered. The keys and values have etcd's format, so etcd and Cairn members could find each
+ * other.
  */
 final class RegistryDiscovery implements AutoCloseable {
   private static final String REGISTRY = "/_etcd/registry/";
@@ -145,7 +146,7 @@ final class RegistryDiscovery implements AutoCloseable {
             .setSortTarget(RangeRequest.SortTarget.CREATE)
             .setSortOrder(RangeRequest.SortOrder.ASCEND);
     if (isPrefix) {
-      // The prefix ends with '/', and the next byte value is '0'.
+      // To get the end of the range, increment the prefix's last byte from '/' to '0'.
       request.setRangeEnd(ByteString.copyFrom(key.substring(0, key.length() - 1) + "0", UTF_8));
     }
     return call(stub -> stub.range(request.build()));

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The resolver's rules for completing a name, as resolv.conf(5) describes them. The JDK applies
- * them to host names, but not to SRV records.
+ * The DNS resolver's rules for expanding a short name to a fully qualified one, as resolv.conf(5)
+ * describes them. The JDK applies them to host names, but not to SRV records.
  *
  * @param domains the domains that are appended to a name
  * @param dotsMin the {@code ndots} threshold; a name with at least this many dots is first tried

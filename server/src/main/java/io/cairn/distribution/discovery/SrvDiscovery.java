@@ -84,16 +84,17 @@ final class SrvDiscovery {
           "cannot find local etcd member \"%s\" in SRV records: --initial-advertise-peer-urls=%s is none of %s"
               .formatted(name, String.join(",", configured.advertisedPeerUrls()), urls));
     }
-    // Use the domain in place of the default token. Older builds derive the IDs from the domain,
-    // and all founders must arrive at the same IDs.
+    // Older builds replace the default cluster token with the DNS domain, so do the same here. IDs
+    // are derived from the token, and all founders must compute the same IDs, whichever build they
+    // run.
     String token = configured.token().equals(DEFAULT_TOKEN) ? dns.domain() : configured.token();
     return new DiscoveredOrigin(
         self, new Origin(founders, configured.joins(), token, configured.advertisedPeerUrls()));
   }
 
   /**
-   * Tries the names of the search list in order, and adds the URLs from the first name that has SRV
-   * records.
+   * Expands the service name with the DNS search list, and looks up each candidate in turn. Stops
+   * at the first candidate that has SRV records, and adds their URLs to {@code urls}.
    */
   private void addUrls(
       String scheme, String service, Discovery.Dns dns, List<String> urls, List<String> failures) {

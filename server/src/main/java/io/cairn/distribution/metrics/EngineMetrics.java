@@ -82,8 +82,8 @@ final class EngineMetrics implements MetricSource {
     }
 
     /**
-     * Record the barrier's duration in the commit metric, because etcd's commit duration includes
-     * the time to make the data durable.
+     * In etcd, the commit metric includes the time to make the data durable. Here the barrier does
+     * that work, so its duration counts toward the same metric.
      */
     @Override
     public void barrier() {
@@ -107,12 +107,12 @@ final class EngineMetrics implements MetricSource {
         reclaiming.decrement();
       }
       reclaims.record(time.nanos() - begun);
-}
+    }
 
-@Override
-public void stopReclaiming() {
-engine.stopReclaiming();
-}
+    @Override
+    public void stopReclaiming() {
+      engine.stopReclaiming();
+    }
 
     @Override
     public void close() {

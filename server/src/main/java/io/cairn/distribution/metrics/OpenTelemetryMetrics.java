@@ -71,7 +71,8 @@ final class OpenTelemetryMetrics implements MetricSink, AutoCloseable {
   }
 
   private synchronized void collect(MetricRegistry registry) {
-    // A failed source leaves a gap in the metrics. The server's metrics endpoint logs the cause.
+    // If a metric source throws, its values are simply missing. The exception is ignored here,
+    // because the server's metrics endpoint logs it.
     registry.collect(this, (_, _) -> {});
   }
 

@@ -76,8 +76,9 @@ final class ProcessMetrics implements MetricSource {
   }
 
   /**
-   * Reads the resident size from {@code status}. The file {@code stat} is unsuitable, because it
-   * counts pages, and the page size varies on ARM.
+   * Reads the resident set size from the lines of {@code /proc/self/status}. {@code
+   * /proc/self/stat} is unsuitable, because it gives the size in pages, and the page size varies on
+   * ARM.
    */
   static double residentBytes(List<String> status) {
     return status.stream()

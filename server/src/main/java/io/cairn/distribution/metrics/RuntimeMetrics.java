@@ -11,9 +11,9 @@ import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryUsage;
 
 /**
- * JVM metrics under the names that Prometheus uses for Go's runtime. Dashboards for etcd show these
- * metrics, and scripts check that the metrics exist. Values that the JVM does not provide, such as
- * the number of objects, are 0.
+ * Publishes JVM metrics under the names of Prometheus' Go runtime metrics, because dashboards and
+ * scripts written for etcd expect those names. A metric is 0 if the JVM has no equivalent, such as
+ * for the number of objects.
  */
 @ThreadSafe
 final class RuntimeMetrics implements MetricSource {

@@ -71,8 +71,9 @@ public final class ServerMetrics implements AutoCloseable {
     try {
       return GlobalOpenTelemetry.isSet();
     } catch (NoSuchMethodError e) {
-      // The embedding application has an older OpenTelemetry API. Do not call get(): it would
-      // install a no-op instance, and the application could no longer register its own.
+      // The embedding application has an older OpenTelemetry API, which lacks isSet(). Do not call
+      // get() instead: it would install a no-op SDK, and so prevent the application from
+      // registering its own SDK.
       return false;
     }
   }

@@ -3,7 +3,9 @@ package io.cairn.distribution.plugins;
 
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
 
-/** The kinds of plugins for which an option selects one implementation. */
+/**
+ * The kinds of plugins that the operator selects by name, with an option such as {@code --backend}.
+ */
 public enum Choice {
   /** The storage backend. */
   BACKEND("backend", Kind.STORAGE, "storage backend"),
@@ -31,7 +33,7 @@ public enum Choice {
     return kind;
   }
 
-  /** The name of this kind of plugin in messages. */
+  /** The term that messages use for this kind of plugin, such as "storage backend". */
   public String noun() {
     return noun;
   }

@@ -101,7 +101,10 @@ public final class DropIns implements ExtensionPlugin {
     }
   }
 
-  /** The directory {@code plugins} next to the directory of the server's jar, if it exists. */
+  /**
+   * Returns the installation's {@code plugins} directory, if it exists. For a server jar in {@code
+   * x/lib}, this is {@code x/plugins}.
+   */
   private static Optional<Path> inInstallation() {
     return Optional.ofNullable(Installed.jarOf(DropIns.class))
         .map(Path::getParent)

@@ -13,22 +13,23 @@ import io.cairn.spi.environment.EventLog;
  */
 public record IndexLimit(long systemBytes, long budgetBytes) {
   /**
-   * The factor by which the index can briefly grow. A large deletion adds history and copies the
-   * index pages that it changes. Also, a snapshot is loaded while the old index is still in use.
+   * The ratio of the index's peak memory use to its usual memory use. Brief peaks have two causes.
+   * A large deletion adds history and copies the pages that it changes. Also, loading a snapshot
+   * builds a new index while the old index is still in use.
    */
   private static final int PEAK_FACTOR = 3;
 
   private static final long BYTES_MIN = 16L << 20;
 
   /**
-   * The highest index limit. A key index can address only 64 GiB, and must stay within that size
-   * even when it grows temporarily.
+   * The largest memory limit that the index can be given. A key index can address only 64 GiB, and
+   * this value leaves headroom for temporary growth.
    */
   private static final long BYTES_MAX = (64L << 30) / PEAK_FACTOR;
 
   /**
-   * The default index limit is at least 1/SHARE_MIN of system memory, even if the memory budget
-   * leaves nothing for the index.
+   * The divisor for the smallest default limit. By default the index may use at least 1/16 of
+   * system memory, even if the memory budget already claims all of that memory.
    */
   private static final int SHARE_MIN = 16;
 
@@ -49,8 +50,8 @@ public record IndexLimit(long systemBytes, long budgetBytes) {
   }
 
   /**
-   * Warns if the system may run out of memory and kill the member before the member reaches any of
-   * its own limits.
+   * Warns if the memory budget and the index limit together exceed the system's memory. The system
+   * could then kill the member before either limit is reached.
    */
   public void warnIfShort(long configured, EventLog log) {
     long index = bytes(configured);

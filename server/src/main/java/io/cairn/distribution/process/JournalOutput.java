@@ -29,8 +29,8 @@ public final class JournalOutput extends OutputStream {
   private static final int INFORMATION = 6;
 
   /**
-   * The number of leading bytes that are searched for the level marker. The marker precedes any
-   * user-supplied text.
+   * Only this many bytes at the start of a line are searched for the log level. The level precedes
+   * any user-supplied text.
    */
   private static final int HEAD_BYTES = 80;
 

@@ -17,8 +17,9 @@ public final class JsseSettings {
     // Disable SNI, because the JDK refuses a server name with an underscore. A member has only one
     // certificate, so it does not need SNI to select a certificate.
     setUnlessSet("jdk.tls.server.disableExtensions", "server_name");
-    // By default the JDK refuses chains of more than 8 client or 10 server certificates. Allowing
-    // longer chains keeps memory use bounded, because a handshake message is limited to 32 KiB.
+    // Allow longer certificate chains. By default the JDK accepts at most 8 certificates from a
+    // client and 10 from a server. Memory use is still bounded, because a handshake message is
+    // limited to 32 KiB.
     setUnlessSet("jdk.tls.maxCertificateChainLength", "100");
   }
 

@@ -74,6 +74,6 @@ public final class LibraryLog extends Handler {
 
   @Override
   public void close() {
-    // This handler does not own the member's log.
+    // Leave the member's log open, because this handler does not own it.
   }
 }

@@ -62,7 +62,8 @@ public record MemoryPlan(
   }
 
   /**
-   * Divides {@code budgetBytes}. If that is 0, the budget is derived from {@code largestHeapBytes}.
+   * Creates the plan for a memory budget of {@code budgetBytes}. A value of 0 selects the default
+   * budget, which is twice {@code largestHeapBytes}.
    */
   public static MemoryPlan of(long largestHeapBytes, long budgetBytes) {
     long budget = budgetBytes == 0 ? largestHeapBytes * 2 : budgetBytes;
@@ -86,8 +87,8 @@ public record MemoryPlan(
   /**
    * The plan for a storage engine that keeps its data on the heap. Caches and clients get less
    * memory. Writes are refused once the data fills a third of the heap, because a full heap
-   * terminates the process. The margin is wide because a value just over 1 MiB occupies a whole 2
-   * MiB heap region.
+   * terminates the process. The limit is this low because data can occupy twice its size: a value
+   * just over 1 MiB takes a whole 2 MiB heap region.
    */
   public static MemoryPlan withDataOnHeap(long largestHeapBytes, long budgetBytes) {
     MemoryPlan plan = of(largestHeapBytes, budgetBytes);
@@ -103,9 +104,9 @@ public record MemoryPlan(
 
   /**
    * Returns how much memory a member without a configured budget may borrow for its secondary
-   * cache. The result includes the {@code borrowedBytes} that the member already holds. It is at
-   * most a quarter of the system's memory, and is lowered as needed to leave another quarter
-   * available for all other uses.
+   * cache. The result includes the {@code borrowedBytes} that the member already holds. Two limits
+   * apply: the member may borrow at most a quarter of the system's memory, and at least a quarter
+   * must remain available.
    */
   public static long spareBytes(SystemMemory system, long borrowedBytes) {
     long quarter = system.totalBytes() / 4;

@@ -38,7 +38,10 @@ public final class StopSignal {
     this.log = log;
   }
 
-  /** Catches SIGTERM and SIGINT from now on, even if the parent process ignored them. */
+  /**
+   * Installs handlers for SIGTERM and SIGINT. This works even if the process was started with these
+   * signals ignored.
+   */
   public static StopSignal install(EventLog log) {
     StopSignal stop = new StopSignal(log);
     stop.stopOn("TERM", SIGTERM, "terminated");
@@ -64,7 +67,8 @@ public final class StopSignal {
   public void raise() {
     int signal = received.join();
     restoreDefault(signal);
-    // Call libc, because the JDK can raise only the signals that it handles.
+    // Raise the signal through libc. The JDK can raise a signal only while a Java handler is
+    // installed for it.
     callLibc("raise", FunctionDescriptor.of(JAVA_INT, JAVA_INT), signal);
   }
 
@@ -84,7 +88,9 @@ public final class StopSignal {
     }
   }
 
-  /** Installs a handler. Returns false if the signal was ignored before. */
+  /**
+   * Installs a signal handler. Returns false if the process was set to ignore the signal (SIG_IGN).
+   */
   private static boolean handle(String name, Runnable action) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");

@@ -44,7 +44,9 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
 
   private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  /** An unresponsive collector must not delay shutdown. */
+  /**
+   * The time limit for flushing spans, so that an unresponsive collector cannot hold up shutdown.
+   */
   private static final long FLUSH_MILLIS_MAX = 500;
 
   private static final TextMapGetter<Function<String, @Nullable String>> HEADERS =

@@ -44,7 +44,8 @@ final class TracedSpan implements TracedRequest {
   private final Tracer tracer;
   private final Span call;
 
-  // Written by the thread that calls the store, before any other thread sees the request.
+  // The span for the store's work. The thread that calls the store sets this field before any other
+  // thread sees the request.
   private volatile @Nullable Span work;
 
   TracedSpan(Tracer tracer, Span call) {

@@ -44,9 +44,9 @@ public final class ArchiveCheck {
   private ArchiveCheck() {}
 
   /**
-   * Checks that restoring each of {@code revisions} yields a state that the store had at that
-   * revision. There may be several such states, because leases, users and the compact revision can
-   * change without a new revision.
+   * Restores each of {@code revisions}, and checks that the result matches the store at that
+   * revision. Leases, users and the compact revision can change without a new revision. One
+   * revision can therefore have several states, and any of them is accepted.
    */
   public static List<Violation> run(
       long clusterId, List<LogEntry> log, ArchiveReader archive, NavigableSet<Long> revisions) {

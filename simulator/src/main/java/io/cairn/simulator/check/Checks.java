@@ -50,8 +50,8 @@ public final class Checks {
     for (SearchCheck.Component component : components) {
       if (component.verdict() == SearchCheck.Verdict.VIOLATION) {
         String what = "no linearization exists for the operations on " + component.keys();
-        // The ordered check uses the log, so it is stricter than the search. If only the search
-        // finds a violation, the checkers contradict each other.
+        // The ordered check uses the log and is stricter than the search, so it should have found a
+        // violation too. If it did not, report that the checkers disagree.
         violations.add(
             new Violation(
                 "B", log.isEmpty() || orderedFound ? what : what + "; the checkers disagree"));

@@ -42,8 +42,8 @@ final class KeyState {
    * The revision at which an operation takes effect.
    *
    * @param known the revision, or 0 if it is unknown
-   * @param above the exclusive lower bound of an unknown revision
-   * @param upTo the inclusive upper bound of an unknown revision
+   * @param above if the revision is unknown, it is greater than this value
+   * @param upTo if the revision is unknown, it is at most this value
    */
   record When(long known, long above, long upTo) {}
 
@@ -108,7 +108,7 @@ final class KeyState {
    * Returns the states that can result from applying {@code operation} to this state. The list is
    * empty if the operation cannot take effect in this state.
    *
-   * @param when the possible revisions
+   * @param when the revisions at which the operation may have taken effect
    */
   List<KeyState> after(Operation operation, When when, SearchPruning searchPruning) {
     Object response = operation.outcome() instanceof Outcome.Ok(Object result) ? result : null;
@@ -189,7 +189,7 @@ final class KeyState {
           case VERSION -> cell.version();
           case CREATE -> cell.createRevision();
           case MOD -> cell.modRevision();
-          // This value does not matter, because the search skips groups of keys that use leases.
+          // Any value will do: if a group of keys uses leases, the search skips the whole group.
           case LEASE -> 0;
           case VALUE, UNKNOWN -> UNKNOWN;
         };
@@ -271,7 +271,8 @@ final class KeyState {
       }
       Cell old = cell == null ? working.remove(key) : working.put(key, cell);
       if (old != null) {
-        // The change is impossible if a response shows the old value at a later revision.
+        // This change is impossible here if a client still saw the key's old value at a later
+        // revision.
         long now = knownRevision == 0 ? before.revision : knownRevision;
         long seen =
             old.modRevision() == UNKNOWN
@@ -281,8 +282,9 @@ final class KeyState {
         if (cell == null) {
           possible &= searchPruning.lastAlive(key, old.createRevision()) <= now;
         } else {
-          // The new version must not exceed the version in the next response that shows the key.
-          // The two may be equal only if the revision of this change is unknown.
+          // Find the next write to this key that any client saw. That write must have a higher
+          // version than this change. If this change's revision is unknown, the two may be the same
+          // write, so equal versions are allowed.
           long later = searchPruning.versionAfter(key, old.createRevision(), now);
           possible &= knownRevision == 0 ? later >= cell.version() : later > cell.version();
         }
@@ -352,8 +354,8 @@ final class KeyState {
     }
 
     /**
-     * Whether the response to this request shows the complete key range, as of the response's
-     * revision.
+     * Whether the request reads a whole key range at the current revision, with no limit, sorting
+     * or filter.
      */
     private static boolean isPlain(RangeRequest range) {
       return range.revision() <= 0

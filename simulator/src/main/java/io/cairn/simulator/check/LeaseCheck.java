@@ -15,10 +15,10 @@ import java.util.TreeMap;
  *
  * <p>An acknowledged grant or keep-alive promises that the lease will last for its TTL. The TTL is
  * measured from when the client sent the request, because no member can have started its timer
- * earlier. A leader expires a lease only after the TTL has elapsed. An expiry in the log must
- * therefore not precede the end of the last promise. In the log, an expiry is a revoke command that
- * carries the term of the leader that issued it. The check uses true time rather than members'
- * clocks, and allows for clock drift.
+ * earlier. A leader expires a lease only after the TTL has elapsed. The log must therefore show no
+ * expiry before the last promised TTL has run out. An expiry appears in the log as a revoke command
+ * tagged with the leader's term. The check uses true time rather than members' clocks, and allows
+ * for clock drift.
  */
 @OnLane("owner")
 public final class LeaseCheck {
@@ -78,8 +78,8 @@ public final class LeaseCheck {
       if (!about) {
         continue;
       }
-      // Ignore a response that arrived after the lease had expired. The response was sent before
-      // the expiry, but no client can have relied on it.
+      // Ignore a response that was still in flight when the lease expired. The client cannot have
+      // relied on a promise that it had not received.
       long until =
           promise.calledNanos() + (long) (promise.ttlSeconds() * NANOS_PER_SECOND / clockRateMax);
       if (promise.returnedNanos() < expiry.appliedNanos() && expiry.appliedNanos() < until) {

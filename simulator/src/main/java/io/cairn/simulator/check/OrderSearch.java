@@ -113,13 +113,13 @@ final class OrderSearch {
   }
 
   /**
-   * Returns the operations that may take effect next. An operation qualifies only if it was called
-   * before any pending operation returned.
+   * Returns the operations that may take effect next. An operation must wait if another pending
+   * operation had already returned when it was called.
    *
-   * <p>Revisions in responses never decrease. Among the operations that certainly took effect, only
-   * those with the lowest revision qualify, and writes come first. Operations with an unknown
-   * outcome are tried last, latest call first. They are tried only if they affect a later operation
-   * and an unused revision is available.
+   * <p>Operations that certainly took effect are tried first, writes before reads. Revisions never
+   * decrease, so only those with the lowest revision qualify. Operations with an unknown outcome
+   * are tried last, latest call first. They are tried only if they affect a later operation and an
+   * unused revision is available.
    */
   private Candidates candidates() {
     List<Node> certain = new ArrayList<>();
@@ -251,7 +251,10 @@ final class OrderSearch {
      */
     final long revision;
 
-    /** The exclusive lower bound of the operation's revision, if the operation changes anything. */
+    /**
+     * An exclusive lower bound for the operation's revision. The bound applies only if the
+     * operation changes data.
+     */
     final long knownBefore;
 
     final boolean changes;
@@ -314,7 +317,10 @@ final class OrderSearch {
     }
   }
 
-  /** The operations that have taken effect, and the resulting state, both as hashes. */
+  /**
+   * Identifies a point in the search by two hashes: one of the operations applied so far, and one
+   * of the resulting state.
+   */
   private record Memo(long done, long state) {
     @Override
     public int hashCode() {
@@ -327,8 +333,8 @@ final class OrderSearch {
    *
    * @param nodes the operations, beginning with those that certainly took effect
    * @param certain how many of them certainly took effect
-   * @param lowest the revision of the operations that certainly took effect. No operation with an
-   *     unknown outcome may have a higher revision
+   * @param lowest the common revision of the first {@code certain} operations. It is also the
+   *     highest revision that the other candidates may have
    */
   private record Candidates(List<Node> nodes, int certain, long lowest) {}
 

@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  * the model for the same reason. A write with an unknown outcome is in the log at most once.
  *
  * <p>Real-time order is checked next. If one operation returns before another is called, the second
- * has a later entry and an equal or higher revision. The revision of a linearizable read is at
- * least the highest revision that any client had seen when the read was called. The read's revision
- * is at most the highest revision that existed when the read returned.
+ * has a later entry and an equal or higher revision. A linearizable read must reflect every
+ * revision that any client had seen before the read was called. The revision that the read reports
+ * must already exist when the read returns.
  */
 @OnLane("owner")
 public final class OrderedCheck {
@@ -59,8 +59,8 @@ public final class OrderedCheck {
   private final Map<Long, Long> indexes = new HashMap<>();
 
   /**
-   * The revision and the compact revision over time. Each value applies from the time at which the
-   * first member reached it.
+   * These two timelines record the store's revision and compact revision over time. Each value is
+   * recorded at the earliest time that any member reached it.
    */
   private final Timeline revisions = new Timeline();
 
@@ -74,12 +74,18 @@ public final class OrderedCheck {
 
   private final Timeline compacted = new Timeline();
 
-  /** All states of users and roles, and which of them was current at each time. */
+  /**
+   * The list holds the successive states of users and roles. The timeline records when each state
+   * was current.
+   */
   private final List<AccessState> accessStates = new ArrayList<>();
 
   private final Timeline access = new Timeline();
 
-  /** One state of users and roles, as represented by the production code and by the model. */
+  /**
+   * The users and roles at one point in time. {@code product} is their state in the production
+   * code, and {@code model} is their state in the model.
+   */
   private record AccessState(AccessView product, Rights model) {}
 
   private OrderedCheck(long clusterId, List<LogEntry> log, List<Operation> operations) {
@@ -313,7 +319,10 @@ public final class OrderedCheck {
     violated("P1", "served without permission: " + operation);
   }
 
-  /** Records when each revision was first returned and each compaction first acknowledged. */
+  /**
+   * Builds two timelines from the responses: the highest revision that clients have seen, and the
+   * highest compact revision that has been acknowledged.
+   */
   private void noteReturns() {
     long revision = 0;
     long compactRevision = -1;
@@ -327,7 +336,7 @@ public final class OrderedCheck {
     }
   }
 
-  /** Returns the value of {@code history} at the time of the operation's call. */
+  /** Returns the value that {@code history} had just before the operation was called. */
   private static long before(Timeline history, Operation operation, long otherwise) {
     return history.at(operation.calledNanos() - 1, otherwise);
   }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A wrong vote or an unconfirmed read does harm only if several other things go wrong at the
  * same time. These checks report the wrong decision at once, even if no harm follows. The checks
- * see only the effects of each step. A step may have several inputs, so a decision may be based on
- * the state before or after the step.
+ * see only the effects of each step. A step may process several inputs, so the checks cannot tell
+ * whether a decision was made before or after the step changed the state.
  */
 @OnLane("simulation")
 public final class RaftDecisions {
@@ -48,7 +48,7 @@ public final class RaftDecisions {
   /**
    * The start of a read.
    *
-   * @param step the number of steps that all cores had taken when the read started
+   * @param step the step count, summed over all cores, when the read started
    * @param commit the highest commit index of any leader when the read started
    */
   public record ReadStart(long step, long commit) {}
@@ -84,10 +84,10 @@ public final class RaftDecisions {
   private final Map<Campaign, Position> candidates = new HashMap<>();
   private final Map<Campaign, Set<Long>> voters = new HashMap<>();
 
-  /** For each member and term, the last step in which the member sent a message in that term. */
+  /** For each member and term, the last step in which the member sent a message. */
   private final Map<Long, NavigableMap<Long, Long>> sent = new TreeMap<>();
 
-  /** For each configuration, the last step in which a leader used that configuration. */
+  /** Maps each configuration to the last step in which a leader used it. */
   private final Map<Configuration, Long> ledWith = new LinkedHashMap<>();
 
   private long steps;
@@ -219,8 +219,8 @@ public final class RaftDecisions {
 
   /**
    * Checks the read index that a member returns. The index is safe only if a quorum was still in
-   * this member's term after the read started. Only messages from the members of that quorum can
-   * prove this.
+   * this member's term after the read started. The member itself counts toward that quorum. Another
+   * member counts if it has sent a message in the same term since the read started.
    */
   public void readAnswered(long member, ReadStart start, long index) {
     CoreProcess process = processes.get(member);

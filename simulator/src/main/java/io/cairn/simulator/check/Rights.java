@@ -100,8 +100,9 @@ public final class Rights {
   }
 
   /**
-   * Whether the user's grants cover a range. A gap can begin only at the start of the range or at
-   * the end of a grant, so only those keys need to be checked.
+   * Whether the user's grants cover every key in {@code range}. A gap in the coverage can begin
+   * only at the first key of {@code range}, or at the first key after a grant. It is therefore
+   * enough to check those keys.
    */
   private boolean covers(String user, Permission.Kind kind, KeyRange range) {
     if (!enabled || assignments.contains(new Assignment(user, Users.ROOT))) {

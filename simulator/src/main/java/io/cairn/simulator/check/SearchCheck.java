@@ -19,8 +19,9 @@ import java.util.TreeMap;
  * OrderSearch}). This check uses only the history, so it can also find bugs in {@link
  * OrderedCheck}.
  *
- * <p>Keys that an operation uses together form a component, and each component is searched
- * separately. Components with leases are skipped, because leases expire without a call.
+ * <p>The keys are divided into components, which are searched separately. If an operation uses two
+ * keys, they belong to the same component. Components with leases are skipped, because a lease
+ * expiry is not a client call and so does not appear in the history.
  */
 @OnLane("owner")
 public final class SearchCheck {
@@ -32,7 +33,10 @@ public final class SearchCheck {
     VIOLATION,
     /** The search reached its step limit. */
     UNDECIDED,
-    /** The component cannot be checked from the history alone. */
+    /**
+     * The component was skipped because it uses leases, which cannot be checked from the history
+     * alone.
+     */
     LEFT_OUT
   }
 

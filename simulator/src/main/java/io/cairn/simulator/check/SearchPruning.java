@@ -28,8 +28,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Facts about operations that follow from the responses in a history. The search uses them to skip
- * orderings of the operations that would contradict a later response:
+ * Derives facts about a history's operations from their responses. The search uses these facts to
+ * skip orderings of the operations that would contradict a later response:
  *
  * <ul>
  *   <li>the revision of an acknowledged change belongs to that change alone;
@@ -64,8 +64,8 @@ final class SearchPruning {
   }
 
   /**
-   * Hashes only a prefix of the value, because large values are read often and differ in their
-   * first bytes.
+   * Hashes only the first bytes of the value. These bytes are enough to tell values apart, and
+   * hashing a large value on every read would be slow.
    */
   private static int hashOf(Bytes value) {
     return value.slice(0, Math.min(value.length(), HASHED_BYTES)).hashCode();
@@ -84,14 +84,17 @@ final class SearchPruning {
   private final Set<Valued> put = new HashSet<>();
   private final Set<Valued> putAgain = new HashSet<>();
 
-  /** Keys whose revision may have changed without a change of the value. */
+  /**
+   * The keys that may have been written without a change of value. Such a write still gives the key
+   * a new revision.
+   */
   private final Set<Bytes> keptValues = new HashSet<>();
 
   private final Map<Long, Long> pinned = new HashMap<>();
 
   /**
-   * Maps each time at which an operation returned to the highest revision that any response had
-   * reported by then.
+   * The highest revision reported so far, as a function of time. The keys are the times at which
+   * operations returned.
    */
   private final NavigableMap<Long, Long> known = new TreeMap<>();
 
@@ -139,8 +142,9 @@ final class SearchPruning {
   }
 
   /**
-   * Returns the lowest free revision above {@code revision}. A revision is free if no acknowledged
-   * change has it, so an operation that got no response may have used it.
+   * Returns the lowest free revision above {@code revision}. A revision is free if no known change
+   * was made at that revision. An operation that got no response may have taken effect at a free
+   * revision.
    */
   long nextFree(long revision) {
     return revision + 1 < Integer.MAX_VALUE ? taken.nextClearBit((int) revision + 1) : revision + 1;
@@ -179,9 +183,9 @@ final class SearchPruning {
   }
 
   /**
-   * Returns the key's earliest known version after {@code revision}, or {@link Long#MAX_VALUE} if
-   * there is none. A version is known if a response contains it. Only versions with the given
-   * create revision are considered.
+   * Returns the key's version after its first known write above {@code revision}, or {@link
+   * Long#MAX_VALUE} if there is none. A write is known if it appears in a response. Only writes
+   * with the given create revision are considered.
    */
   long versionAfter(Bytes key, long createRevision, long revision) {
     NavigableMap<Long, Long> seen = versionsOf.get(new Created(key, createRevision));
@@ -189,7 +193,10 @@ final class SearchPruning {
     return later == null ? Long.MAX_VALUE : later.getValue();
   }
 
-  /** The last revision at which a key with this create revision certainly existed. */
+  /**
+   * Returns the last revision at which the key created at {@code createRevision} is known to have
+   * existed.
+   */
   long lastAlive(Bytes key, long createRevision) {
     return lastAlive.getOrDefault(new Created(key, createRevision), 0L);
   }
@@ -200,8 +207,8 @@ final class SearchPruning {
   }
 
   /**
-   * The last revision at which a value certainly existed. This overload is for a value that was
-   * written at an unknown revision.
+   * Returns the last revision at which the key is known to have had this value and version. Use
+   * this overload if the revision of the write is unknown.
    */
   long lastSeen(Bytes key, Bytes value, long version) {
     return putAgain.contains(new Valued(key, value))
@@ -335,7 +342,8 @@ final class SearchPruning {
       case PutRequest request -> {
         Valued valued = new Valued(request.key(), request.value());
         long seen = firstSeenMods.getOrDefault(valued, 0L);
-        // A put that keeps the value still changes the key's modification revision.
+        // Even a put that leaves the value unchanged gives the key a new modification revision. If
+        // such a put is possible, the value does not identify a single revision.
         boolean certain =
             !request.ignoreValue()
                 && !keptValues.contains(request.key())

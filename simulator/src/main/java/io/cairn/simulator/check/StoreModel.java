@@ -71,9 +71,9 @@ public final class StoreModel {
   private final NavigableMap<Long, Long> leases = new TreeMap<>();
 
   /**
-   * The production implementation of access control. Each member's access control state must match
-   * this instance, even after recovery or a snapshot. {@link OrderedCheck} compares this instance's
-   * decisions with those of {@link #rights}.
+   * The expected access control state, maintained by the production code. Every member must have
+   * the same state, even after recovery or a snapshot. {@link OrderedCheck} also checks the
+   * production code's decisions against an independent model, {@link #rights}.
    */
   private final RbacAccess access = new RbacAccess(new ForgottenTokens());
 
@@ -288,7 +288,8 @@ public final class StoreModel {
               case Mutation.Put put -> accessRows.put(put.key(), put.value());
               case Mutation.Delete delete -> accessRows.remove(delete.key());
               case Mutation.DeleteRange _ ->
-                  throw new InvariantViolation("the table of users does not support range deletions");
+                  throw new InvariantViolation(
+                      "the table of users does not support range deletions");
             }
           }
           rights = rights.after(request);

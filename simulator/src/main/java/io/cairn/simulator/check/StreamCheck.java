@@ -39,9 +39,9 @@ final class StreamCheck {
 
   private List<Violation> check() {
     @Nullable Said fragment = null;
-    // Several watchers may lose their permission at once, so one watcher's cancellation may
-    // interrupt another watcher's fragments. Clients then drop the pending fragments, so the
-    // interrupted watcher must be cancelled too.
+    // Several watchers may lose their permission at once. The cancellation of watcher A may
+    // therefore arrive between two fragments for watcher B. Clients then drop B's fragments, so B
+    // must be cancelled too.
     boolean isDropped = false;
     for (Said said : conversation.messages()) {
       hear(said);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a watcher received exactly the events of its range, from its start revision on. The
- * events must arrive in order, once each, and in whole revisions.
+ * events must arrive in order and exactly once, and every revision must arrive complete.
  */
 @OnLane("owner")
 public final class WatchCheck {
@@ -29,7 +29,10 @@ public final class WatchCheck {
   /** All revisions below this one have been sent. */
   private long next;
 
-  /** The remaining events of a revision that continues in the next message. */
+  /**
+   * The events of one revision may be split across several messages. This list holds the events
+   * that have yet to arrive.
+   */
   private List<Event> openFragment = List.of();
 
   private long openRevision;
@@ -45,7 +48,7 @@ public final class WatchCheck {
   /**
    * Checks one watcher.
    *
-   * @param model the store after the whole log
+   * @param model the model of the store, with the whole log applied
    */
   public static List<Violation> run(StoreModel model, Watching watching) {
     return new WatchCheck(model, watching).check();
@@ -209,8 +212,8 @@ public final class WatchCheck {
   }
 
   /**
-   * Describes a difference. The description includes the offset, because a large value is
-   * abbreviated when printed.
+   * Describes how two key-values differ. The description gives the offset of the first differing
+   * byte, because large values are abbreviated when printed and may look identical.
    */
   private static String difference(String part, Bytes expected, Bytes received) {
     return "the %s differs at byte %d: expected %s, received %s"

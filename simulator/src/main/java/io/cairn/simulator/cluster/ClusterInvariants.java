@@ -190,7 +190,10 @@ public final class ClusterInvariants {
                 + applied);
   }
 
-  /** Checks that the small tables are the same on all members at applied index {@code applied}. */
+  /**
+   * Checks that all members have the same small tables (leases, users and so on) after applying the
+   * entry at index {@code applied}.
+   */
   void stores(SimulatedMember member, long applied, String tables) {
     String known = smallTables.putIfAbsent(applied, tables);
     if (known != null) {

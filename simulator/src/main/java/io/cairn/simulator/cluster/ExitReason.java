@@ -32,8 +32,9 @@ record ExitReason(String what, Throwable cause) {
   }
 
   /**
-   * Whether the member has detected that its data is incomplete. It detects the loss when peers
-   * refuse it, or when a leader's message from before the member's restart arrives late.
+   * Whether the member exited because it detected that it had lost data. Either the peers refused
+   * the member, or a delayed message revealed the loss. A leader sent such a message before the
+   * member restarted.
    */
   boolean hasDetectedLoss() {
     return isRefusedByOthers()

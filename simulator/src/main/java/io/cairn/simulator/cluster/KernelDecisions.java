@@ -10,9 +10,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Checks that the kernel serves a linearizable read or renews a lease only after consensus has
- * confirmed the leader (D6 and D7 of docs/simulator.md). A client's view rarely reveals a skipped
- * confirmation: another leader would have to be elected at that very moment.
+ * Checks that the kernel has consensus confirm the leader before each linearizable read and each
+ * lease renewal (D6 and D7 of docs/simulator.md). A skipped confirmation causes a wrong response
+ * only if another leader is elected at that very moment. Checking the responses alone would
+ * therefore rarely find such a bug.
  */
 @OnLane("simulation")
 public final class KernelDecisions {
@@ -22,8 +23,8 @@ public final class KernelDecisions {
   private final Map<Long, Long> confirmed = new TreeMap<>();
 
   /**
-   * The time of the newest successful read index request by a lessor. A lessor is a member that is
-   * entitled to renew leases.
+   * The time of the latest successful read index request by a lessor. A lessor is a member that may
+   * renew leases.
    */
   private long lessorConfirmed;
 
@@ -44,8 +45,9 @@ public final class KernelDecisions {
   /**
    * Records that a member has received a read index.
    *
-   * @param isLessor whether the member has been the leader ever since it requested the index, and
-   *     had applied an entry of its term before that request
+   * @param isLessor whether the member may renew leases. Two conditions must hold: the member
+   *     applied an entry of its own term before it requested the index, and it has been the leader
+   *     ever since that request
    */
   void confirmed(SimulatedMember member, long askedAt, boolean isLessor) {
     confirmed.merge(member.id(), askedAt, Math::max);
@@ -75,8 +77,8 @@ public final class KernelDecisions {
   }
 
   /**
-   * Whether a call needs a read index. A nested transaction never does: as in etcd, it goes through
-   * the log even if it only reads.
+   * Whether a call needs a read index. A nested transaction needs none, because it goes through the
+   * log even if it is read-only, as in etcd.
    */
   private static boolean needsReadIndex(Call call) {
     boolean isNested =

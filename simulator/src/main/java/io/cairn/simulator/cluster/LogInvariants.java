@@ -80,8 +80,7 @@ public final class LogInvariants {
     private final ModelLog durable = new ModelLog();
 
     /**
-     * The entries that were durable when the member's directory was wiped or replaced by an older
-     * copy.
+     * The durable entries that the member had just before its directory was wiped or rolled back.
      */
     private final ModelLog promised = new ModelLog();
 
@@ -188,7 +187,9 @@ public final class LogInvariants {
           && durable.term(index) != recovered.appliedTerm();
     }
 
-    /** I4 and I14: durable entries are recovered, unless other entries have replaced them. */
+    /**
+     * Checks I4 and I14: recovery must find every durable entry, unless the entry was overwritten.
+     */
     private void checkFound(Recovered recovered) {
       HardState found = recovered.hardState();
       check(
@@ -201,8 +202,9 @@ public final class LogInvariants {
               || found.vote() == durableState.vote(),
           "I14",
           () -> member + " has forgotten its vote in " + durableState + "; it recovered " + found);
-      // If the log conflicts with the recovered snapshot, the entries after the conflict can never
-      // be committed. They need not be recovered.
+      // Recovery must normally find all durable entries. But if the log conflicts with the
+      // recovered snapshot, the entries after the snapshot can never be committed, so they may be
+      // missing.
       long upTo = conflictsWith(recovered) ? recovered.applied() : durable.last();
       for (Persist persist : pending) {
         if (persist.snapshot() != null) {
@@ -259,7 +261,10 @@ public final class LogInvariants {
       }
     }
 
-    /** I2: index and term determine the entry and all entries before it. */
+    /**
+     * Checks I2: if two logs have an entry with the same index and term, they are identical up to
+     * and including that entry.
+     */
     private void appended(Entry entry) {
       Known now = new Known(entry.withoutOrigin(), appended.term(entry.index() - 1));
       Known known = entries.putIfAbsent(new Place(entry.index(), entry.term()), now);
@@ -271,9 +276,9 @@ public final class LogInvariants {
     }
 
     /**
-     * I3: a leader has every entry committed in earlier terms. Later terms are exempt: by the time
-     * a suspended member learns that it was elected, a newer leader may have committed more
-     * entries.
+     * Checks I3: a new leader must have every entry that was committed in an earlier term. Entries
+     * committed in later terms are not checked. Such entries can exist if the member was suspended,
+     * and a newer leader took over before the member learned of its own election.
      */
     private void elected() {
       for (long index = appended.base() + 1; index < committedTerms.size(); index++) {
@@ -308,7 +313,9 @@ public final class LogInvariants {
       commit = role.commit();
     }
 
-    /** I6: a quorum of the leader's configuration would recover the entry after a crash. */
+    /**
+     * Checks I6: the entry must be durable on a quorum of the voters in the leader's configuration.
+     */
     private void isDurable(Configuration configuration, long index, long term) {
       int holders = 0;
       for (int i = 0; i < configuration.voterCount(); i++) {
@@ -331,14 +338,14 @@ public final class LogInvariants {
           token <= askedToken,
           "O2",
           () -> member + " syncs a persist that was not issued: " + token);
-      // Some simulated syncs take effect only when they complete. Until then, a power failure can
-      // lose the data.
+      // The sync may still be in progress in simulated time. In that case, record when it will
+      // complete, because a power failure can lose the data until then.
       syncs.add(new Sync(token, member.life().isInvisible() ? queue.now() : Long.MIN_VALUE));
       settle();
     }
 
     private void settle() {
-      // Overlapping syncs complete in any order.
+      // Check every sync, not just the oldest, because concurrent syncs can complete out of order.
       for (Iterator<Sync> each = syncs.iterator(); each.hasNext(); ) {
         Sync sync = each.next();
         if (sync.atNanos() > queue.eventTime()) {
@@ -372,9 +379,10 @@ public final class LogInvariants {
                     || !response.granted()
                     || durableState.term() > response.header().term()
                     || durableState.vote() == response.header().to();
-            // The acknowledged entries may have been overwritten in a later term, with one sync
-            // covering both writes. This is safe: it is as if the acknowledgement had been sent
-            // before the overwrite and delayed by the network.
+            // The acknowledged entries must be durable, unless the member has moved to a later
+            // term. A newer leader may then have overwritten them before they were synced. This is
+            // safe: to the receiver, it looks as if the acknowledgement was sent before the
+            // overwrite and delayed by the network.
             case Message.AppendAccepted accepted ->
                 accepted.match() <= durable.last()
                     || durableState.term() > accepted.header().term();

@@ -87,7 +87,8 @@ final class ObservedConsensus implements Consensus {
   @Override
   public CompletionStage<Long> readIndex() {
     LongConsumer check = readStarts();
-    // Run the check before the caller's callbacks, which may respond to a client.
+    // Return a separate future, so that the read index is checked before the caller can respond to
+    // a client.
     CompletableFuture<Long> checked = new CompletableFuture<>();
     consensus
         .readIndex()
@@ -189,7 +190,7 @@ final class ObservedConsensus implements Consensus {
       boolean accepted = machine.applyChange(entry, change);
       coverageCounters.count(accepted ? "changes applied" : "changes refused at apply");
       if (accepted) {
-        // Track the applied membership, because the member's next process starts from it.
+        // Keep track of the applied configuration, because the member needs it after a restart.
         configuration = after(configuration, change);
         invariants.changed(entry.index(), configuration);
       }

@@ -25,7 +25,7 @@ public final class Rejoins {
   /** Maps the id of a former member to the member that has taken over its machine. */
   private final Map<Long, SimulatedMember> successors = new TreeMap<>();
 
-  /** The damaged members for which the simulator has stopped injecting other faults. */
+  /** The damaged members that are exempt from further fault injection. */
   private final Set<Long> repaired = new TreeSet<>();
 
   private long nextId = FIRST_ID;
@@ -46,10 +46,7 @@ public final class Rejoins {
     return isEnabled;
   }
 
-  /**
-   * Stops the crashes that are injected during a join, both on the joining member and on the
-   * leader.
-   */
+  /** Stops injecting crashes into the joining member and the leader during joins. */
   public void endFaults() {
     areFaultsOver = true;
   }
@@ -93,8 +90,8 @@ public final class Rejoins {
         && member.rejoin().hasPublished()
         && (voters.contains(member.id()) || isDrawn(member.id()))
         && 2 * (damaged.size() + 1) < voters.size()
-        // No member's directory may be in a rolled-back state, because a member that joins later
-        // could not detect the rollback.
+        // Do not destroy the log while another member has a rolled-back directory. After rejoining,
+        // this member could not detect that rollback.
         && damaged.stream().noneMatch(SimulatedMember::isRolledBack);
   }
 
@@ -107,8 +104,8 @@ public final class Rejoins {
   }
 
   /**
-   * Starts a member on the machine of {@code former}, with an empty directory and the newly
-   * admitted id.
+   * Starts the successor of {@code former} on the same machine. The successor has an empty
+   * directory, and uses the new ID that the cluster has admitted.
    */
   void succeed(SimulatedMember former, Joiner.Ids ids) {
     if (cluster.members().containsKey(ids.memberId())) {

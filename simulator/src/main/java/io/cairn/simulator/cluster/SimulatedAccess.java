@@ -15,7 +15,10 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 import jakarta.inject.Singleton;
 
-/** The users, roles and tokens of one simulated process, assembled as in a server. */
+/**
+ * The Dagger component for the access control of one simulated process. Users, roles and tokens are
+ * set up as in a real server.
+ */
 @Singleton
 @Component(modules = RbacBindings.class)
 interface SimulatedAccess {
@@ -35,7 +38,7 @@ interface SimulatedAccess {
         .create(OPTIONS, life, life, life, new SecretSource(rng::next));
   }
 
-  /** Creates the component. */
+  /** The Dagger factory for this component. */
   @Component.Factory
   interface Factory {
     SimulatedAccess create(

@@ -75,7 +75,10 @@ public final class SimulatedCluster {
     return add(id, List.of());
   }
 
-  /** Creates a member that is started with the list of current members. */
+  /**
+   * Creates a member that will be given {@code joinedMembers} at startup as the cluster's current
+   * membership.
+   */
   public SimulatedMember add(long id, List<Member> joinedMembers) {
     SimulatedMember member = new SimulatedMember(this, id, joinedMembers, rng.split("m" + id));
     members.put(id, member);
@@ -92,7 +95,7 @@ public final class SimulatedCluster {
     return network;
   }
 
-  /** The simulated environment of the shared log, for members that use one. */
+  /** The simulated environment in which the shared log runs, if the cluster uses a shared log. */
   public SimulatedOutside outside() {
     return outside;
   }
@@ -153,9 +156,9 @@ public final class SimulatedCluster {
   }
 
   /**
-   * Whether all other members know the data directory of {@code member}, and could therefore detect
-   * its loss. Returns false if {@code member} is the only founder. After losing its directory, such
-   * a member would create a new cluster without contacting the others.
+   * Whether the other members would all notice if {@code member} lost its data directory. The
+   * result is false if {@code member} founded the cluster alone: with an empty directory, it would
+   * create a new cluster without contacting the others.
    */
   public boolean knowsDirectoryOf(SimulatedMember member) {
     if (founders.equals(List.of(member.id()))) {
@@ -244,7 +247,10 @@ public final class SimulatedCluster {
     }
   }
 
-  /** The first log entries of an initial member. */
+  /**
+   * Returns the initial log entries of member {@code id}. The list is empty unless the member is a
+   * founder.
+   */
   List<ConfigurationChange> bootstrapOf(long id) {
     if (!founders.contains(id)) {
       return List.of();

@@ -92,8 +92,8 @@ final class SimulatedDirectory {
   }
 
   /**
-   * Opens the engine of a directory. On the simulated disk, a placeholder file stands for the
-   * engine's content.
+   * Opens the storage engine in {@code directory}. The simulated disk holds only a placeholder file
+   * instead of the engine's content.
    */
   StorageEngine openEngine(String directory) {
     String file = directory + "/ENGINE";
@@ -112,7 +112,7 @@ final class SimulatedDirectory {
   }
 
   /**
-   * Simulates an exit of the process in which nothing is closed.
+   * Simulates a crash: the process exits without closing anything.
    *
    * @param power whether the power has failed too
    * @return how many engines have lost commits
@@ -152,8 +152,8 @@ final class SimulatedDirectory {
       long covered = disk.coveredBytes(segment);
       if (segment.startsWith(logDirectory) && covered > COVERED_BYTES_MIN) {
         damaged = true;
-        // Stay well before the end of the durable part, because the log learns only after a delay
-        // that a sync has completed.
+        // Flip a bit in the first third of the durable bytes. The log learns of a completed sync
+        // only after a delay, so it could mistake damage near the end for a torn write.
         disk.rot(segment, covered / 3 * perMille / 1000, perMille % 8);
         return true;
       }
@@ -203,8 +203,8 @@ final class SimulatedDirectory {
   }
 
   /**
-   * Whether the directory was rolled back to an older copy, and only other members can detect the
-   * rollback.
+   * Whether the directory was rolled back to an older copy without the member knowing yet. Only
+   * other members can detect such a rollback.
    */
   boolean needsWitness() {
     return rolledBack && !remembersRefusal;

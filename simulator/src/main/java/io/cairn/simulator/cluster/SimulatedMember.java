@@ -25,14 +25,14 @@ import org.jspecify.annotations.Nullable;
 @OnLane("simulation")
 public final class SimulatedMember {
   /**
-   * When a snapshot begins to arrive, the simulator may trigger a compaction. This is the maximum
-   * delay of that compaction.
+   * When a snapshot begins to arrive, the simulator may trigger a compaction after a random delay.
+   * This is the maximum delay.
    */
   private static final int COMPACTED_WITHIN_NANOS = 3_000_000;
 
   /**
-   * After a member with a rolled-back directory is refused, the simulator may crash the peers that
-   * can detect the rollback. This is the delay of that crash.
+   * A witness is a peer that can detect a rollback of this member's directory. When this member is
+   * refused, the simulator may crash its witnesses after this delay.
    */
   private static final int WITNESS_DIES_WITHIN_NANOS = 2_000_000;
 
@@ -210,9 +210,10 @@ public final class SimulatedMember {
 
   /**
    * Replaces the directory with its earlier copy. The member must be down, and there must be a
-   * witness. A witness is another member that has durably recorded a later start, and can therefore
-   * detect the rollback. Until the member has recorded that it was refused, the simulator starts it
-   * only when a witness is reachable.
+   * witness. A witness is a peer that can detect the rollback: it has durably recorded a restart of
+   * this member that is newer than the copy. After the rollback, the simulator starts this member
+   * only when a witness is reachable. This restriction lasts until the member has recorded a
+   * refusal.
    *
    * @return whether there is a witness
    */
@@ -247,7 +248,7 @@ public final class SimulatedMember {
     return directory.isWiped();
   }
 
-  /** Whether the member has exited because other members refuse its directory. */
+  /** Whether the member has exited because its peers rejected its data directory. */
   public boolean isRefused() {
     return refused;
   }
@@ -487,7 +488,7 @@ public final class SimulatedMember {
       directory.remembersRefusal(); // The member has recorded that it is refused.
     }
     rejoin.exited(reason);
-    // Clean up later, because the code of the process is still on the stack.
+    // The exiting process's code is still on the call stack, so clean up in a separate event.
     MemberLife ended = life;
     queue.after(
         0,
@@ -500,8 +501,8 @@ public final class SimulatedMember {
   }
 
   /**
-   * Crashes the peers that can detect that this member's directory was rolled back. The crashes
-   * test whether this member has durably recorded that it was refused.
+   * Crashes this member's witnesses, the peers that can detect the rollback of its directory. This
+   * tests whether the member has durably recorded their refusal.
    */
   private void loseWitnesses() {
     for (SimulatedMember witness : cluster.witnesses(this, directory.bootOfCopy())) {
@@ -525,7 +526,7 @@ public final class SimulatedMember {
     }
   }
 
-  /** Stops a process that has learned that its member was removed. */
+  /** Stops the member's process after the member has learned of its removal from the cluster. */
   private void departed(MemberLife of) {
     removed = true;
     queue.after(

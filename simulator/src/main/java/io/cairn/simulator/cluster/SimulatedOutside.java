@@ -9,8 +9,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The simulated environment of a shared log. The log suffers faults only during the phase of the
- * simulation in which the members do.
+ * The simulated environment of a shared log. Faults are injected into the log only during the
+ * simulation's fault phase, as they are for the members.
  */
 @OnLane("simulation")
 public final class SimulatedOutside implements SharedSurroundings {

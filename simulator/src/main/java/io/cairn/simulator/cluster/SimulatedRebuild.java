@@ -35,8 +35,8 @@ final class SimulatedRebuild {
   private static final int RESTART_NANOS_MAX = 50_000_000;
 
   /**
-   * The maximum number of disk operations between the last part of a snapshot and an injected power
-   * failure.
+   * After the last part of a snapshot arrives, an injected power failure occurs within this many
+   * disk operations.
    */
   private static final int OPERATIONS_MAX = 24;
 
@@ -161,7 +161,10 @@ final class SimulatedRebuild {
     areFaultsOver = true;
   }
 
-  /** Called before the engine is opened. Returns true if the process fetches a snapshot instead. */
+  /**
+   * Called before the engine is opened. Returns true if the process will fetch a snapshot instead
+   * of opening the engine.
+   */
   boolean fetches(
       MemberLife life, EngineDirectories found, Consensus consensus, PeerNetwork network)
       throws IOException {
@@ -190,7 +193,8 @@ final class SimulatedRebuild {
         own.fetch(parts)
             .installed()
             .whenComplete((_, failure) -> {
-              // A fetch fails if the network loses all requests to the leader.
+              // A failure is not a bug: the simulated network may have dropped every request to the
+              // leader.
               cluster.reached().count(failure == null ? "engines rebuilt" : "fetches given up");
               if (failure == null) {
                 damage = null;
@@ -203,8 +207,8 @@ final class SimulatedRebuild {
   /** Called before the kernel starts. */
   void opened(Kernel kernel) {
     if (isPossible) {
-      // The divergence callback is not needed, because a checksum always detects the injected
-      // damage.
+      // The second callback would report that the members' data differs. It is empty, because
+      // injected damage is always detected as a checksum failure.
       kernel.enableRebuild(() -> hasFoundDamage = true, _ -> {});
     }
     if (wasSpoiled) {
@@ -268,8 +272,8 @@ final class SimulatedRebuild {
   }
 
   /**
-   * Wraps the member's engines while a snapshot is fetched. The wrapper often cuts the power while
-   * the new engine is being activated.
+   * An {@link EngineHome} that injects faults during a rebuild. It often simulates a power failure
+   * while the member is switching to the new engine.
    */
   @ThreadSafe // A simulation has only one thread.
   private final class Interrupted implements EngineHome {

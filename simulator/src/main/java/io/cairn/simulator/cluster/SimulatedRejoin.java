@@ -55,16 +55,20 @@ final class SimulatedRejoin {
     return joining != null && joining.isAlive();
   }
 
-  /** Whether the next process asks the cluster for an id instead of opening the directory. */
+  /**
+   * Whether the member must ask the cluster for an id at its next start, instead of simply opening
+   * its data directory.
+   */
   boolean needsNewId() {
     return cluster.rejoins().isEnabled()
         && (hasFoundLoss || (member.isWiped() && !member.disk().exists("member/FORMAT")));
   }
 
   /**
-   * Runs the process {@code life}.
+   * Runs the startup of the given process. If the member needs a new id, it first asks the cluster
+   * for one.
    *
-   * @param open opens the directory, under the member's present id
+   * @param open opens the data directory once the member has its id
    */
   void run(MemberLife life, Runnable open) {
     if (!needsNewId()) {
@@ -94,8 +98,8 @@ final class SimulatedRejoin {
   }
 
   /**
-   * Describes the joining process. An initial member with an empty directory uses the options of
-   * its first start.
+   * Builds the description of the joining member. If a founding member's directory is empty, the
+   * member uses the same options as at its first start.
    */
   private Joiner.Candidate candidate() {
     List<String> contacts =

@@ -46,8 +46,8 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   private static final int CACHE_BYTES_MIN = 6 << 10;
 
   /**
-   * The secondary cache gets a random memory limit of up to this many bytes. With the simulator's
-   * scaled-down sizes, a shard then has anywhere from zero to many segments.
+   * The secondary cache gets a random memory limit of at most this many bytes. With the simulator's
+   * scaled-down sizes, a cache shard can then have anything from zero to many segments.
    */
   private static final int SPARE_BYTES_MAX = 1 << 20;
 
@@ -152,7 +152,10 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
     };
   }
 
-  /** Returns a probe that occasionally makes legal but unlikely choices. */
+  /**
+   * Returns a probe that fires at random. When the probe fires, the calling code takes a valid but
+   * unlikely path.
+   */
   private static Probe probe(SimulatedCluster cluster, Start start) {
     int perMille = cluster.knobs().probePerMille();
     Rng dice = start.dice().split("probe " + start.number());
@@ -166,8 +169,8 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
   }
 
   /**
-   * Returns the greater of the consensus engine's truncated index and the result of the deprecated
-   * {@code cutIndex} method, if the engine has that method.
+   * Returns the index up to which the consensus log has been truncated. An engine may also report
+   * this index through the deprecated {@code cutIndex} method, so the greater value is used.
    */
   @SuppressWarnings("deprecation")
   private static long truncatedIndex(Consensus engine, List<KnownLog> log) {

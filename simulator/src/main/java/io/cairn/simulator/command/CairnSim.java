@@ -178,8 +178,10 @@ public final class CairnSim {
       }
     }
     batch.report(processNanos() - process).forEach(out::println);
-    // Require full coverage only with Cairn's own consensus and model storage. Some situations
-    // cannot occur with other implementations, and real engines do not report lost commits.
+    // Normally, a large batch fails if its runs never reached one of the tracked situations. This
+    // check applies only to Cairn's own consensus engine on the storage model. With other
+    // implementations some situations cannot occur, and real storage engines do not report lost
+    // commits.
     boolean enough = !parts.areOfCairn() || batch.runs() < 500 || batch.unreached().isEmpty();
     boolean decided = !batch.leavesTooMuchUndecided();
     return batch.failures().isEmpty() && enough && decided ? 0 : 1;

@@ -20,7 +20,7 @@ import java.util.Set;
  * The consensus and storage implementations that the command line selects. The conformance kits
  * accept the same options.
  *
- * @param words the rest of the command
+ * @param words the remaining command-line arguments
  * @param others the selected implementations, if any
  */
 record ChosenParts(List<String> words, Optional<Parts> others) {
@@ -92,8 +92,8 @@ record ChosenParts(List<String> words, Optional<Parts> others) {
   }
 
   /**
-   * Whether members use the default consensus and storage implementations. Some of the situations
-   * that the simulator counts for coverage cannot occur with other implementations.
+   * Whether members use the default consensus and storage implementations. With other
+   * implementations, some of the simulator's coverage counters always stay at zero.
    */
   boolean areOfCairn() {
     return others.isEmpty();

@@ -19,23 +19,24 @@ import javax.tools.ToolProvider;
 
 /**
  * Plants bugs, one at a time, into copies of the sources, and checks whether the simulator finds
- * them. A bug that survives means that a check, a fault or a generator is missing.
+ * them. If a bug goes undetected, the simulator lacks a check, a fault or a generator.
  *
- * <p>A bug is a patch file in {@code simulator/src/mutants}; its first lines give the number of
- * seeds within which the simulator must find the bug. A patch that does not apply any more is a
- * failure, too. The copies are compiled into a directory that comes first on the class path of a
- * separate process.
+ * <p>A bug is a patch file in {@code simulator/src/mutants}; its first lines say how many seeds the
+ * simulator may try. The run fails if none of those seeds reveals the bug. The run also fails if a
+ * patch does not apply. The simulator runs in a separate process, with the patched classes first on
+ * its class path.
  */
 final class Mutants {
   /**
-   * Each planted bug has a limit on the number of seeds needed to find it. A normal run skips bugs
-   * whose limit exceeds this value.
+   * Each planted bug has a budget, which is the number of seeds that the simulator may try. A
+   * normal run skips bugs whose budget exceeds this value.
    */
   private static final int CHEAP_SEEDS = 500;
 
   /**
-   * Normal runs try only bugs that were last found within this many seeds. Any code change alters
-   * what each seed does, so a normal run could miss a bug that only rare seeds reveal.
+   * A normal run tries only bugs that are easy to find, namely those last found within this many
+   * seeds. A rarer bug could be missed by chance, because any code change alters what each seed
+   * does.
    */
   private static final int QUICK_SEEDS = 3;
 
@@ -64,9 +65,8 @@ final class Mutants {
   /**
    * Plants bugs and checks that each is found.
    *
-   * @param names selects bugs by name prefix; each bug is tried with one range of seeds. {@code
-   *     --all} tries every bug with three ranges. An empty list selects the canary and two other
-   *     bugs
+   * @param names selects bugs by name prefix; each bug is tried once. {@code --all} tries every bug
+   *     three times, with different seeds. An empty list selects the canary bug and two others
    */
   int run(List<String> names) throws IOException, InterruptedException {
     boolean all = names.contains("--all");
@@ -143,8 +143,8 @@ final class Mutants {
     Path common = git.resolve("commondir");
     Path shared = Files.exists(common) ? git.resolve(Files.readString(common).strip()) : git;
     Path loose = shared.resolve(ref);
-    // If the ref has no loose file, it is packed. A packed ref rarely changes, so its name can
-    // stand in for the commit hash.
+    // If the ref has no file of its own, Git has moved it to packed-refs. Such a ref rarely
+    // changes, so use its name instead of the commit hash.
     return Files.exists(loose) ? Files.readString(loose).strip() : named;
   }
 

@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("owner")
 final class Comeback {
-  /** The minimum cluster size in which two members are a minority. */
+  /**
+   * The scenario needs at least five members, so that the other members can form a majority without
+   * the leader and one follower.
+   */
   static final int MEMBERS_MIN = 5;
 
   private static final int TICKS_MAX = 40;
@@ -92,8 +95,8 @@ final class Comeback {
   }
 
   /**
-   * Advances time for a fully connected group until the group elects a leader in a term greater
-   * than {@code after}.
+   * Runs the members in {@code group} until they elect a leader in a term greater than {@code
+   * after}. All messages within the group are delivered.
    *
    * @param wanted the member that should lead, or null for any
    */

@@ -43,8 +43,8 @@ final class CoreInvariants {
 
   /**
    * The checker of Raft decisions; null in a copied cluster. The checker's state depends on the
-   * order of earlier steps. If copies included the checker, the explorer could not recognize equal
-   * cluster states.
+   * order of earlier steps. If copies included the checker, the explorer would not recognize a
+   * cluster state that it had already reached by another path.
    */
   private @Nullable RaftDecisions decisions;
 
@@ -76,7 +76,7 @@ final class CoreInvariants {
     return copy;
   }
 
-  /** Returns the recorded observations on which later checks depend. */
+  /** Returns the observations that this checker has recorded for use in later checks. */
   List<Object> seen() {
     return List.of(
         Map.copyOf(leaders),
@@ -264,7 +264,8 @@ final class CoreInvariants {
   }
 
   private void appended(Entry entry, RaftCore core) {
-    // I2: index and term determine the entry and all preceding entries.
+    // I2: if two entries have the same index and term, they are identical, and so are all preceding
+    // entries.
     String key = entry.index() + ":" + entry.term();
     Entry known = entries.putIfAbsent(key, entry);
     check(known == null || known.equals(entry), () -> "I2 two entries at " + key);
@@ -288,8 +289,8 @@ final class CoreInvariants {
   }
 
   private void elected(CoreMember member) {
-    // I3: a leader has every entry committed in earlier terms. Later terms are exempt: by the time
-    // a member learns that it was elected, other leaders may have succeeded it.
+    // I3: a leader has every entry committed in earlier terms. Later terms are not checked: a
+    // member may learn of its election so late that a newer leader has already committed entries.
     RaftCore core = member.core();
     long term = core.role().term();
     TreeMap<Long, Entry> window = new TreeMap<>();

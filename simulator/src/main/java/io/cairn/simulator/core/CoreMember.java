@@ -92,7 +92,10 @@ final class CoreMember {
     return copy;
   }
 
-  /** All state that determines which steps the member can take and which data it can lose. */
+  /**
+   * Returns the values that make up this member's state. They determine what the member can do
+   * next, and which data it can lose.
+   */
   List<Object> situation() {
     return List.of(
         core == null ? 0L : core.fingerprint(),
@@ -194,7 +197,7 @@ final class CoreMember {
     diskLog.tailMap(lastIndex, false).clear();
   }
 
-  /** Makes the state machine's state durable, unless that state is ahead of the log. */
+  /** Saves the state machine durably. Does nothing if the state machine is ahead of the log. */
   void barrier() {
     if (core == null || state.index() <= core.loggedIndex()) {
       engine = state;

@@ -23,9 +23,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Explores every order of events in a small cluster of cores: messages arrive in any order, twice
- * or never; disks sync late; members time out, crash, propose and read at any moment. Within the
- * bounds the search is exhaustive.
+ * Explores every possible order of events in a small cluster of Raft cores. Messages may be
+ * reordered, duplicated or lost, and disk syncs may be delayed. At any moment, a member may time
+ * out, crash, propose an entry or start a read. Within the bounds the search is exhaustive.
  *
  * <p>The search is depth-first. Each state is explored only once. The observations made so far
  * count as part of the state.
@@ -47,8 +47,10 @@ public final class Explorer {
   /**
    * The bounds of the search.
    *
-   * @param voters the initial voters; membership changes remove the first or the last of them
-   * @param learners the initial learners; membership changes promote the first of them
+   * @param voters the initial number of voters; a membership change may remove the first or last
+   *     voter
+   * @param learners the initial number of learners; a membership change may promote the first
+   *     learner
    * @param preVote whether members use pre-votes
    * @param allowed how many times each kind of bounded event may occur; 0 by default
    */
@@ -69,8 +71,8 @@ public final class Explorer {
           new Bounds(2, 0, true, Map.of(TIMEOUT, 2, PROPOSAL, 1, LOSS, 1, REPEAT, 1)));
 
   /**
-   * Search bounds for which a search takes minutes. For some of these bounds, the search is not
-   * exhaustive.
+   * Bounds for long searches, which take minutes. Some of these searches stop before they have
+   * visited all states.
    */
   public static final List<Bounds> LARGE =
       List.of(

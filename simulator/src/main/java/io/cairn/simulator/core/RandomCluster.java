@@ -102,7 +102,8 @@ public final class RandomCluster {
   }
 
   private void run() {
-    // Comebacks use their own random stream, so that runs without comebacks are not affected.
+    // Give the Comeback scenario its own random generator, so that it does not change the random
+    // numbers that the rest of the run draws.
     Rng chance = dice.split("comebacks");
     Comeback comeback = new Comeback(cluster, chance);
     boolean leadersReturn = size >= Comeback.MEMBERS_MIN && chance.below(2) == 0;
@@ -266,11 +267,11 @@ public final class RandomCluster {
   }
 
   /**
-   * Whether the cluster is stuck waiting for the vote of a removed member. Suppose that one of two
-   * voters is removed. The remaining voter crashes before it learns of the removal, and loses an
-   * acknowledged entry. It still needs the removed member's vote, because membership changes take
-   * effect only when they are applied. etcd has the same known limitation. About one in 40,000 of
-   * these clusters reaches this state.
+   * Whether the cluster is stuck waiting for the vote of a removed member. Suppose that A and B are
+   * the voters, and B is removed. A crashes before it learns of the removal, and loses an
+   * acknowledged entry. Membership changes take effect only when they are applied, so A still needs
+   * B's vote. B does not grant the vote, because B's log is longer. etcd has the same known
+   * limitation. About one in 40,000 random clusters reaches this state.
    */
   private boolean dependsOnARemovedMember() {
     for (CoreMember removed : cluster.members.values()) {

@@ -39,7 +39,8 @@ public final class Scenario {
     for (String line : lines) {
       if (inExpectation) {
         if (line.equals(END)) {
-          // The invariants hold here, because a violation would have aborted the scenario.
+          // Report that the invariants hold. A violation would have aborted the scenario before
+          // this point.
           runner.takeOutput().lines().forEach(found::add);
           found.add("invariants hold");
           found.add(line);

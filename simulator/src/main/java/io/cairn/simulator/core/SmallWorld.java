@@ -41,7 +41,10 @@ final class SmallWorld {
   private final Explorer.Bounds bounds;
   private final CoreCluster cluster;
 
-  /** How many more events of each bounded kind may occur. */
+  /**
+   * The remaining budget for each kind of event, for example the number of timeouts that may still
+   * occur.
+   */
   private final EnumMap<Scarce, Integer> left;
 
   /** Creates the initial state of a new cluster. */
@@ -208,8 +211,8 @@ final class SmallWorld {
   }
 
   /**
-   * Whether any member has timed out. Until then the voters are interchangeable, so it is enough to
-   * explore a timeout of member 1.
+   * Whether any member has timed out yet. All voters are interchangeable at the start, so the
+   * search can assume that member 1 times out first.
    */
   private boolean hasBegun() {
     return !Objects.equals(left.get(Scarce.TIMEOUT), bounds.allowed().get(Scarce.TIMEOUT));

@@ -20,9 +20,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wraps a real engine for a simulated process that may exit without closing anything. For a real
- * process, the operating system would then release the engine's resources. Here this class releases
- * them, in the order that storage rule S11 requires.
+ * Wraps a real storage engine for use in a simulated process. A process may exit without closing
+ * its engine. The operating system cleans up after a real process, but not after a simulated one.
+ * This class therefore releases the engine's resources, in the order that storage rule S11
+ * requires.
  */
 @ThreadSafe // A simulation has only one thread.
 final class AbandonableEngine implements ForwardingEngine {

@@ -58,7 +58,8 @@ final class DirectoryImage {
             directory.relativize(path),
             Files.isDirectory(path) ? DIRECTORY : Files.readAllBytes(path));
       } catch (NoSuchFileException e) {
-        // The file was removed after the listing; the next read will notice that.
+        // The file was deleted after the directory was listed. Skip the file, because the caller
+        // reads the directory again until it stops changing.
       }
     }
     return new DirectoryImage(entries);

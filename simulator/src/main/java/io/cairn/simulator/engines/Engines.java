@@ -13,11 +13,11 @@ import io.cairn.spi.storage.StorageException;
 @OnLane("simulation")
 public interface Engines {
   /**
-   * Opens the engine in a directory for the running process. Creates a new engine if the directory
-   * is empty.
+   * Opens the engine in {@code directory} on behalf of the running process. Creates a new engine if
+   * the directory is empty.
    *
    * @return the engine. If the process does not close it, {@link #processDied} releases it
-   * @throws StorageException if the engine's backend throws it
+   * @throws StorageException if the backend fails to open the engine
    */
   StorageEngine open(String directory);
 

@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Temporary directories for engines. They are deleted at the latest when the JVM exits. They are
- * created on a memory file system if one has enough space, and otherwise under {@code
- * java.io.tmpdir}. Simulated power failures do not affect these directories, so a real disk would
- * only cost time.
+ * Temporary directories for engines. Any that remain are deleted when the JVM exits. The
+ * directories are created on an in-memory file system if it has enough space, and otherwise under
+ * {@code java.io.tmpdir}. A real disk is slower and has no benefit, because simulated power
+ * failures do not affect these directories.
  */
 final class ScratchDirectories {
   private static final Path MEMORY = Path.of("/dev/shm");

@@ -38,8 +38,8 @@ public interface Storage {
    * lost, even if the simulated power fails. The package {@code io.cairn.conformancetests.powercut}
    * tests the loss of such data.
    *
-   * <p>Runs are repeatable if the engine is deterministic. That is, the calls made to the engine
-   * must fully determine its results and the files that the simulator copies.
+   * <p>Runs are repeatable if the engine is deterministic. That is, the same calls must always give
+   * the same results, and must leave the same files for the simulator to copy.
    *
    * @throws IllegalArgumentException if the backend does not keep data across a restart
    */

@@ -20,13 +20,16 @@ final class FileContent {
     }
   }
 
-  /** A write that may still be lost, or that a failed sync has lost permanently. */
+  /**
+   * A write that is not durable. Either it is waiting for a sync, or its sync has failed and the
+   * write is permanently lost.
+   */
   static final class Pending {
     final Write write;
 
     /**
-     * The virtual time of the write, which may be in the future. A simulated task is never
-     * interrupted, so when it waits for a sync, its clock moves ahead of the rest of the
+     * The virtual time of the write, which may be in the future. A simulated task cannot be
+     * suspended to wait for a sync. Instead, the task's own clock jumps ahead of the rest of the
      * simulation.
      */
     final long writtenAtNanos;
@@ -36,7 +39,10 @@ final class FileContent {
     /** The completion time of the sync that makes the write durable. */
     long durableAtNanos = Long.MAX_VALUE;
 
-    /** For an append, the end offset of the durable data at the time of the write; otherwise 0. */
+    /**
+     * For an append, this is the end offset of the file's durable data at the time of the write.
+     * For any other write, it is 0.
+     */
     final long follows;
 
     Pending(Write write, long writtenAtNanos, long follows) {
@@ -53,8 +59,8 @@ final class FileContent {
   final List<Pending> pending = new ArrayList<>();
 
   /**
-   * The end offset of the durable data, ignoring zeros and data written before the file was last
-   * renamed.
+   * The offset at which the durable data ends. Writes that contain only zeros do not count as data.
+   * Renaming the file resets the offset to 0.
    */
   private long dataEnd;
 
@@ -79,7 +85,10 @@ final class FileContent {
     pending.add(new Pending(write, nowNanos, write.at() >= dataEnd ? dataEnd : 0));
   }
 
-  /** Treats the current content as stale. A log renames a file in order to recycle it. */
+  /**
+   * Called when the file is renamed. The write-ahead log recycles old files by renaming them, so
+   * the existing content is treated as stale.
+   */
   void renamed() {
     dataEnd = 0;
     coveredBytes = 0;
@@ -94,8 +103,8 @@ final class FileContent {
   }
 
   /**
-   * Records a sync, which makes all writes durable except those that an earlier failed sync has
-   * lost.
+   * Records a sync that completes at {@code nanos} and makes the pending writes durable. Writes
+   * that were lost in an earlier failed sync stay lost.
    */
   void syncedAt(long nanos) {
     pending.removeIf(next -> next.lost);

@@ -114,8 +114,8 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
   }
 
   /**
-   * Whether the effects of the running task stay invisible until its simulated duration has
-   * elapsed. This is true on the lanes that run overlapping syncs, and on the log lane if {@link
+   * Whether the running task's effects are deferred until the task finishes in simulated time. They
+   * are deferred on the lanes that run overlapping syncs, and on the log lane if {@link
    * #waitsForLog} is set. On any other lane, the effects may be visible at once, as if the task had
    * taken no time.
    */
@@ -267,9 +267,9 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     @Override
     public void execute(Runnable task) {
       if (alive) {
-        // If the current task's effects are deferred (see isInvisible), delay the new task until
-        // the current task's sync completes. The delay applies even if this lane is already
-        // scheduled to run earlier.
+        // The running task's effects may be deferred until its sync completes (see isInvisible).
+        // The task submitted here is one of those effects. It must then wait for the sync too, even
+        // if this lane is already scheduled to run earlier.
         tasks.add(new Task(task, isInvisible() ? queue.now() : Long.MIN_VALUE));
         schedule();
       }

@@ -168,8 +168,9 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   /**
-   * Connects back to an unknown member that connected and then disconnected. The purpose is to
-   * learn whether that member rejects this one, and why.
+   * Called when {@code caller} has connected and then disconnected. If the caller is an unknown
+   * member, this endpoint connects back to find out whether the caller refuses its connections, and
+   * why.
    */
   private void callBack(NetworkEnd caller) {
     if (peers.containsKey(caller.member) || refuses(caller) != null) {
@@ -214,8 +215,8 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   /**
-   * Closes the connection to another member, reports the loss and reconnects. A non-null {@code
-   * ofLife} names the expected remote endpoint; a connection to any other endpoint stays open.
+   * Closes the connection to member {@code other}, reports the loss and reconnects. If {@code
+   * ofLife} is given and is not the connection's remote endpoint, this method does nothing.
    */
   void lose(long other, @Nullable NetworkEnd ofLife) {
     Peer peer = peers.get(other);

@@ -39,7 +39,10 @@ final class PowerFailure {
     return new PowerFailure(rng, rng.below(3) == 0 ? rng.below(TORN) : TORN + rng.below(2));
   }
 
-  /** Whether the next non-durable write or directory change survives, at least in part. */
+  /**
+   * Decides whether the next unsynced operation survives the power failure, at least in part. The
+   * operation is a write or a directory change.
+   */
   boolean spares() {
     return mode == ALL || mode >= TORN || (mode == HALF && rng.below(2) == 0);
   }

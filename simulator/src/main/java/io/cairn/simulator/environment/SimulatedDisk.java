@@ -36,9 +36,9 @@ public final class SimulatedDisk implements Disk {
    *
    * @param syncNanos the average duration of a sync
    * @param slowSyncNanos the duration of a slow sync
-   * @param slowSyncs how many of a thousand syncs are slow
-   * @param syncErrors how many of ten thousand syncs fail
-   * @param writeErrors how many of ten thousand writes fail
+   * @param slowSyncs the number of slow syncs per 1,000 syncs
+   * @param syncErrors the number of failures per 10,000 syncs
+   * @param writeErrors the number of failures per 10,000 writes
    */
   public record Health(
       long syncNanos, long slowSyncNanos, int slowSyncs, int syncErrors, int writeErrors) {
@@ -73,8 +73,8 @@ public final class SimulatedDisk implements Disk {
   private final List<NameChange> nameChanges = new ArrayList<>();
 
   /**
-   * The slowdown factor. One disk in three is as slow as a cloud volume. On such a disk, the WAL
-   * runs several syncs concurrently.
+   * The factor by which this disk is slower than normal. A third of the simulated disks are as slow
+   * as a cloud volume, which makes the WAL run several syncs concurrently.
    */
   private final int slowness;
 
@@ -108,7 +108,8 @@ public final class SimulatedDisk implements Disk {
   }
 
   /**
-   * Sets a condition under which a sync takes effect only after its simulated duration has elapsed.
+   * Defers the effect of syncs while {@code invisible} returns true. The data then becomes durable
+   * at the end of the sync's simulated duration instead of immediately.
    */
   public void syncsAreInvisibleWhile(BooleanSupplier invisible) {
     goesOn = invisible;
@@ -212,9 +213,10 @@ public final class SimulatedDisk implements Disk {
   }
 
   /**
-   * Returns the length of the file prefix that a log can prove to have been durable. The prefix was
-   * already durable when the last durable append was written. Damage beyond the prefix may look
-   * like a torn write.
+   * Returns the number of bytes at the start of the file that are provably durable. Suppose that
+   * record A is synced, and record B is appended afterwards. If recovery finds B, it knows that A
+   * was durable. Recovery has no such proof for the rest of the file, so it may mistake damage
+   * there for a torn write.
    */
   public long coveredBytes(String path) {
     FileContent content = names.get(path);
@@ -253,8 +255,9 @@ public final class SimulatedDisk implements Disk {
 
   private void change(NameChange change) {
     if (goesOn.getAsBoolean()) {
-      // Directory changes take effect at once, while syncs may be deferred. Complete the syncs that
-      // this task has waited for, so that a crash cannot keep the change but lose the synced data.
+      // A directory change takes effect at once, but an earlier sync by the same task may still be
+      // deferred. Complete such syncs first. Otherwise a crash could keep the directory change and
+      // lose data that was synced before it.
       names.values().forEach(content -> content.settle(queue.now()));
     }
     operation();
@@ -454,8 +457,8 @@ public final class SimulatedDisk implements Disk {
       } catch (IOException failed) {
         content.settle(queue.eventTime());
         for (FileContent.Pending pending : content.pending) {
-          // The failed sync loses a write only if no earlier sync covers that write. An earlier
-          // sync can still be in progress after its process has died.
+          // The failed sync loses all pending writes, except writes that an earlier sync is still
+          // making durable. Such a sync can be left over from a process that has died.
           pending.lost |= pending.durableAtNanos == Long.MAX_VALUE;
         }
         throw failed;

@@ -13,8 +13,8 @@ import java.util.TreeMap;
  * Connections are established, break, and are established again. Messages in flight on a broken
  * connection are lost, or arrive late.
  *
- * <p>Messages of one connection and channel arrive in order (N1), unless {@link Wire#wild} says
- * otherwise. Consensus must tolerate that case as well.
+ * <p>Messages of one connection and channel arrive in order (N1), unless {@link Wire#wild} enables
+ * reordering and duplication. Consensus must tolerate these faults as well.
  */
 @OnLane("simulation")
 public final class SimulatedNetwork {
@@ -26,7 +26,8 @@ public final class SimulatedNetwork {
    * @param open whether messages arrive
    * @param delayNanos the mean of the delay, which is distributed exponentially
    * @param lossPerMille how many of a thousand messages are lost
-   * @param wild the rate of both duplication and reordering, per thousand messages
+   * @param wild how many of a thousand messages are duplicated; messages are reordered at the same
+   *     rate
    */
   public record Wire(boolean open, long delayNanos, int lossPerMille, int wild) {
     /** A local network without faults. */
@@ -83,8 +84,8 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * The URL of the machine with this number. An initial member runs on the machine whose number
-   * equals its ID.
+   * Returns the URL of the given machine. Initial member 1 runs on machine 1, member 2 on machine
+   * 2, and so on.
    */
   public static String urlOf(long number) {
     return "http://m" + number + ":2380";

@@ -24,7 +24,7 @@ public record Conversation(int client, long member, List<Said> messages) {
   public enum Kind {
     /** A watcher was created. */
     CREATED,
-    /** A message with events. No further events from its last revision follow. */
+    /** A message with events. Unlike a fragment, it ends at a revision boundary. */
     EVENTS,
     /** A message with events. More events from its last revision follow in the next message. */
     FRAGMENT,
@@ -37,7 +37,9 @@ public record Conversation(int client, long member, List<Said> messages) {
     COMPACTED,
     /** A watcher has been cancelled. */
     CANCELED,
-    /** A watcher has been cancelled because its user may no longer read its range. */
+    /**
+     * A watcher has been cancelled because its user has lost permission to read the watched range.
+     */
     REVOKED
   }
 

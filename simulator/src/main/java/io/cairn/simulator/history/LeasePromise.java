@@ -5,8 +5,7 @@ package io.cairn.simulator.history;
  * A response to a grant or keep-alive. It guarantees that the lease will exist for some time.
  *
  * @param lease the lease
- * @param calledNanos the time of the grant or keep-alive request, unaffected by errors in the
- *     members' clocks
+ * @param calledNanos when the request was sent, in true time rather than by a member's clock
  * @param returnedNanos the time of the response
  * @param ttlSeconds the promised duration
  * @param grant true for a grant, false for a keep-alive

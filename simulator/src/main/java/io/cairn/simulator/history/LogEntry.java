@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index its index
  * @param term the term of the leader that appended it
- * @param identity the user who sent the command; anonymous while authentication is disabled
+ * @param identity the user that sent the command; anonymous while authentication is disabled
  * @param command its command; null for an entry without effect on the store
  * @param operation the number of the client operation that caused the entry; 0 if there is none
  * @param appliedNanos when the first member applied it

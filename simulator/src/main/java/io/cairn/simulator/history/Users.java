@@ -7,8 +7,8 @@ public final class Users {
   public static final String ROOT = "root";
 
   /**
-   * The lowest client number that is used for probing the cluster. Probing clients have all
-   * permissions.
+   * The lowest client number that is used for probing the cluster. Probe clients authenticate as
+   * root.
    */
   private static final int FIRST_PROBE = 90;
 

@@ -43,7 +43,9 @@ public record Watching(
     /** A progress notification: all events up to {@code revision} have been sent. */
     record Progress(long revision) implements Received {}
 
-    /** The watcher was cancelled because history was compacted up to the revision. */
+    /**
+     * The watcher was cancelled because the history was compacted up to {@code compactRevision}.
+     */
     record Compacted(long compactRevision) implements Received {}
   }
 

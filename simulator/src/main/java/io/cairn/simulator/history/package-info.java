@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The requests and responses of clients, with their times. This is all that the checkers need to
- * know about a simulated or real run.
+ * The history of a simulated or real run: the clients' requests and responses, with timestamps. The
+ * checkers need no other information about the run.
  *
  * <p>Start reading at {@link io.cairn.simulator.history.Operation}. Nothing here knows how a
  * cluster works.

@@ -18,8 +18,8 @@ import java.util.List;
  * Creates users and roles and enables authentication. From then on it grants and revokes roles and
  * permissions, changes passwords, and occasionally disables authentication for a while.
  *
- * <p>The administrator does not wait for responses: a request may be lost, and a duplicate is
- * refused.
+ * <p>The administrator does not wait for responses. It tolerates lost requests, and the store
+ * refuses duplicate requests.
  */
 @OnLane("simulation")
 public final class Administrator {

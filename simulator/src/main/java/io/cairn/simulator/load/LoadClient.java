@@ -135,7 +135,10 @@ public final class LoadClient {
     watchConnection(operation, life);
   }
 
-  /** Fails the call when the client notices that its member's process has died. */
+  /**
+   * Periodically checks that the member's process is alive. If the process has died, the call ends
+   * with an unknown outcome.
+   */
   private void watchConnection(long operation, MemberLife life) {
     connection =
         queue.after(

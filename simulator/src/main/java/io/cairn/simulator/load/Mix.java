@@ -34,7 +34,7 @@ public record Mix(Set<Kind> kinds, int keys, int thinkMicros, int leaseSeconds) 
     LEASE
   }
 
-  /** Keeps the kinds in the order of their declaration. */
+  /** Copies {@code kinds} into a set that iterates in enum order. */
   public Mix {
     // Set.copyOf is unsuitable, because its order differs from run to run.
     kinds =

@@ -22,8 +22,8 @@ import java.util.List;
 @OnLane("simulation")
 public final class RandomCalls {
   /**
-   * The number of keys that are reserved for wide ranges. A wide range over the ordinary keys would
-   * force the linearizability checker to search all those keys together.
+   * The number of keys that are set aside for wide range requests. A wide range over the ordinary
+   * keys would force the linearizability checker to check all of those keys as one group.
    */
   private static final int WIDE_KEYS = 200;
 
@@ -36,8 +36,8 @@ public final class RandomCalls {
   private static final int BUSY_LEASES = 4;
 
   /**
-   * The think time at or above which a client chooses among all leases uniformly. Faster clients
-   * prefer the frequently used leases.
+   * If a client pauses at least this long between calls, it chooses among all leases uniformly.
+   * Faster clients prefer the frequently used leases.
    */
   private static final int QUIET_MICROS = 250_000;
 
@@ -214,7 +214,10 @@ public final class RandomCalls {
     return new Compare(result, target, range, new Compare.Operand.Numeric(target, number));
   }
 
-  /** Draws operations that write each key at most once, as the store requires. */
+  /**
+   * Generates random operations for a transaction. No key is put twice, or both put and deleted,
+   * because the store would refuse the transaction.
+   */
   private List<Operation> operations(long newestRevision, int depth) {
     List<Operation> operations = new ArrayList<>();
     List<Bytes> written = new ArrayList<>();

@@ -26,9 +26,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One read of a range, in any of the forms that a transport can request. If the result comes in
- * parts, they are requested one at a time, so that writes and compactions can happen in between.
- * The parts are then joined into one result.
+ * Reads a range through one of the store's read methods, as a transport would. If the result comes
+ * in parts, the parts are requested one at a time, so that writes and compactions can happen in
+ * between. The parts are then joined into one result.
  */
 @OnLane("simulation")
 final class RangeCall {

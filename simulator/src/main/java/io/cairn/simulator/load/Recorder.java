@@ -39,8 +39,8 @@ public final class Recorder {
   private long newestRevision = 1;
 
   /**
-   * A lookup key for an event. The key omits the values, which are costly to hash, so different
-   * events can have the same key.
+   * Identifies an event in the cache. The ID omits the event's values, which are costly to hash, so
+   * different events can have the same ID.
    */
   private record EventId(long revision, Bytes key, boolean hasPrevious) {}
 
@@ -138,8 +138,8 @@ public final class Recorder {
   }
 
   /**
-   * Deduplicates the record of a watch stream message: returns an equal cached instance if there is
-   * one.
+   * Returns a cached instance equal to {@code message} if there is one. Otherwise caches and
+   * returns {@code message}.
    */
   Conversation.Said once(Conversation.Said message) {
     int place =

@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Simulates scarce memory: the memory reservation for a response succeeds only after the call has
- * waited.
+ * Simulates scarce memory. A call's attempts to reserve memory for its response fail until the call
+ * has waited once.
  */
 @OnLane("simulation")
 final class ScarceMemory implements AnswerRoom {
@@ -16,8 +16,8 @@ final class ScarceMemory implements AnswerRoom {
 
   @Override
   public boolean take(long bytes) {
-    // Writes reserve memory with this method. It always succeeds, because the model expects every
-    // write to get a complete response.
+    // Write requests get their memory through this method. It always succeeds, because the model
+    // expects a complete response to every write.
     return true;
   }
 

@@ -37,7 +37,10 @@ final class WatchConnection {
   /** The size limit for a watch response that spans several revisions. */
   private static final int BATCH_BYTES = 1 << 20;
 
-  /** The maximum number of large values in one revision, including previous values. */
+  /**
+   * The maximum number of large values in one revision's events, counting both new and previous
+   * values.
+   */
   private static final long LONG_VALUES_MAX = 16;
 
   private final SimulatedCluster cluster;
@@ -238,8 +241,8 @@ final class WatchConnection {
   }
 
   /**
-   * Checks that the member's memory use for stalled watch clients stays bounded, however many such
-   * clients there are.
+   * Checks that the member uses a bounded amount of memory for stalled watch clients, regardless of
+   * their number.
    */
   private void checkMemory() {
     Knobs knobs = cluster.knobs();

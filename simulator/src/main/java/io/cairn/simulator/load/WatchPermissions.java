@@ -17,8 +17,8 @@ import java.util.TreeMap;
 
 /**
  * Checks permissions on one watch stream (P3 in docs/simulator.md) whenever the member produces a
- * message. The check uses the permissions as of the last entry that the member has applied at that
- * moment.
+ * message. Each message is checked against the permissions in effect at the member's current
+ * applied index.
  */
 @OnLane("simulation")
 final class WatchPermissions {
@@ -65,9 +65,9 @@ final class WatchPermissions {
   }
 
   private void checkRefusal(Watcher watcher, Reason reason) {
-    // Check a refusal only if missing permissions are its only possible cause. An ordinary user can
-    // also be refused for an invalid token. Root authenticates with a certificate, so every refusal
-    // of root is checked.
+    // Check that the refusal is justified. An ordinary user may also be refused for an invalid
+    // token, so only PermissionDenied is checked. Root uses a certificate instead of a token, so
+    // every refusal of root is checked.
     boolean needsCause = reason instanceof Reason.PermissionDenied || user.equals(Users.ROOT);
     if (needsCause && isPermittedSince(watcher.sinceIndex(), watcher)) {
       violated("wrongly responds with " + reason + " to", watcher);

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A range that a client watches, and the revision that the client has reached. The watch may span
- * any number of streams.
+ * A range that a client watches, and the revision that the client has reached. The client can
+ * resume the watch on a new stream any number of times.
  */
 @OnLane("simulation")
 final class WatchedRange {

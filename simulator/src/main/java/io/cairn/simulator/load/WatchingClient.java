@@ -96,9 +96,9 @@ public final class WatchingClient {
   private List<Said> conversation = new ArrayList<>();
 
   /**
-   * Maps each watcher ID to the position of its last progress notification in the recorded
-   * messages. To save memory, the watcher's next notification replaces the one at that position.
-   * The position is forgotten once any other kind of message arrives.
+   * Maps each watcher ID to the position of its last progress notification in {@link
+   * #conversation}. To save memory, a new notification overwrites the previous one, unless another
+   * kind of message has arrived in between.
    */
   private final Map<Long, Integer> notices = new TreeMap<>();
 
@@ -158,9 +158,10 @@ public final class WatchingClient {
   }
 
   /**
-   * Whether a progress notification for the whole stream has reported {@code revision} or later.
-   * Until then, this method requests a notification periodically. The store sends no notification
-   * while a watcher waits for a future revision, which can happen after the watcher is resumed.
+   * Whether a progress notification for the whole stream has reported {@code revision} or later. If
+   * not, this method periodically requests a notification. The store sends no such notification if
+   * a watcher starts at a future revision, which can happen after the watcher resumes. In that case
+   * this method simply returns true.
    */
   public boolean hasNotice(long revision) {
     if (wanted.stream().anyMatch(range -> range.beginsAfter(revision))) {
@@ -436,9 +437,9 @@ public final class WatchingClient {
   }
 
   /**
-   * Retries a refused watcher after a delay. The retry uses a new stream if the token was refused.
-   * After the fault phase a missing permission would never be granted, so the client catches up as
-   * the root user.
+   * Retries a refused watcher after a delay. If the token was refused, the retry uses a new stream.
+   * After the fault phase, a missing permission would never be granted, so the client retries as
+   * root in order to catch up.
    */
   private void retry(WatchedRange range, Reason reason, WatchConnection from) {
     credentials.note(new Outcome.No(reason));

@@ -9,9 +9,9 @@ import io.cairn.spi.environment.OnLane;
 @FunctionalInterface
 public interface ConsensusPart {
   /**
-   * Returns the fixture that recreates a member from its disk whenever the member starts. The
-   * consensus engine may use {@code knobs} instead of its default sizes, to provoke situations that
-   * are otherwise rare. The timing settings are also passed in each member's options.
+   * Returns the fixture that recreates a member from its disk at each start. {@code knobs} contains
+   * sizes that provoke rare situations; the consensus engine may use them instead of its defaults.
+   * The timing settings are also passed in each member's options.
    */
   ConsensusFixture of(Knobs knobs);
 }

@@ -140,7 +140,8 @@ public record Knobs(
   }
 
   /**
-   * Returns a copy that retains so little log that a member needs a snapshot after a brief outage.
+   * Returns a copy with very short log retention. With these settings, a member needs a snapshot
+   * even after a brief outage.
    */
   public Knobs withShortLog() {
     return new Knobs(

@@ -24,8 +24,8 @@ public record Parts(ConsensusPart consensus, List<Storage> storages) {
   }
 
   /**
-   * Returns the parts for Cairn's Raft with model storage engines. These engines guarantee no more
-   * than the storage contract requires.
+   * Returns the default parts: Cairn's Raft, and simulated storage engines that give only the
+   * minimum guarantees of the storage contract.
    */
   public static Parts ofCairn() {
     return new Parts(SimulatedRaft::fixture, List.of(Storage.model()));

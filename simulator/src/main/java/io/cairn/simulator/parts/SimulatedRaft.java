@@ -28,10 +28,7 @@ final class SimulatedRaft implements Consensus, KnownLog, CoreInside {
 
   private static final long SEGMENTS_WHILE_SENDING = 8;
 
-  /**
-   * The amount of unapplied log that a member keeps in memory, as a multiple of the append message
-   * size.
-   */
+  /** The memory for unapplied entries, as a multiple of the size limit of an append message. */
   private static final long APPENDS_IN_MEMORY = 2;
 
   private final RaftConsensus raft;

@@ -6,8 +6,8 @@
  * {@link io.cairn.conformancetests.consensus.ConsensusFixture}, the same class that the conformance
  * kit uses. The engine may implement optional interfaces ({@link
  * io.cairn.simulator.parts.KnownLog}, {@link io.cairn.simulator.parts.CoreInside}). A storage
- * backend is used unchanged. Cairn's own parts are provided in the same way. Nothing here knows the
- * structure of a cluster or its faults.
+ * backend needs no adaptation. Cairn's own engines and backends are plugged in like any others.
+ * This package does not know the structure of a cluster or its faults.
  */
 @NullMarked
 package io.cairn.simulator.parts;

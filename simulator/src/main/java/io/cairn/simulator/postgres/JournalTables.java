@@ -72,8 +72,8 @@ final class JournalTables {
   }
 
   /**
-   * Executes one request from a member. If {@code fences} is false, a delayed request takes effect
-   * even after a newer request from the same process.
+   * Executes one request from a member. A delayed request is normally refused if a newer request
+   * from the same process has overtaken it. Passing false for {@code fences} disables this check.
    */
   Response exchange(Request request, boolean fences) {
     Request.Sender sender = request.sender();

@@ -74,7 +74,9 @@ final class SimulatedDatabase {
     this.rng = surroundings.newRng();
   }
 
-  /** Opens the journal for one process. The journal's stages complete on {@code lane}. */
+  /**
+   * Opens the journal for one process. The journal's asynchronous calls complete on {@code lane}.
+   */
   Journal connect(long cluster, long member, Lane lane) {
     if (primary == null) {
       primary = new JournalTables(cluster);
@@ -192,8 +194,8 @@ final class SimulatedDatabase {
       boolean isPrimary = target.equals(primary);
       boolean isCancelled = fate == Fate.WAIT_CANCELLED || fate == Fate.FAIL_OVER;
       if (isPrimary && writes) {
-        // If this commit is confirmed, the standby has caught up with all commits. If the wait is
-        // cancelled, the standby keeps its earlier state.
+        // A confirmed commit brings the standby up to date, so set the field to null. If the wait
+        // for the standby is cancelled, the standby misses this write and keeps its earlier tables.
         standby = !isCancelled ? null : standby != null ? standby : target.copy();
       }
       T response;

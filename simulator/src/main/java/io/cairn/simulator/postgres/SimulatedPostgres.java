@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The PostgreSQL consensus engine on a simulated database. Its log segments are short, so that a
- * member needs a snapshot after an outage.
+ * The PostgreSQL consensus engine on a simulated database. The log segments are deliberately short,
+ * so old entries are dropped early. A member that has been down then needs a snapshot to catch up.
  */
 public final class SimulatedPostgres implements ConsensusFixture {
   private static final int SEGMENT_BYTES_MIN = 16 << 10;

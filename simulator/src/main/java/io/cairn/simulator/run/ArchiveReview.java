@@ -17,16 +17,16 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 
 /**
- * Checks the archive of a repaired cluster. The archive must catch up (A2), and restores from it
- * must be exact (A1).
+ * Checks the archive at the end of a run, after the cluster has recovered from the faults. The
+ * archive must catch up (A2), and restores from it must be exact (A1).
  */
 @OnLane("simulation")
 final class ArchiveReview {
   private static final long SECOND = 1_000_000_000;
 
   /**
-   * How long the archive may take to catch up. This is longer than the interval at which a leader
-   * lists the archive's objects.
+   * How long the archive may take to catch up. The leader lists the archive's objects periodically,
+   * and this timeout is longer than that period.
    */
   private static final int CATCH_UP_SECONDS = 400;
 

@@ -101,8 +101,8 @@ public final class Batch {
           "writes torn");
 
   /**
-   * The linearizability search may give up on at most one in this many components (groups of keys
-   * that are checked together). The limit is rounded up for small batches.
+   * The linearizability search checks keys in groups. It may give up on at most one group in 50
+   * (rounded up).
    */
   private static final long UNDECIDED_ONE_IN = 50;
 

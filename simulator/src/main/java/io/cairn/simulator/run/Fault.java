@@ -17,7 +17,10 @@ public sealed interface Fault {
    */
   record Crash(long member, boolean power) implements Fault {}
 
-  /** The disk completes the given number of operations, and the power fails during the next one. */
+  /**
+   * A power failure in the middle of a disk operation. The next {@code operations} operations
+   * succeed, and the following operation is interrupted.
+   */
   record Within(long member, int operations) implements Fault {}
 
   /** A member's process is started, unless it is already running. */
@@ -71,16 +74,16 @@ public sealed interface Fault {
   /**
    * One bit flips in a stopped member's log.
    *
-   * @param perMille the bit's relative position, in thousandths. The position refers to the part of
-   *     the log that is known to be durable
+   * @param perMille the bit's position within the part of the log that is known to be durable, in
+   *     thousandths; 500 means the middle
    */
   record Rot(long member, int perMille) implements Fault {}
 
   /**
-   * The storage engine is damaged: a running member gets a flipped bit in a record, and a member
-   * that is down loses its engine.
+   * A member's storage engine is damaged. If the member is running, a bit is flipped in one record.
+   * If the member is down, the whole engine is lost.
    *
-   * @param perMille the position of the record among all records
+   * @param perMille selects the record, in thousandths; 500 means the middle record
    */
   record Spoil(long member, int perMille) implements Fault {}
 
@@ -109,9 +112,9 @@ public sealed interface Fault {
   record Change(What what, long member) implements Fault {
     /** The kind of change. */
     public enum What {
-      /** Add a voter, whose process then starts. */
+      /** Adds a voter and starts its process. */
       ADD,
-      /** Add a learner, whose process then starts. */
+      /** Adds a learner and starts its process. */
       LEARN,
       /** Promote a learner. */
       PROMOTE,
@@ -129,13 +132,13 @@ public sealed interface Fault {
   /** A fault and its scheduled time, in milliseconds from the start of the run. */
   record Timed(long atMillis, Fault fault) {}
 
-  /** The classes of faults. A seed enables or disables each class. */
+  /** The categories of faults. The random seed of a run determines which categories are enabled. */
   enum Kind {
     /** Crashes and restarts of processes. */
     KILL,
     /** Power cuts. */
     POWER,
-    /** Crashes of all processes at once. */
+    /** Simultaneous crashes of all processes. */
     ALL_DOWN,
     /** Pauses and slow machines. */
     PAUSE,

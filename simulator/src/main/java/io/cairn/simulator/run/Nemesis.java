@@ -29,13 +29,13 @@ final class Nemesis {
   private final SimulatedCluster cluster;
   private final CoverageCounters coverageCounters;
 
-  /** Maps the plan's member numbers to member IDs, for the members that the plan has added. */
+  /** The IDs of the members that the fault plan has added, keyed by their numbers in the plan. */
   private final Map<Long, Long> joined = new TreeMap<>();
 
   /** Members for which an alarm may have been raised. */
   private final Set<Long> alarmed = new TreeSet<>();
 
-  /** Whether the addition of a member has been requested so far. */
+  /** Whether the fault plan has tried to add a member. */
   private boolean grows;
 
   private boolean over;
@@ -189,8 +189,8 @@ final class Nemesis {
       }
       case Fault.RollBack(long number) -> {
         SimulatedMember member = find(number);
-        // Skip this fault once the plan has tried to add a member. A newly added member cannot
-        // detect that the directory is an older copy.
+        // Skip the rollback if the fault plan has already tried to add a member. The new member
+        // could not detect that another member's directory has been replaced with an older copy.
         boolean again = member != null && member.isRolledBack() && !member.isUp();
         if (member != null && !grows && (again || mayBeDamaged(member)) && member.rollBack()) {
           coverageCounters.count("directories rolled back" + (again ? " again" : ""));
@@ -226,8 +226,8 @@ final class Nemesis {
   }
 
   /**
-   * Whether a member may be damaged. Only a minority of the voters may be damaged, so clusters of
-   * one or two members are exempt.
+   * Whether a fault may damage {@code member}. A majority of the voters must stay intact, so a
+   * cluster of one or two voters is never damaged.
    */
   private boolean mayBeDamaged(SimulatedMember member) {
     return !member.isUp() && canLoseOne();
@@ -240,8 +240,8 @@ final class Nemesis {
   }
 
   /**
-   * Whether a member may lose its log. With automatic rejoining, a damaged member recovers, and
-   * another member may then be damaged.
+   * Whether a fault may destroy the log of {@code member}. If automatic rejoining is enabled,
+   * damaged members recover, so several members may lose their logs one after another.
    */
   private boolean mayLoseLog(SimulatedMember member) {
     return cluster.rejoins().isEnabled()

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Everything that is decided before a run. Two runs of one plan on one build are identical, event
- * by event. A plan keeps its meaning when the code changes, although the random choices within the
- * run then differ.
+ * by event. On another build, the plan describes the same scenario, but the random choices within
+ * the run differ.
  *
  * @param seed the source of all other random choices
  * @param members the initial number of members

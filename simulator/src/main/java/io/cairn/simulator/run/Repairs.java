@@ -41,9 +41,9 @@ final class Repairs {
   }
 
   /**
-   * Returns the time from which the repaired members must make progress. This time can be later
-   * than the repair, because a task that has already begun still takes the full time of all its
-   * slow syncs.
+   * Returns the time at which the repairs take effect. The members must make progress from then on.
+   * This time may be in the future, because a task that is already running must first finish its
+   * slow disk syncs.
    */
   long effectiveNanos() {
     return core.stream()
@@ -62,9 +62,10 @@ final class Repairs {
   }
 
   /**
-   * Keeps a member faulty: stopped, or disconnected in one or both directions. The member's links
-   * to all repaired members are broken in the same way. Otherwise it could keep a leader's quorum
-   * alive while the other members cannot hear that leader.
+   * Keeps a member faulty: it is either stopped, or disconnected in one or both directions. The
+   * fault applies equally to its links with all repaired members. Otherwise the faulty member might
+   * still communicate with a leader that the other members cannot hear, and help that leader keep
+   * its quorum.
    */
   private void stayBroken(SimulatedMember other) {
     cluster.outside().cutOff(other.id(), true);
@@ -94,9 +95,9 @@ final class Repairs {
   }
 
   /**
-   * Repairs more members until a majority exists again. The first repair may not be enough, because
-   * a pending membership change can alter the voters afterwards. Also, a member that has not
-   * applied a change still needs a majority of the previous voters.
+   * Repairs more members until a majority exists again. The members repaired so far may stop being
+   * a majority when a pending membership change takes effect. Also, a lagging member still uses the
+   * old configuration, so that configuration needs a repaired majority too.
    *
    * @return whether any member was repaired, in which case the timeout restarts
    */
@@ -134,9 +135,9 @@ final class Repairs {
   }
 
   /**
-   * Restarts a removed member if its vote is needed, as an etcd operator would. Until another
-   * member learns of the removal, it still counts the removed member as a voter. This also affects
-   * the member that remains of a two-member cluster.
+   * Restarts a removed member if its vote is needed, as an etcd operator would. The vote may be
+   * needed by a member that has not yet learned of the removal, and so still uses the old
+   * configuration. One example is a cluster that shrinks from two members to one.
    */
   private boolean bringBackIfNeeded() {
     for (SimulatedMember member : List.copyOf(core)) {
@@ -164,9 +165,9 @@ final class Repairs {
   }
 
   /**
-   * Whether a majority of the voters still have all their data. If an undamaged voter has not
-   * learned of the latest membership change, the condition must also hold for that voter's older
-   * configuration.
+   * Whether the cluster can still make progress, which requires a majority of the voters to be
+   * undamaged. An undamaged voter may have missed the latest membership change and still use an
+   * older configuration. The older configuration then needs an undamaged majority too.
    */
   boolean canProceed() {
     List<Long> voters = newestConfiguration().voters();
@@ -256,8 +257,8 @@ final class Repairs {
   }
 
   /**
-   * Whether all wiped or rolled-back members have been refused and have exited. This method also
-   * starts wiped members that are down.
+   * Whether the cluster has refused every member whose directory was wiped or rolled back, and
+   * those members have exited. A wiped member that is down is started, so that it can be refused.
    */
   boolean areOutdatedRefused() {
     Configuration newest = newestConfiguration();
@@ -275,9 +276,8 @@ final class Repairs {
   }
 
   /**
-   * Stops removed members that would otherwise wait forever, as an operator would. If a removed
-   * member knows none of the current members, it cannot contact them, so it never learns of its
-   * removal.
+   * Stops removed members that cannot learn of their removal, as an operator would. Such a member
+   * knows none of the current members, so it would wait forever.
    */
   private void stopUnreachableRemovedMembers(List<Long> belonging) {
     List<Long> current = undamaged(belonging);

@@ -49,7 +49,7 @@ final class Review {
   /**
    * Checks a history and updates the coverage counters.
    *
-   * @param mustComplete the highest call number for which a response is required
+   * @param mustComplete all calls up to this number must have received a response
    */
   static List<Violation> run(History history, int mustComplete, CoverageCounters reached) {
     boolean searched = history.operations().size() <= SEARCHED_OPERATIONS_MAX;

@@ -51,8 +51,8 @@ public final class Simulation {
   private static final int FIRST_WATCHER = 100;
 
   /**
-   * Above this number of watching clients, the clients watch single keys. This limits how many
-   * clients receive every event.
+   * If a plan has more than this many watchers, each watcher covers a single key. Otherwise too
+   * many clients would receive every event.
    */
   private static final int MANY_WATCHERS = 20;
 
@@ -84,8 +84,8 @@ public final class Simulation {
   }
 
   /**
-   * Runs a plan with the default consensus and storage, and also runs the plan's seed on bare Raft
-   * cores. The outcome lists all violations.
+   * Runs a plan with the default consensus and storage. A second simulation uses the same seed to
+   * test the Raft cores on their own. The outcome lists all violations.
    */
   public static Outcome run(Plan plan) {
     Simulation simulation = new Simulation(plan, Parts.ofCairn());
@@ -102,7 +102,8 @@ public final class Simulation {
   }
 
   /**
-   * Runs a plan in which the members write an archive, and restores revisions from it at the end.
+   * Runs a plan with archiving enabled. At the end, the simulation restores revisions from the
+   * archive.
    */
   public static Outcome runWithArchive(Plan plan) {
     Simulation simulation = new Simulation(plan, Parts.ofCairn());
@@ -171,7 +172,10 @@ public final class Simulation {
         history);
   }
 
-  /** Runs the same seed on bare Raft cores, which reach rare states of the protocol much sooner. */
+  /**
+   * Simulates the Raft cores on their own, with the same seed. This reaches rare protocol states
+   * much sooner than simulating whole members.
+   */
   private void cores() {
     try {
       RandomCluster.playSome(plan.seed())
@@ -305,7 +309,8 @@ public final class Simulation {
       String bound,
       int elections,
       ProbeCall call) {
-    // A call whose messages were lost is refused only after the request timeout.
+    // Allow extra time for request timeouts. If a call's messages are lost, the call fails only
+    // when it times out.
     long time = elections * electionNanos() + 2L * plan.knobs().requestMillis() * MILLI;
     long until = repairs.effectiveNanos() + time;
     for (int i = 0; queue.now() < until; i++) {

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Generates random plans. A seed includes each class of faults with probability one half. A fifth
- * of the seeds have only one class, and a tenth have none. Each class uses a separate random
- * stream.
+ * Generates random plans. In 70% of the plans, each class of faults is included with probability
+ * one half. Another 20% have a single random class, 5% have only leadership transfers, and 5% have
+ * no faults. Each class uses a separate random stream.
  */
 @OnLane("owner")
 public final class Swarm {
@@ -29,8 +29,8 @@ public final class Swarm {
    */
   private static final long LEASES_MILLIS = 1_000_000;
 
-  // The factor by which calls and faults are rarer in a long run. Long runs test slow mechanisms
-  // such as lease expiry.
+  // In a long run, the pauses between a client's calls are multiplied by this factor.
+  // Long runs test slow mechanisms such as lease expiry.
   private static final int LONG_THINKING = 64;
   private static final long MILLIS_PER_PEACE = 37_500;
 
@@ -45,8 +45,8 @@ public final class Swarm {
   private static final int TIME_DIVISOR_MAX = 300;
 
   /**
-   * The interval between calls of a busy client. At this rate, a short log is overwritten within a
-   * second.
+   * The interval between calls in a busy workload. At this rate, all entries of a short log are
+   * replaced within a second.
    */
   private static final int BUSY_MICROS = 3_000;
 
@@ -141,12 +141,13 @@ public final class Swarm {
   }
 
   /**
-   * Returns a plan in which members go down in turn, so that they need snapshots. The plan also
-   * creates state that takes minutes to arise in production, such as lease checkpoints.
+   * Returns a plan in which members go down one at a time, and then need snapshots to catch up.
+   * Time intervals are shortened, so the run also produces state that takes minutes to appear in
+   * production, such as lease checkpoints.
    */
   private static Plan withSnapshots(Plan plan, Rng dice) {
-    // Add only one more class of faults, because few writes succeed when many classes are active at
-    // once.
+    // Besides the crashes below, inject only one class of faults. If many classes were active at
+    // once, few writes would succeed.
     List<Fault.Timed> faults = new ArrayList<>();
     Fault.Kind[] all = Fault.Kind.values();
     Fault.Kind kind = all[dice.below(all.length)];
@@ -174,8 +175,9 @@ public final class Swarm {
   }
 
   /**
-   * Generates a plan for a long run with few calls. Half of the calls concern leases that outlive
-   * several leaders. Each leader is paused repeatedly, so that other members can replace it.
+   * Generates a plan for a long run with few calls. Half of the calls are lease operations, and the
+   * leases last through several changes of leader. To cause these changes, the plan repeatedly
+   * pauses the current leader.
    */
   public static Plan leases(long seed) {
     Plan drawn = shortPlan(seed, 3);
@@ -227,9 +229,9 @@ public final class Swarm {
     Swarm swarm = new Swarm(rng.split("nemesis"), members, millis);
     swarm.draw();
     Knobs knobs = Knobs.draw(rng.split("knobs"));
-    // If all members stay healthy, L7 requires a response to every call. A short log leads to
-    // snapshots, and installing a snapshot may leave a call without a response. So use a short log
-    // only if the faults make some member unhealthy.
+    // A short log forces members to install snapshots, and an installation may leave a call without
+    // a response. If all members stay healthy, rule L7 requires a response to every call. So use a
+    // short log only if the faults make some member unhealthy.
     boolean shortLog =
         !Plan.leaveMembersHealthy(swarm.faults) && rng.split("short log").below(2) == 0;
     return new Plan(
@@ -247,7 +249,8 @@ public final class Swarm {
   }
 
   /**
-   * Draws a scale. Counts, sizes and periods are reduced independently, each with probability 2/3.
+   * Randomly chooses how far to scale down counts, sizes and time intervals. Each of the three is
+   * scaled down with probability 2/3, independently of the others.
    */
   private static Scale drawScale(Rng rng) {
     return new Scale(
@@ -297,7 +300,9 @@ public final class Swarm {
     return 1L + rng.below(members);
   }
 
-  /** Picks a member, with a bias towards the leader, whose faults do the most harm. */
+  /**
+   * Picks a member. The choice favors the leader, because a fault on the leader does the most harm.
+   */
   private long victim() {
     return rng.below(3) == 0 ? Fault.LEADER : anyone();
   }
@@ -396,10 +401,10 @@ public final class Swarm {
   }
 
   /**
-   * Schedules a rollback of a member's data directory. The directory is copied, the member restarts
-   * at least once so that the copy becomes outdated, and then the member starts from the copy. In
-   * half of the plans a second member is down during these steps, so that few members see the state
-   * that is rolled back.
+   * Schedules a rollback of a member's data directory. First the directory is copied. Then the
+   * member restarts at least once, which makes the copy outdated. Finally the member starts from
+   * the copy. In half of the plans, a second member is down throughout, so that fewer members can
+   * detect the rollback.
    */
   private void drawRollBack(long at) {
     long member = anyone();

@@ -14,8 +14,8 @@ import java.util.function.Predicate;
  * member calls the store from background threads, so no request waits for the store. The member
  * abandons a call that takes too long, and interrupts its thread.
  *
- * <p><b>Ownership.</b> Content that is passed in belongs to the caller again when the call returns.
- * Returned content belongs to the caller.
+ * <p><b>Ownership.</b> The store may use the caller's content only until the call returns. Returned
+ * content belongs to the caller.
  *
  * <p><b>Failure.</b> Methods throw {@link IOException}. Operators see the message, so the message
  * must name the cause and must not contain credentials. The store remains usable after a failure.

@@ -6,8 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable view of the access control state, in which users and roles can be looked up. The
- * view of every manageable {@link AccessControl} implements this interface (A3).
+ * An immutable view of the access control state, in which users and roles can be looked up. If an
+ * {@link AccessControl} lets clients manage users and roles, its views implement this interface
+ * (A3).
  */
 @ThreadSafe
 public interface AccessDirectory extends AccessView {

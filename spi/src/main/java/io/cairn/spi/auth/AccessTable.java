@@ -18,8 +18,8 @@ import java.security.NoSuchAlgorithmException;
  *   <caption>The rows</caption>
  *   <tr><th>key</th><th>value</th></tr>
  *   <tr><td>{@code e}</td><td>1 if authentication is enabled; absent or 0 if not</td></tr>
- *   <tr><td>{@code v}</td><td>the revision of the state, 8 bytes, big endian; absent for
- *   1</td></tr>
+ *   <tr><td>{@code v}</td><td>the auth revision, 8 bytes, big endian; a missing row means revision
+ * 1</td></tr>
  *   <tr><td>{@code u} and the user's name</td><td>a {@link UserRecord}</td></tr>
  *   <tr><td>{@code r} and the role's name</td><td>a {@link RoleRecord}</td></tr>
  * </table>

@@ -32,7 +32,7 @@ public interface LoginAuthenticator extends Authenticator {
 
     /**
      * A token that must be replicated to every member. Once {@code command} has been applied, the
-     * token is {@code secret} followed by the result of the command.
+     * token is formed by appending the command's result to {@code secret}.
      *
      * @param secret the part of the token that only the client knows; {@code command} holds the
      *     secret's fingerprint (A8)
@@ -48,8 +48,8 @@ public interface LoginAuthenticator extends Authenticator {
   }
 
   /**
-   * Checks the password of {@code request} against {@code users}. Work for a disconnected caller
-   * may be dropped.
+   * Checks the password of {@code request} against {@code users}. If the caller disconnects, the
+   * check may be abandoned.
    */
   CompletionStage<Login> login(
       Caller caller, AuthRequest.Authenticate request, AccessDirectory users);
@@ -62,8 +62,8 @@ public interface LoginAuthenticator extends Authenticator {
 
   /**
    * The log index of the command that issued the caller's token; 0 if no command issued the token.
-   * The store calls {@link #identify} once that index has been applied on this member, or once it
-   * is known that the log has no such entry.
+   * Before calling {@link #identify}, the store waits until this member has applied that index. The
+   * store stops waiting if it learns that the log has no such entry.
    */
   long issuedAt(Caller caller);
 }

@@ -20,9 +20,9 @@ public interface Consensus {
   long NO_INDEX = -1;
 
   /**
-   * Returns the index just before the log's first entry. This is the index of the last truncated
-   * entry, or of the last snapshot whose receipt is recorded in the log (C15). This method is
-   * called before {@link #start}, so that the state machine can open the state that matches the
+   * Returns the index just before the log's first entry. This is the index of either the last
+   * truncated entry or the last received snapshot, as recorded in the log (C15). This method is
+   * called before {@link #start}, so that the state machine can tell which stored state matches the
    * log.
    *
    * <p>An engine that never receives snapshots may always return 0.
@@ -92,20 +92,20 @@ public interface Consensus {
   }
 
   /**
-   * Returns how long {@code member} has been silent, or 0 if that is unknown. Time counts only
-   * while the local member can reach the shared log. This method is called only if the engine
-   * {@linkplain #needsMajority needs no majority}.
+   * Returns how long {@code member} has been silent, or 0 if that is unknown. The result excludes
+   * any time during which the local member could not reach the shared log. This method is called
+   * only if the engine {@linkplain #needsMajority needs no majority}.
    */
   default long silentNanos(long member) {
     return 0;
   }
 
   /**
-   * Registers a handler that is called when other members prove that this member has {@linkplain
-   * ConsensusException#isLogLost lost its log}. Without a handler, the engine terminates the
-   * process. Call this method before {@link #start}. If {@code takesOver} returns true, the engine
-   * sends no further message, and the caller stops the engine. An engine may ignore this
-   * registration.
+   * Registers a handler for the case that the engine learns from other members that this member has
+   * {@linkplain ConsensusException#isLogLost lost its log}. Without a handler, the engine
+   * terminates the process. Call this method before {@link #start}. If {@code takesOver} returns
+   * true, the engine sends no further message, and the caller stops the engine. An engine may
+   * ignore this registration.
    *
    * @param takesOver the handler. It is called on a lane or within {@link #start}, and must not
    *     block

@@ -54,9 +54,9 @@ public final class ConsensusException extends RuntimeException {
   }
 
   /**
-   * Whether the log lacks votes or entries on which other members may rely. If so, the member must
-   * never take part in the cluster under the same ID again. The result is false if the log is only
-   * temporarily unreadable.
+   * Whether votes or entries have been lost from the log. Other members may rely on the lost data,
+   * so the member must never take part in the cluster under the same ID again. The result is false
+   * if the log is only temporarily unreadable.
    */
   public boolean isLogLost() {
     return isLogLost;

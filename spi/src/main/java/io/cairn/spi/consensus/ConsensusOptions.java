@@ -6,12 +6,12 @@ import java.util.List;
 /**
  * The options of a consensus engine.
  *
- * @param clusterId the cluster ID, which handshakes and files contain
+ * @param clusterId the cluster ID, which is sent in handshakes and stored in files
  * @param memberId this member's ID
  * @param incarnation a random number drawn when the member's data directory was created
  * @param boot how many times the member has been started
- * @param bootstrap the initial members of a new cluster, each as the change that adds it; empty
- *     when the directory already has a log or the member joins a running cluster
+ * @param bootstrap the changes that add the initial members of a new cluster; empty when the
+ *     directory already has a log or the member joins a running cluster
  * @param heartbeatMillis the heartbeat interval, which is one tick
  * @param electionMillis how long a follower waits for a leader
  * @param preVote whether a candidate runs a pre-vote before it raises the term

@@ -14,8 +14,9 @@ public interface ConsensusPlugin extends Plugin {
   Consensus create(PluginContext context, ConsensusOptions options);
 
   /**
-   * Returns an inspector for this engine's files. The default inspector always reports that the
-   * member has had contact with its peers.
+   * Returns an object that inspects the consensus files of a stopped member. The default
+   * implementation reads no files, and always reports that the member has had contact with its
+   * peers.
    */
   default StoppedMember stoppedMember() {
     return _ -> true;

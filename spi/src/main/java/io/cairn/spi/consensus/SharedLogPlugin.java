@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
  * Consensus#needsMajority needs no majority}.
  *
  * <p>The server ignores {@code --initial-cluster} for such an engine, and passes no initial
- * members. A new member draws a random id and adds itself by {@link Consensus#proposeChange}. With
- * {@link ConsensusOptions#forceNewCluster}, the engine creates a missing log from the member's
- * state.
+ * members. A new member picks a random id and adds itself by calling {@link
+ * Consensus#proposeChange}. With {@link ConsensusOptions#forceNewCluster}, the engine creates a
+ * missing log from the member's state.
  */
 @ThreadSafe
 public interface SharedLogPlugin extends ConsensusPlugin {

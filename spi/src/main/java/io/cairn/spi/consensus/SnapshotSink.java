@@ -16,8 +16,8 @@ import io.cairn.spi.store.Bytes;
 public interface SnapshotSink extends AutoCloseable {
   /**
    * Returns the position at which an earlier transfer stopped, or an empty value to start from the
-   * beginning. The engine passes the result to {@link StateMachine#sendSnapshot} on the current
-   * sender.
+   * beginning. The engine forwards the result to the sending member, which passes it to {@link
+   * StateMachine#sendSnapshot}.
    */
   Bytes resumeFrom();
 

@@ -21,9 +21,9 @@ public interface StoppedMember {
   boolean hasMetOthers(Disk disk) throws IOException;
 
   /**
-   * Whether the data directory {@code disk} has a log, even an empty one. A member that has run
-   * before cannot start without its log, and the server calls this method only for such members.
-   * The default implementation returns true, which leaves it to the engine to detect a missing log.
+   * Whether the data directory {@code disk} has a log, even an empty one. The server calls this
+   * method only if the member has run before. Such a member cannot start without its log. The
+   * default implementation returns true, which leaves it to the engine to detect a missing log.
    */
   default boolean hasLog(Disk disk) throws IOException {
     return true;

@@ -66,7 +66,8 @@ final class Contenders {
         KeyRange.prefix(place.name()), SortOrder.DESCEND, true, place.own().createRevision() - 1);
   }
 
-  private static RangeRequest byCreation(KeyRange keys, SortOrder order, boolean keysOnly, long createdUpTo) {
+  private static RangeRequest byCreation(
+      KeyRange keys, SortOrder order, boolean keysOnly, long createdUpTo) {
     return new RangeRequest(
         keys, 1, 0, order, SortTarget.CREATE, false, keysOnly, false, 0, 0, 0, createdUpTo);
   }
@@ -87,10 +88,9 @@ final class Contenders {
     PutRequest put = new PutRequest(key, value, lease, false, false, false);
     RangeRequest own = RangeRequest.of(KeyRange.single(key));
     // Omit the value, because the call would hold memory for it throughout the wait.
-RangeRequest first = byCreation(all, SortOrder.ASCEND, true, 0);
-TxnRequest entry =
-        new TxnRequest(
-            List.of(createdAt(key, 0)), List.of(put, first), List.of(own, first));
+    RangeRequest first = byCreation(all, SortOrder.ASCEND, true, 0);
+    TxnRequest entry =
+        new TxnRequest(List.of(createdAt(key, 0)), List.of(put, first), List.of(own, first));
     return departures
         .finishNow(key)
         .thenCompose(_ -> store.kv().txn(caller, entry))

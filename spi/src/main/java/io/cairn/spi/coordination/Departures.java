@@ -47,8 +47,8 @@ final class Departures {
   private final Map<Bytes, Departure> inFlight = new LinkedHashMap<>();
 
   /**
-   * The number of deletions in flight, which can exceed the number of keys being deleted. Calls
-   * with the same lease share a key, and each call can send its own deletion when it stops waiting.
+   * The number of deletions in flight. There may be several for one key, because calls with the
+   * same lease share a key, and each call can send a deletion when it stops waiting.
    */
   private int inFlightCount;
 
@@ -62,8 +62,9 @@ final class Departures {
    */
   void add(Caller caller, KeyValue contender) {
     String token = caller.token();
-    // Use Caller.LOCAL as it is. Its call never ends, and a copy would not have the same
-    // permissions.
+    // The deletion must outlive the original call, so send it with a copy of the caller that uses
+    // Call.ENDLESS. Caller.LOCAL already uses Call.ENDLESS. It must not be copied, because the copy
+    // would not have the same permissions.
     Caller detached =
         caller.call().equals(Caller.Call.ENDLESS)
             ? caller
@@ -88,11 +89,11 @@ final class Departures {
 
   /**
    * Sends the deletion of {@code key} at once if that deletion is queued. The stage completes when
-   * the deletion has finished. A contender that enters again with the same key waits for this stage
-   * first. Otherwise the pending deletion could remove the key afterwards.
+   * the deletion has finished. A contender that reuses the key must first wait for this stage.
+   * Otherwise the old deletion could remove the key while the contender is using it.
    *
-   * <p>The contender is not yet authenticated at this point, so it must not be able to cancel the
-   * deletion.
+   * <p>Cancelling the deletion instead would be unsafe, because the contender has not been
+   * authenticated yet.
    */
   CompletionStage<?> finishNow(Bytes key) {
     Departure queued;
@@ -111,8 +112,9 @@ final class Departures {
   private void sendQueued() {
     for (Departure next = take(); next != null; next = take()) {
       CompletableFuture<?> finished = send(next);
-      // Register a callback only if the deletion is still in flight. On a completed future the
-      // callback would run at once, so each immediate refusal would add a level of recursion.
+      // Register a callback only if the deletion is still in flight. On a completed future, the
+      // callback would call this method again at once. A series of deletions that are refused
+      // immediately would then recurse deeper and deeper.
       if (!finished.isDone()) {
         var _ = finished.thenRun(this::sendQueued);
       }

@@ -59,9 +59,9 @@ public final class Elections {
   }
 
   /**
-   * Campaigns until {@code wait} ends. This overload is for {@link Caller#LOCAL}, whose own call
-   * never ends. If the election has no leader, the caller wins even if {@code wait} has already
-   * ended.
+   * Campaigns for leadership, and gives up when the call {@code wait} ends. Normally a campaign
+   * gives up when the caller's own call ends, but that never happens for {@link Caller#LOCAL}. If
+   * the election has no leader, the caller wins even if {@code wait} has already ended.
    */
   public CompletionStage<Won> campaign(
       Caller caller, Caller.Call wait, Bytes name, long lease, Bytes value) {

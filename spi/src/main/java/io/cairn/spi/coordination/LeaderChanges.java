@@ -13,8 +13,9 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the leader's value in an election among clients. The value changes when a new leader is
- * elected or the leader calls Proclaim. Each value is read from the store on demand.
+ * Observes an election among clients, and reports the value that the leader has published. The
+ * value changes when a new leader is elected or the leader calls Proclaim. Each value is read from
+ * the store on demand.
  */
 @OnLane("executor of the call")
 public final class LeaderChanges implements AutoCloseable {

@@ -29,8 +29,8 @@ public final class Locks {
   /**
    * A lock that has been acquired.
    *
-   * @param key the key that exists as long as the lock is held; comparing it in a transaction makes
-   *     a write depend on the lock
+   * @param key the lock's key, which exists as long as the lock is held. To write only while
+   *     holding the lock, test this key in a transaction
    * @param revision the revision at which the key was created; this revision increases with each
    *     new holder
    */
@@ -39,17 +39,18 @@ public final class Locks {
   /**
    * Waits for a lock.
    *
-   * @param lease the lease whose expiry releases the lock; 0 for a new lease of one minute. A
-   *     second request with the same name and lease refers to the same lock
+   * @param lease the ID of a lease, or 0 to create a lease with a TTL of one minute. The lock is
+   *     released when the lease expires. A second request with the same name and lease refers to
+   *     the same lock
    */
   public CompletionStage<Held> lock(Caller caller, Bytes name, long lease) {
     return lock(caller, caller.call(), name, lease);
   }
 
   /**
-   * Acquires a lock, but stops waiting when the call {@code wait} ends. {@link Caller#LOCAL} needs
-   * this overload, because its own call never ends. A free lock is acquired even if {@code wait}
-   * has already ended.
+   * Acquires a lock, but gives up waiting when {@code wait} is cancelled or expires. Use this
+   * overload with {@link Caller#LOCAL}, which could otherwise wait forever. A free lock is acquired
+   * regardless of {@code wait}.
    */
   public CompletionStage<Held> lock(Caller caller, Caller.Call wait, Bytes name, long lease) {
     return contenders

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Waits until a contender is first in the queue for a lock or election. This class watches the key
  * of the preceding contender, and searches again when that key is deleted.
  *
- * <p>The steps are not chained into one future, so memory use stays constant however many
- * contenders leave during the wait.
+ * <p>To keep memory use constant, the steps do not form a chain of futures. Such a chain would grow
+ * each time a preceding contender leaves.
  */
 @OnLane("executor of the call")
 final class PredecessorWait {

@@ -13,8 +13,8 @@ public final class InvariantViolation extends Error {
   /**
    * Throws an {@link InvariantViolation} if {@code holds} is false.
    *
-   * @param expectation a clause that completes "expected that"; a constant, so that a check
-   *     allocates nothing
+   * @param expectation the text that follows "expected that" in the error message. Pass a constant,
+   *     so that the check allocates nothing
    */
   public static void check(boolean holds, String expectation) {
     if (!holds) {

@@ -5,8 +5,8 @@ package io.cairn.spi.environment;
  * A serial queue of tasks (X2, X3).
  *
  * <p><b>Threads.</b> Any thread may submit tasks. <b>Blocking.</b> Submitting never blocks. The
- * queue itself is unbounded; callers bound their tasks, typically by scheduling one drain task for
- * a bounded inbox.
+ * queue itself is unbounded; callers must limit how many tasks they submit. A typical caller puts
+ * its work in a bounded inbox, and submits a single task to drain the inbox.
  */
 @ThreadSafe
 public interface Lane {

@@ -8,9 +8,9 @@ import java.util.function.Supplier;
  * data reaches them (X8).
  *
  * <p>Code that works in batches passes the batch size or interval through {@link #count}, {@link
- * #bytes} or {@link #nanos}. In production these methods return their argument. Scaling never
- * reverses the order of two constants of the same kind. A constant that decides the result of a
- * request, such as a limit that causes a refusal, must not be scaled.
+ * #bytes} or {@link #nanos}. In production these methods return their argument. Scaling preserves
+ * order: for two sizes, counts or intervals, {@code a <= b} remains true after scaling. A constant
+ * that decides the result of a request, such as a limit that causes a refusal, must not be scaled.
  *
  * @param countMax the largest number of items in a batch
  * @param bytesDivisor the divisor of sizes. It is a power of two, so that a power-of-two size
@@ -24,7 +24,7 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
   private static final ScopedValue<Scale> CURRENT = ScopedValue.newInstance();
 
   // Whether any thread has set a scale. This flag lets production skip the thread-local lookup. The
-  // write needs to be visible only to the thread that made it.
+  // flag is not volatile, because a scale affects only the thread that set it.
   private static boolean isUsed;
 
   /** Validates the settings. */
@@ -60,7 +60,7 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
     return isUsed ? Math.ceilDiv(usual, CURRENT.orElse(FULL).bytesDivisor) : usual;
   }
 
-  /** The scaled value of a period that is {@code usual} nanoseconds in production. */
+  /** Scales a time interval. {@code usual} is the interval in production, in nanoseconds. */
   public static long nanos(long usual) {
     return isUsed ? Math.ceilDiv(usual, CURRENT.orElse(FULL).timeDivisor) : usual;
   }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.environment;
 
-/** Time as a member sees it (X1). */
+/** A member's monotonic clock and wall clock (X1). */
 @ThreadSafe
 public interface TimeSource {
   /** Nanoseconds since an arbitrary origin; the value never decreases. */

@@ -4,12 +4,12 @@ package io.cairn.spi.memory;
 /**
  * Tracks a number of bytes and how long they have been held, in constant time and space.
  *
- * <p>Time is divided into periods of {@link #FULL_WEIGHT_TICKS}. The weight of a byte stops growing
- * after one period. Ages are therefore tracked only for bytes from the current and the previous
- * period. This class is not thread-safe.
+ * <p>Time is divided into periods of {@link #FULL_WEIGHT_TICKS}. Each byte has a weight, which
+ * grows with the byte's age and reaches its maximum after one period. Ages are therefore tracked
+ * only for bytes from the current and the previous period. This class is not thread-safe.
  */
 final class AgedBytes {
-  /** The age at which a byte has its full weight. */
+  /** A byte reaches its maximum weight after it has been held for this many ticks. */
   static final int FULL_WEIGHT_TICKS = 64;
 
   /** Converts nanoseconds to ticks. A tick lasts 2^24 ns, about 17 ms. */
@@ -24,7 +24,7 @@ final class AgedBytes {
     long bytes;
 
     /**
-     * The sum, over all bytes, of the tick at which each byte was added. The sum may overflow, but
+     * The sum of {@code change * tick} over all changes in this period. The sum may overflow, but
      * the ages derived from it are still correct.
      */
     long byteTicks;
@@ -64,8 +64,8 @@ final class AgedBytes {
   }
 
   /**
-   * Advances the current period if {@code tick} lies beyond it. Returns the age of {@code tick} in
-   * periods.
+   * Starts a new period if {@code tick} is past the end of the current period. Returns how many
+   * periods ago {@code tick} was: 0 for the current period, 1 for the previous period, and so on.
    */
   private long advanceTo(long tick) {
     long own = Math.floorDiv(tick, FULL_WEIGHT_TICKS);

@@ -24,10 +24,10 @@ import java.util.function.LongSupplier;
  * reached.
  *
  * <p>With a plain limit, the first clients to fill the memory would lock all others out. The policy
- * therefore compares the <i>weight</i> of connections. The weight counts bytes by their age: a byte
- * weighs 1/64 when it is charged, and 1 after about a second. A connection whose requests complete
- * quickly is light even if it is busy. A connection with unfinished requests, unread responses or
- * many watchers is heavy.
+ * therefore compares the <i>weight</i> of connections. A connection's weight is the memory that it
+ * holds, with a discount for recent allocations: a new byte counts as 1/64 of a byte, and counts in
+ * full after about a second. A connection whose requests complete quickly is light even if it is
+ * busy. A connection with unfinished requests, unread responses or many watchers is heavy.
  *
  * <p>A connection is <i>small</i> if it holds at most 8 KiB, which is enough for a few small
  * requests. A small connection is never refused memory. It is evicted only if older small
@@ -46,10 +46,16 @@ import java.util.function.LongSupplier;
  */
 @ThreadSafe
 public final class ClientMemory implements MetricSource {
-  /** A connection is heavy if its weight exceeds the capacity divided by this number. */
+  /**
+   * A connection counts as heavy if its weight exceeds {@code capacity / HEAVY_DIVISOR}. The class
+   * comment defines weight.
+   */
   private static final int HEAVY_DIVISOR = 1024;
 
-  /** The listener is called when the memory in use crosses a multiple of capacity / STEPS. */
+  /**
+   * The capacity is divided into this many equal steps. The listener is called when memory use
+   * moves to a different step.
+   */
   private static final int STEPS = 16;
 
   private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -57,8 +63,8 @@ public final class ClientMemory implements MetricSource {
   private final LongSupplier nanos;
   private final EventLog log;
 
-  // Any thread may read and write the following counters. They are not read atomically, so
-  // concurrent changes may make their sum inaccurate.
+  // Any thread may read and write the following counters. The counters are read one after another,
+  // so their sum may be inaccurate during concurrent changes.
 
   /** The bytes reserved by accounts that are neither evicted nor closed. */
   private final AtomicLong staying = new AtomicLong();
@@ -102,7 +108,7 @@ public final class ClientMemory implements MetricSource {
     return capacity;
   }
 
-  /** Changes the limit, for example when the storage engine turns out to need the heap. */
+  /** Changes the limit, for example to leave more of the heap to the storage engine. */
   public void setCapacity(long bytes) {
     capacity = checked(bytes);
     settle();

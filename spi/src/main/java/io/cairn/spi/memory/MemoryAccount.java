@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The memory that one client connection holds, as the sum of its charges.
  *
- * <p>The account reserves slightly more from {@link ClientMemory} than it holds. Most charges
- * therefore touch no state that other connections share.
+ * <p>The account reserves slightly more from {@link ClientMemory} than it holds. Most charges fit
+ * into that surplus, and so need not update state that is shared with other connections.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never.
  */
@@ -24,7 +24,7 @@ public final class MemoryAccount implements AutoCloseable {
   /** An idle account keeps this reservation, which is enough for one small request. */
   public static final int SPARE_BYTES = 2048;
 
-  /** The maximum memory of a connection that counts as small. See {@link ClientMemory}. */
+  /** A connection counts as small if it holds at most this many bytes. See {@link ClientMemory}. */
   private static final int SMALL_BYTES = 8 << 10;
 
   private static final int HEADROOM_BYTES_MAX = 32 << 10;
@@ -65,8 +65,8 @@ public final class MemoryAccount implements AutoCloseable {
 
   /**
    * Creates an empty charge for memory that may outlive the connection, such as a request that the
-   * store has accepted. The charge counts until it is closed, so the owner must close the charge on
-   * every code path.
+   * store has accepted. Closing the account does not release this charge, so the owner must close
+   * it on every code path.
    */
   public MemoryCharge newLastingCharge() {
     return new MemoryCharge(this, true);
@@ -172,7 +172,8 @@ public final class MemoryAccount implements AutoCloseable {
     }
     long heldBytes = held.total();
     long spare = reservedBytes - heldBytes;
-    // Reserve generous headroom, so that a batch of calls rarely changes the shared counter.
+    // Reserve more than is needed, so that a burst of calls rarely has to update the counter that
+    // all connections share.
     long headroom = heldBytes == 0 ? 0 : Math.min(SPARE_BYTES + heldBytes / 8, HEADROOM_BYTES_MAX);
     if (spare >= 0 && spare <= SPARE_BYTES + 2 * headroom) {
       return false;
@@ -183,14 +184,17 @@ public final class MemoryAccount implements AutoCloseable {
     return true;
   }
 
-  /** The held bytes, each weighted by its age. See {@link ClientMemory}. */
+  /**
+   * Returns the account's weight: a sum of the bytes that it holds, in which older bytes count
+   * more. See {@link ClientMemory}.
+   */
   synchronized long weight(long nowNanos) {
     return held.weight(nowNanos);
   }
 
   /**
-   * Returns this account's state as an eviction candidate; empty if the connection is already
-   * closing.
+   * Describes this account as a candidate for eviction. The result is empty if the connection is
+   * already closing.
    */
   synchronized Optional<EvictionChoice.Candidate> candidate(long nowNanos) {
     return isEvicted || isClosed
@@ -202,7 +206,7 @@ public final class MemoryAccount implements AutoCloseable {
 
   /**
    * Returns how long the account has been idle, measured from the last time that one of its charges
-   * rose from zero. Returns -1 if the account holds memory or has been evicted.
+   * grew from zero. Returns -1 if the account holds memory or has been evicted.
    */
   synchronized long idleNanos(long nowNanos) {
     return held.total() == 0 && !isEvicted ? nowNanos - lastChargeNanos : -1;

@@ -4,15 +4,15 @@ package io.cairn.spi.memory;
 import io.cairn.spi.environment.ThreadSafe;
 
 /**
- * The memory of one object that is kept for a client. The charge is part of the client's {@link
- * MemoryAccount}.
+ * Accounts for the memory of one object that is held on behalf of a client. The charge is part of
+ * the client's {@link MemoryAccount}.
  *
  * <p>Use {@link #tryAdd} or {@link #trySet} before an allocation if the caller can handle a
  * refusal. Use {@link #add} or {@link #set} for memory that is already allocated, and to release
  * memory. {@code add} and {@code set} always succeed, but they may cause this connection or another
  * to be evicted.
  *
- * <p>The age of a charge counts from the moment at which it was last empty.
+ * <p>The age of a charge is the time since its size was last zero.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never.
  */

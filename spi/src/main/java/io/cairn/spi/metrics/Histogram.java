@@ -16,8 +16,8 @@ public final class Histogram {
   private static final double NANOS_PER_SECOND = 1e9;
 
   /**
-   * The number of recorded units per published unit, such as nanoseconds per second. Dividing by it
-   * is more accurate than multiplying by its reciprocal.
+   * A recorded value is divided by this number before it is published. For example, 1e9 converts
+   * nanoseconds to seconds. Division is more accurate than multiplication by the reciprocal.
    */
   private final double divisor;
 
@@ -31,8 +31,8 @@ public final class Histogram {
 
   private final LongAdder sum = new LongAdder();
 
-  // The consumer of recorded values. Publishers set this field, and recording threads read it.
-  // Values recorded before the field was set appear only in {@code counts}.
+  // The consumer that receives each recorded value. It is set by forward() and read by the threads
+  // that record values. Earlier values are not forwarded, and appear only in {@code counts}.
   private final AtomicReference<@Nullable DoubleConsumer> listener = new AtomicReference<>();
 
   private Histogram(double divisor, double[] bounds) {
@@ -60,7 +60,8 @@ public final class Histogram {
    * Creates a histogram with {@code count} bucket bounds. The bounds start at {@code first} and
    * double each time.
    *
-   * @param divisor the number of recorded units in one unit of the bounds
+   * @param divisor converts recorded values to the unit of the bounds, for example 1e9 if values
+   *     are in nanoseconds and bounds are in seconds
    */
   public static Histogram doubling(double divisor, double first, int count) {
     double[] bounds = new double[count];

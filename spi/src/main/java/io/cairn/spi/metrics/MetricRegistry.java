@@ -22,8 +22,8 @@ public final class MetricRegistry {
   /**
    * Collects the metrics from all sources.
    *
-   * @param failed called for a source that throws, with the exception; an {@link Error} is wrapped
-   *     in an exception. The values that the source had already reported are kept.
+   * @param failed called with the source and its exception if a source throws. An {@link Error} is
+   *     wrapped in an exception. The values that the source had already reported are kept.
    */
   public void collect(MetricSink sink, BiConsumer<MetricSource, RuntimeException> failed) {
     for (MetricSource source : sources) {

@@ -3,11 +3,11 @@
  * The contract through which server components and plugins publish metrics.
  *
  * <p>A component keeps its counters in plain fields and reports the values on request. The
- * component does not know who reads the values. The reader is the server's endpoint {@code
- * /metrics}, or the OpenTelemetry SDK of a program that embeds the server. A component without
- * metrics need not implement anything. The server looks for the interface {@link MetricSource} on
- * engines, consensus, networks and transports, and takes further sources from the distribution's
- * Dagger modules ({@code @IntoSet MetricSource}).
+ * component does not know where the values go. They may be served at {@code /metrics}, or passed to
+ * the OpenTelemetry SDK of a program that embeds the server. A component without metrics need not
+ * implement anything. The server looks for the interface {@link MetricSource} on engines,
+ * consensus, networks and transports, and takes further sources from the distribution's Dagger
+ * modules ({@code @IntoSet MetricSource}).
  *
  * <h2>Rules</h2>
  *

@@ -129,9 +129,9 @@ public interface PeerNetwork {
 
   /**
    * Sets the peer URLs of a member, replacing earlier ones. Messages to unknown members are
-   * dropped, unless such a member connects and the gate accepts it. The network then uses the URLs
-   * that the unknown member advertises. This lets a lagging member follow a leader that has joined
-   * in the meantime.
+   * dropped. However, if an unknown member connects and the gate accepts it, the network uses the
+   * URLs that it advertises. A lagging member can therefore follow a leader that is not yet in its
+   * member list.
    */
   void reach(long member, List<String> urls);
 

@@ -37,7 +37,8 @@ public final class EngineLifecycle {
    * Runs a commit or a barrier under the write lock. If the operation throws, all later work is
    * refused.
    *
-   * @param what the name of the operation, for the message of later refusals
+   * @param what the name of the operation. If the operation fails, later error messages mention
+   *     this name
    */
   public <E extends Exception> void write(String what, Write<E> write) throws E {
     lock();
@@ -71,8 +72,8 @@ public final class EngineLifecycle {
   }
 
   /**
-   * Takes the write lock. A failure while the caller holds the lock leaves the engine usable,
-   * whereas a failure in {@link #write} does not.
+   * Takes the write lock. Unlike {@link #write}, this method does not mark the engine as failed if
+   * the caller's operation throws.
    */
   public void lock() {
     writing.lock();

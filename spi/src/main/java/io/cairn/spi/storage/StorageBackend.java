@@ -16,7 +16,7 @@ import io.cairn.spi.plugin.PluginDescriptor;
  */
 @ThreadSafe
 public interface StorageBackend extends Plugin {
-  /** The capability of keeping data across a restart (S13). */
+  /** The capability that a backend declares if it keeps data across a restart (S13). */
   String DURABLE = "durable";
 
   /** Describes this backend; its kind is STORAGE (P1). */

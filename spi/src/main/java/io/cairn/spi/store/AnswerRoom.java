@@ -20,7 +20,10 @@ import java.util.concurrent.CompletionStage;
  */
 @ThreadSafe
 public interface AnswerRoom {
-  /** An unbounded account for callers inside the process, which own their results. */
+  /**
+   * An account without a limit. It is meant for in-process callers, which are responsible for the
+   * memory of their results.
+   */
   AnswerRoom UNBOUNDED =
       new AnswerRoom() {
         @Override
@@ -60,7 +63,8 @@ public interface AnswerRoom {
 
   /**
    * Reserves additional memory without waiting. Use this method for data that can be read again
-   * later. Calls that {@link #await} memory have priority, and the shared limit is never exceeded.
+   * later. Calls that are waiting in {@link #await} get memory first. Unlike {@link #take}, this
+   * method never exceeds the shared limit.
    *
    * @return false if there is not enough memory; nothing is reserved then
    */

@@ -7,7 +7,8 @@ import java.util.concurrent.CompletionStage;
 /**
  * A backup, pulled by the transport at the client's pace.
  *
- * <p><b>Threads.</b> One at a time; the next chunk is requested after the previous one has arrived.
+ * <p><b>Threads.</b> Only one thread may use the stream at a time. The next chunk is requested
+ * after the previous one has arrived.
  */
 @OnLane("caller")
 public interface BackupStream extends AutoCloseable {

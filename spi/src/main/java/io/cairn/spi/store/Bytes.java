@@ -10,8 +10,8 @@ import java.util.Objects;
  * An immutable slice of a byte array.
  *
  * <p>Keys, values and encoded key-values travel through Cairn as slices of larger chunks, so that
- * nothing is copied between the store's memory and a response. Two slices are equal when their
- * bytes are; the order is that of unsigned bytes, as etcd orders keys.
+ * nothing is copied between the store's memory and a response. Two slices are equal if they contain
+ * the same bytes. Slices are sorted by unsigned byte value, like keys in etcd.
  *
  * <p><b>Ownership.</b> The creator of a slice guarantees that the slice's bytes never change again.
  * {@link #array} gives readers the backing array so that they can copy from it in bulk; they must

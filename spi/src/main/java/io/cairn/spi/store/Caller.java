@@ -72,10 +72,10 @@ public record Caller(
     }
 
     /**
-     * After a read has waited for other members, the store resumes it on this executor, for example
-     * the connection's event loop. Tasks are short and do not block. The executor may drop them
-     * once the call has ended. By default the store continues on one of its own lanes, which delays
-     * writes on that lane.
+     * Returns the executor on which a read resumes after waiting for other members. A typical
+     * executor is the connection's event loop. Tasks are short and do not block. The executor may
+     * drop them once the call has ended. By default the store continues on one of its own lanes,
+     * which delays writes on that lane.
      */
     default Executor executor() {
       return Runnable::run;

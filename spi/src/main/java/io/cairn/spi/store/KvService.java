@@ -15,8 +15,8 @@ public interface KvService {
   CompletionStage<RangeResult> range(Caller caller, RangeRequest request);
 
   /**
-   * Reads a range of any length. The result comes in parts if it does not fit into the memory for
-   * responses. The default implementation returns it whole.
+   * Reads a range of any length. If there is not enough memory for the whole response, the result
+   * is delivered in parts. The default implementation never splits the result.
    */
   default CompletionStage<? extends RangeAnswer> rangeOfAnyLength(
       Caller caller, RangeRequest request) {
@@ -27,8 +27,8 @@ public interface KvService {
   CompletionStage<RangeStream> rangeStream(Caller caller, RangeRequest request);
 
   /**
-   * Measures the size of a range. Like a serializable read, it uses this member's local state and
-   * the same permission check. The work is bounded, however many keys the range has. The default
+   * Measures the size of a range in this member's local state. Permissions are checked as for a
+   * serializable read. The work is bounded, regardless of the number of keys. The default
    * implementation refuses with {@link Reason.NotBuiltIn}.
    */
   default CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
@@ -46,8 +46,9 @@ public interface KvService {
 
   /**
    * The maximum total number of comparisons and operations in a transaction, including nested ones.
-   * Each element takes two bytes on the wire and more than a hundred in memory, so a transport
-   * stops decoding at this number and responds with {@link Reason.TooManyOperations}.
+   * An element can take only two bytes on the wire, but more than a hundred bytes once decoded. A
+   * transport therefore stops decoding at this limit, and responds with {@link
+   * Reason.TooManyOperations}.
    */
   default int txnElementsMax() {
     return TXN_ELEMENTS_MAX;

@@ -8,7 +8,8 @@ import java.util.concurrent.CompletionStage;
  * The result of a range request, which the transport pulls in parts. All parts are read at the same
  * revision.
  *
- * <p><b>Threads.</b> One at a time; the next part is requested after the previous one has arrived.
+ * <p><b>Threads.</b> Only one thread at a time may use the stream. The caller must wait for each
+ * part before requesting the next.
  */
 @OnLane("caller")
 public interface RangeStream extends AutoCloseable {

@@ -19,7 +19,8 @@ public record RangeUsage(long keys, List<SizedKey> sample, List<Bytes> recentWri
   public record SizedKey(Bytes key, long bytes) {}
 
   /**
-   * A request for the usage of a range. The store may examine less than the request allows.
+   * A request for usage statistics about a key range. The store may examine fewer keys and writes
+   * than these limits allow.
    *
    * @param sampleKeysMax the maximum size of the sample
    * @param writesMax the maximum number of recent writes to examine, including writes outside the

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 /** A message that the store sends on a watch stream. */
 public sealed interface WatchMessage {
   /**
-   * The watch id in messages that belong to no watcher: a failed creation, or progress of the whole
-   * stream.
+   * The watch id for messages that are not about a particular watcher. Such a message either
+   * refuses a new watcher or reports the progress of the whole stream.
    */
   long NO_ID = -1;
 

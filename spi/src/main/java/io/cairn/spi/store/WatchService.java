@@ -9,9 +9,9 @@ public interface WatchService {
   /**
    * Opens a stream that carries any number of watchers.
    *
-   * @param wake is called when a message may have arrived since {@link WatchStream#next} returned
-   *     null. The callback runs on any thread and must be short. One call may stand for several
-   *     messages, or for none.
+   * @param wake tells the caller to poll again after {@link WatchStream#next} has returned null.
+   *     The callback runs on any thread and must be short. A wake-up may be followed by any number
+   *     of new messages, including none.
    * @throws StoreException if the caller requires a leader and there is none, or the member is a
    *     learner
    */

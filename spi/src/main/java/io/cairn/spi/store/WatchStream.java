@@ -12,10 +12,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The transport calls {@link #next} and sends the messages as long as the client reads them.
  * When {@code next} returns null, the transport pauses until the store wakes it. The store buffers
- * no encoded messages: a slow client costs a bounded number of revision numbers per watcher.
+ * no encoded messages. If a client is slow, the store keeps only a bounded list of pending
+ * revisions for each watcher.
  *
- * <p><b>Threads.</b> One at a time. <b>Blocking.</b> Never: the store reads from the engine on a
- * separate lane and then wakes the stream.
+ * <p><b>Threads.</b> Only one thread may use the stream at a time. <b>Blocking.</b> Never: the
+ * store reads from the engine on a separate lane and then wakes the stream.
  */
 @OnLane("caller")
 public interface WatchStream extends AutoCloseable {
@@ -34,14 +35,15 @@ public interface WatchStream extends AutoCloseable {
   /**
    * The next message, or null if there is none now.
    *
-   * @throws StoreException when the stream has ended on the store's side, with the reason
+   * @throws StoreException if the store has closed the stream; the exception gives the reason
    */
   @Nullable WatchMessage next();
 
   /**
-   * Rereads the events of the last message that {@link #next} returned. A transport needs this
-   * method if memory pressure has made it drop events that a slow client has yet to receive. The
-   * transport does not call {@link #next} until the client has received the whole message.
+   * Rereads the events of the last message that {@link #next} returned. Under memory pressure, a
+   * transport may drop events before a slow client has received them. It then uses this method to
+   * get them back. The transport does not call {@link #next} until the client has received the
+   * whole message.
    *
    * @return a stage that completes on any thread with the same events. The stage fails if the
    *     events are no longer available or the store cannot read them again. After a failure, the

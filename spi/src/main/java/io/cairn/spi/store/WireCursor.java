@@ -7,7 +7,7 @@ package io.cairn.spi.store;
  * <p>It supports varints and length-delimited fields, and skips unknown fields. Groups are refused.
  *
  * <p><b>Failure.</b> Every method throws {@link IllegalArgumentException}, naming the offset, when
- * the bytes are not well formed. <b>Threads.</b> One at a time.
+ * the bytes are not well formed. <b>Threads.</b> Only one thread may use a cursor at a time.
  */
 public final class WireCursor {
 
@@ -60,8 +60,8 @@ public final class WireCursor {
   }
 
   /**
-   * Converts a number from this message to an {@code int}. The message is reported as malformed if
-   * the number does not fit.
+   * Narrows a decoded number to an {@code int}. The message is reported as malformed if the number
+   * does not fit.
    */
   public int toInt(long number) {
     if (number != (int) number) {

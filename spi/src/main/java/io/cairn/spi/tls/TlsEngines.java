@@ -7,8 +7,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
 
 /**
- * Creates an {@link SSLEngine} for each connection that has a given {@linkplain TlsProvider.Role
- * role}.
+ * Creates an {@link SSLEngine} for each connection. One instance serves one {@linkplain
+ * TlsProvider.Role role}.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Never. <b>Ownership.</b> An engine belongs to its
  * connection, which runs the engine's delegated tasks on a thread that may block (K5).

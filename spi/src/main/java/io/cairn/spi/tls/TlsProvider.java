@@ -56,7 +56,7 @@ public interface TlsProvider {
    * <p>By default the JDK verifies the server's certificate. A provider with its own rules for
    * certificates overrides {@link #trustManager}.
    *
-   * @param trustedCas the CAs to trust; if there are none, the provider's default CAs
+   * @param trustedCas the CAs to trust; an empty list selects the provider's default CAs
    */
   default SSLContext clientContext(List<X509Certificate> trustedCas) throws IOException {
     try {
@@ -71,8 +71,8 @@ public interface TlsProvider {
   /**
    * Creates a TLS context from PEM files, for connections to a service outside the cluster.
    *
-   * @throws IOException naming the file that cannot be used. The default implementation, for
-   *     providers that do not read files, always throws
+   * @throws IOException naming the file that cannot be used. The default implementation reads no
+   *     files and always throws
    */
   default SSLContext clientContext(ClientFiles files) throws IOException {
     throw new IOException("this server has no TLS plugin that reads PEM files");
@@ -82,7 +82,7 @@ public interface TlsProvider {
    * Creates the trust manager that {@link #clientContext(List)} uses. It can also be passed to
    * libraries that build their own TLS context.
    *
-   * @param trustedCas the CAs to trust; if there are none, the provider's default CAs
+   * @param trustedCas the CAs to trust; an empty list selects the provider's default CAs
    */
   default TrustManager trustManager(List<X509Certificate> trustedCas) throws IOException {
     try {

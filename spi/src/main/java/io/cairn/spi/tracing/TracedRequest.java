@@ -8,16 +8,20 @@ import java.util.function.Supplier;
 @ThreadSafe
 public interface TracedRequest {
   /**
-   * Runs {@code action}, which calls the store, with this span as {@link RequestTracer#current}.
+   * Runs {@code action}, which calls the store. While it runs, {@link RequestTracer#current}
+   * returns this span.
    *
-   * @param question the request as it is passed to the store, for the attributes of the span
+   * @param question the request that is passed to the store. The span takes its attributes from it
    */
   <R> R serve(Object question, Supplier<R> action);
 
   /** Adds an event to the span. */
   void event(String name);
 
-  /** The context with which another member continues the trace: a W3C {@code traceparent}. */
+  /**
+   * Returns the trace context as a W3C {@code traceparent}. Another member can use it to continue
+   * the trace.
+   */
   String context();
 
   /**

@@ -10,7 +10,7 @@ import java.util.List;
 
 /**
  * A transport that responds to health probes and metrics scrapes while the member starts. The
- * transport starts in two steps.
+ * transport starts in two steps: {@link #listen} and then {@link #serve}.
  */
 @ThreadSafe
 public interface EarlyTransport extends SecureTransport {

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 
-/** A transport that can serve clients over TLS; its descriptor offers {@link #TLS}. */
+/**
+ * A transport that can serve clients over TLS. Its descriptor lists the capability {@link #TLS}.
+ */
 @ThreadSafe
 public interface SecureTransport extends Transport {
   /** The capability that a transport offers if it supports TLS. */

@@ -23,7 +23,8 @@ public interface Transport {
   /**
    * Binds {@code addresses} and serves {@code store} on them (T2).
    *
-   * @return the addresses bound, with the actual port where 0 was asked for, in the same order
+   * @return the bound addresses, in the same order. Port 0 is replaced by the port that was
+   *     assigned
    */
   List<InetSocketAddress> start(
       StoreService store, List<InetSocketAddress> addresses, TransportOptions options)

@@ -11,12 +11,14 @@ import java.util.List;
 /**
  * A plugin of the kind {@code TRANSPORT}.
  *
- * <p>Of the transports that offer {@link #CLIENT_URLS}, the server starts the one that {@code
- * --transport} names. It also starts every other transport that has {@link #addresses}.
+ * <p>Several transports may offer {@link #CLIENT_URLS}; {@code --transport} selects which one is
+ * started. The server also starts every other transport that has {@link #addresses}.
  */
 @ThreadSafe
 public interface TransportPlugin extends Plugin {
-  /** The capability of serving etcd's API on the addresses of {@code --listen-client-urls}. */
+  /**
+   * A transport offers this capability if it can serve etcd's API at {@code --listen-client-urls}.
+   */
   String CLIENT_URLS = "client-urls";
 
   /**

@@ -15,8 +15,8 @@ final class ArgumentOrder {
   private ArgumentOrder() {}
 
   /**
-   * Returns the names of the subcommands of {@code root} first, then all other arguments in their
-   * original order.
+   * Returns {@code arguments} with the subcommand names moved to the front. The other arguments
+   * keep their order.
    */
   static List<String> commandsFirst(CommandSpec root, List<String> arguments) {
     List<String> ordered = new ArrayList<>(arguments);
@@ -43,8 +43,8 @@ final class ArgumentOrder {
   }
 
   /**
-   * Returns whether {@code flag} takes the next argument as its value in any command under {@code
-   * group}.
+   * Returns whether {@code flag} must be followed by a value. The flag is looked up in {@code
+   * group}, and then in its subcommands.
    */
   private static boolean takesValue(CommandSpec group, String flag) {
     OptionSpec option = group.optionsMap().get(flag);

@@ -172,8 +172,8 @@ final class CertCommand implements Command {
   }
 
   /**
-   * Rejects a host that is neither a valid host name nor an IP address. Peers could not match such
-   * a host in the certificate, and would refuse the connection.
+   * Checks that {@code host} is a valid host name or IP address. A certificate issued for any other
+   * string would fail host verification, so peers would refuse the connection.
    */
   private static void checkHost(String host) throws ToolException {
     if (!host.matches(HOST_NAME) && !isAddress(host)) {

@@ -43,8 +43,8 @@ final class Examples {
             .flatMap(example -> Stream.of("  # " + example.purpose(), "  " + line(example)))
             .toArray(String[]::new);
     if (lines.length > 0) {
-      // Use a custom section, which picocli prints verbatim. In a footer, picocli would wrap the
-      // lines.
+      // Put the examples in a custom help section, which picocli prints verbatim. If they were in
+      // the footer, picocli would wrap their lines.
       command
           .getHelpSectionMap()
           .put(

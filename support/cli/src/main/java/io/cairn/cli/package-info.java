@@ -5,7 +5,7 @@
  *
  * <p>This module does not depend on any backend or consensus engine. The distribution provides them
  * ({@link io.cairn.cli.command.BackendSource}, {@link io.cairn.cli.command.ClusterFounding}), so
- * its tool supports exactly what its server supports. Start reading at {@link
+ * the tool supports the same backends and engines as the server. Start reading at {@link
  * io.cairn.cli.Cairnutl}.
  */
 @NullMarked

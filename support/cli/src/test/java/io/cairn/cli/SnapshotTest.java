@@ -148,8 +148,7 @@ final class SnapshotTest {
     assertThat(run("snapshot", "status", file, "-w", "yaml"))
         .isEqualTo(new ToolRun(4, "", "Error: unsupported output format\n"));
     assertThat(run("snapshot", "restore", file, "--bump-revision", "10"))
-        .isEqualTo(
-            new ToolRun(128, "", "Error: --bump-revision requires --mark-compacted\n"));
+        .isEqualTo(new ToolRun(128, "", "Error: --bump-revision requires --mark-compacted\n"));
     assertThat(run("snapshot", "restore", file, "--bump-revision=-1", "--mark-compacted").err())
         .startsWith("Error: invalid argument \"-1\" for \"--bump-revision\" flag");
     assertThat(run("snapshot", "restore", file, "--mark-compacted").exitCode()).isEqualTo(128);

@@ -77,8 +77,9 @@ public final class AsyncClient {
     Thread worker = Thread.ofVirtual().name("cairn-client").start(() -> run(operation, future));
     var _ =
         future.whenComplete((_, failure) -> {
-          // Do not interrupt the worker if the operation itself failed, because the worker is then
-          // running dependent actions.
+          // Interrupt the worker only after a cancellation or timeout. If the operation itself
+          // failed, the worker is already running the future's callbacks, which must not be
+          // interrupted.
           if (failure instanceof CancellationException || failure instanceof TimeoutException) {
             worker.interrupt();
           }

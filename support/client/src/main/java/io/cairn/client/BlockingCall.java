@@ -11,8 +11,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A call whose tasks run on the thread that waits for the call's result. That thread also ends the
- * call.
+ * A synchronous call. While the calling thread waits for the result, it runs the call's tasks. The
+ * same thread ends the call.
  */
 @ThreadSafe
 final class BlockingCall implements Caller.Call, AutoCloseable {
@@ -20,9 +20,9 @@ final class BlockingCall implements Caller.Call, AutoCloseable {
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /**
-   * Waits for a task and runs it. If the deadline passes first, this method ends the call. The
-   * request is then still in flight, so later invocations ignore the deadline and wait until a task
-   * arrives.
+   * Waits for a task and runs it. If the deadline passes first, this method marks the call as ended
+   * and returns. Later invocations ignore the deadline, because the request is still in flight and
+   * its tasks must still be run.
    */
   void runNextTask(long deadlineNanos) throws InterruptedException {
     Runnable task =

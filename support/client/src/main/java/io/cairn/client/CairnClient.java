@@ -91,8 +91,8 @@ public final class CairnClient implements AutoCloseable {
   }
 
   /**
-   * Sets a key that is deleted when {@code lease} expires or is revoked. Returns the revision of
-   * the write.
+   * Sets a key and attaches it to {@code lease}. The key is deleted when the lease expires or is
+   * revoked. Returns the revision of the write.
    */
   public long put(String key, String value, Lease lease) {
     return put(Op.put(key, value).attachedTo(lease));
@@ -204,11 +204,13 @@ public final class CairnClient implements AutoCloseable {
   }
 
   /**
-   * Mirrors {@code keys}, and calls {@code listener} for each existing key and then for each
-   * change, without a gap. The calls for the existing keys are made before this method returns.
+   * Mirrors {@code keys}. The listener is called first for each existing key, before this method
+   * returns. It is then called for each later change. No change is missed between the two phases.
    */
   public Mirror mirror(Keys keys, Consumer<Change> listener) {
-    // The initial listing runs on the caller's thread, which may belong to another, closed watch.
+    // Do not use Watch.forEach for the initial listing, which runs on the caller's thread. The
+    // caller may be the listener of another watch. Watch.forEach would then stop early if that
+    // unrelated watch were closed.
     AtomicBoolean isInitial = new AtomicBoolean(true);
     return new Mirror(
         session,
@@ -223,10 +225,10 @@ public final class CairnClient implements AutoCloseable {
   }
 
   /**
-   * Grants a lease and renews it until it is closed.
+   * Grants a lease, which is renewed automatically until the lease is closed.
    *
-   * @param ttl how long the lease outlives this process. The TTL is rounded up to whole seconds and
-   *     to the store's minimum, which is two seconds by default
+   * @param ttl how long the lease stays alive after this process has died. The TTL is rounded up to
+   *     whole seconds. The store also enforces a minimum TTL, which is two seconds by default
    */
   public Lease lease(Duration ttl) {
     return Lease.keptAlive(session, ttl);
@@ -272,8 +274,8 @@ public final class CairnClient implements AutoCloseable {
   }
 
   /**
-   * Closes all watches, leases, locks and leaderships of this client. Holders are told that their
-   * lease is lost, and calls in progress fail. The store keeps running.
+   * Closes all watches, leases, locks and leaderships of this client. The leases are reported as
+   * lost, and calls in progress fail. The store keeps running.
    */
   @Override
   public void close() {

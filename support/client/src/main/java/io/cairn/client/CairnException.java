@@ -37,7 +37,8 @@ public final class CairnException extends RuntimeException {
   static CairnException of(String action, Throwable failure, boolean isWrite) {
     return switch (unwrap(failure)) {
       case StoreException refusal -> refused(action, refusal, isWrite);
-      // A lock or election request fails in this way only if the client's key has been deleted.
+      // In a lock or election request, this exception always means that the client's key has been
+      // deleted.
       case CoordinationException _ -> leaseLost(action);
       case Throwable other -> {
         var internal =

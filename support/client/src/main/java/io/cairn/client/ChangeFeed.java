@@ -29,7 +29,10 @@ final class ChangeFeed {
   private final StoreService store;
   private final Keys keys;
 
-  /** Released when the reading thread may have something to do. */
+  /**
+   * The reading thread waits on this semaphore. A permit is released whenever that thread may have
+   * work to do.
+   */
   private final Semaphore wakes = new Semaphore(0);
 
   // Any thread may set the next two flags, and must then wake the reading thread.
@@ -49,10 +52,7 @@ final class ChangeFeed {
     this.nextRevision = revision;
   }
 
-  /**
-   * Waits until the store has accepted the watch. Returns the revision before the watch's start
-   * revision.
-   */
+  /** Waits until the store has accepted the watch. Returns the watch's start revision minus one. */
   long open() {
     var _ = next();
     return nextRevision - 1;

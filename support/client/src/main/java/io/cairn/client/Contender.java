@@ -65,8 +65,8 @@ final class Contender {
   }
 
   /**
-   * Encodes a name. The empty name is rejected, because every key with the prefix "/" would then
-   * count as a contender.
+   * Encodes the name of a lock or election. The name must not be empty. Contenders' keys start with
+   * the name and a slash, so an empty name would match every key that starts with "/".
    */
   static Bytes encodeName(String name) {
     if (name.isEmpty()) {

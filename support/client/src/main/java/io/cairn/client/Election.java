@@ -37,7 +37,7 @@ public final class Election {
   /**
    * Waits until this candidate becomes the leader. The wait continues through outages of the store.
    *
-   * @param ttl how long the other candidates wait after this process has died
+   * @param ttl how long it takes for the leadership to expire if this process dies
    */
   public Leadership campaign(String value, Duration ttl) {
     return new Leadership(

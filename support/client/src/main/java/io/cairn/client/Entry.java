@@ -62,7 +62,10 @@ public final class Entry {
     return kv.lease();
   }
 
-  /** The condition that the key has been neither written nor deleted since this entry was read. */
+  /**
+   * Returns a condition that holds if the key has not been written or deleted since this entry was
+   * read.
+   */
   public Condition isUnchanged() {
     return new Key(kv.key()).modRevision().is(kv.modRevision());
   }

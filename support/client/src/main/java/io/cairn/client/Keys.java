@@ -49,7 +49,8 @@ public sealed class Keys permits Key {
 
   private static Keys between(Bytes from, Bytes to) {
     Bytes first = from.isEmpty() ? KeyRange.ZERO : from;
-    // This check also rejects the two special range ends: the empty one and a single zero byte.
+    // This check also rejects an end that is empty or a single zero byte. etcd would give those two
+    // values a special meaning.
     if (to.compareTo(first) <= 0) {
       throw new IllegalArgumentException(
           "a range must end after its start, but goes from '" + from + "' to '" + to + "'");

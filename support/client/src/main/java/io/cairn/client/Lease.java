@@ -15,9 +15,10 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * A lease that is renewed until it is closed. Its keys are deleted when it expires or is revoked.
  *
- * <p>A virtual thread renews the lease after each third of its TTL. The lease is lost if the store
- * no longer has it, or if no renewal is confirmed for a whole TTL. That time is counted from the
- * moment a renewal is sent, so the holder considers the lease lost before it expires in the store.
+ * <p>A virtual thread renews the lease three times per TTL. The lease is lost if the store no
+ * longer has it, or if no renewal is confirmed for a whole TTL. The client counts the TTL from the
+ * moment it sends a renewal. It therefore considers the lease lost before the lease expires in the
+ * store.
  */
 @ThreadSafe
 public final class Lease implements AutoCloseable {

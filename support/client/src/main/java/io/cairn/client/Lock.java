@@ -7,9 +7,9 @@ import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A held lock. It excludes all other holders of the same name, including {@code etcdctl lock} and
- * etcd's client libraries. Waiters are served in order of arrival. The lock is not reentrant, and
- * any thread may close it.
+ * A lock that this client has acquired. While it is held, no other client can acquire a lock with
+ * the same name, even through {@code etcdctl lock} or etcd's client libraries. Waiters are served
+ * in order of arrival. The lock is not reentrant, and any thread may close it.
  *
  * <p>A process can pause for longer than the TTL and then continue as if it held the lock. Guard
  * writes to the store with {@link #isStillHeld}. Guard writes to other systems with {@link
@@ -60,7 +60,10 @@ public final class Lock implements AutoCloseable {
     return lease.isAlive();
   }
 
-  /** The condition that this lock is held at the moment when a transaction commits. */
+  /**
+   * Returns a transaction condition that is true if this lock is still held when the transaction
+   * commits.
+   */
   public Condition isStillHeld() {
     return key.createRevision().is(revision);
   }

@@ -128,7 +128,10 @@ public final class Mirror implements AutoCloseable {
     listener.accept(batch.changes(), entries.values());
   }
 
-  /** Returns the changes that turn the copy into the current state of the store. */
+  /**
+   * Compares the local copy with the store, and returns the changes needed to bring the copy up to
+   * date.
+   */
   private Watch.Batch differences() {
     while (true) {
       try {

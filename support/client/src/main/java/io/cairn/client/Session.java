@@ -105,7 +105,7 @@ final class Session {
   /**
    * Sends a read-only request, and waits for its result.
    *
-   * @param action describes the request. The description follows "cannot" in an error message
+   * @param action a verb phrase for error messages. For example, "read x" yields "cannot read x"
    */
   <R> R read(Supplier<String> action, Function<StoreService, CompletionStage<R>> request) {
     for (int attempt = 1; ; attempt++) {

@@ -68,7 +68,10 @@ public sealed class Transaction {
     }
   }
 
-  /** A transaction that does nothing if a condition fails. */
+  /**
+   * A transaction without an {@link #otherwise} branch. If a condition fails, the transaction does
+   * nothing.
+   */
   public static final class Then extends Transaction {
     private Then(When when, List<Op> success) {
       super(when, success, List.of());

@@ -3,7 +3,7 @@ package io.cairn.client;
 
 import io.cairn.spi.store.Bytes;
 
-/** Encodes strings without loss. */
+/** Encodes strings as UTF-8, and rejects those that UTF-8 cannot represent. */
 final class Utf8 {
   private Utf8() {}
 

@@ -48,7 +48,10 @@ public final class Watch implements AutoCloseable {
   interface Subscriber {
     void accept(Batch batch);
 
-    /** Returns a batch that replaces the compacted changes, or throws to end the watch. */
+    /**
+     * Called when changes were compacted before they could be delivered. Returns a batch to deliver
+     * instead, or throws to make the watch fail.
+     */
     default Batch recover(CairnException compacted) {
       throw compacted;
     }
@@ -86,8 +89,8 @@ public final class Watch implements AutoCloseable {
   }
 
   /**
-   * Passes each change to {@code listener}. Stops early if the watch that runs on this thread is
-   * closed.
+   * Passes each change to {@code listener}. When called on a watch's thread, this method stops as
+   * soon as that watch is closed.
    */
   static void forEach(List<Change> changes, Consumer<Change> listener) {
     for (Change change : changes) {
@@ -129,7 +132,7 @@ public final class Watch implements AutoCloseable {
    */
   public CompletableFuture<Void> ended() {
     // Each future completes on its own thread, so that a blocking action delays no other observer.
-return ended.isDone() ? ended.copy() : ended.whenCompleteAsync((_, _) -> {}, Session.THREADS);
+    return ended.isDone() ? ended.copy() : ended.whenCompleteAsync((_, _) -> {}, Session.THREADS);
   }
 
   /** Ends the watch. This waits for the listener to return, except when called from a listener. */
@@ -144,8 +147,8 @@ return ended.isDone() ? ended.copy() : ended.whenCompleteAsync((_, _) -> {}, Ses
 
   /**
    * Starts closing the watch, and returns a future for the caller to wait on. If the caller is a
-   * listener, the future is already complete. Otherwise two listeners could deadlock by closing
-   * each other's watch.
+   * watch listener, the future is already complete. If listeners had to wait, two of them could
+   * deadlock by closing each other's watch.
    */
   private CompletableFuture<?> abort() {
     feed.cancel();

@@ -24,18 +24,18 @@ import java.util.function.Predicate;
 /**
  * An object store in a directory, with one file for each object.
  *
- * <p>The directory itself must exist. It is usually a mount point, and creating it would hide a
- * missing volume. An object is written to a hidden file, synced and renamed. Files are readable by
- * their owner only.
+ * <p>The directory itself must exist. It is usually a mount point. If this class created the
+ * directory, an unmounted volume would go unnoticed. An object is written to a hidden file, synced
+ * and renamed. Files are readable by their owner only.
  */
 @ThreadSafe
 public final class DirectoryStore implements ObjectStore {
-  /** The maximum number of file names per directory that a listing holds in memory. */
+  /** A listing holds at most this many file names from each directory in memory. */
   private static final int PAGE_NAMES = 20_000;
 
   /**
-   * The maximum size of one read or write. The JDK copies the data through a native buffer of the
-   * same size, and caches that buffer.
+   * The maximum size of one read or write. For each call, the JDK needs a native buffer as large as
+   * the data, and caches that buffer afterwards. This limit keeps the buffer small.
    */
   private static final int TRANSFER_BYTES = 256 << 10;
 
@@ -141,8 +141,9 @@ public final class DirectoryStore implements ObjectStore {
   }
 
   /**
-   * Returns the next page of entries in {@code directory}, starting after the entry {@code done}.
-   * An entry is included only if it can contain object names greater than {@code after}.
+   * Returns the next page of entries in {@code directory}, starting after the entry {@code done}. A
+   * file is included only if its name sorts after {@code after}. A subdirectory is included only if
+   * it could contain such a file.
    */
   private NavigableSet<String> page(String directory, String after, String done)
       throws IOException {
@@ -151,8 +152,9 @@ public final class DirectoryStore implements ObjectStore {
       for (Path entry : entries) {
         String file = entry.getFileName().toString();
         String name = directory + file;
-        // A directory sorts as if its name ended with a slash. Filter by name first, to avoid
-        // reading the file type.
+        // Looking up an entry's file type is costly, so first try to rule the entry out by name.
+        // The test must also be right for a directory. A directory "a" sorts as "a/", and all its
+        // files sort before "a0", because '0' comes right after '/'.
         boolean passed = (name + "0").compareTo(after) <= 0 || (name + "/").compareTo(done) <= 0;
         boolean beyond = page.size() == Scale.count(PAGE_NAMES) && name.compareTo(page.last()) > 0;
         if (passed || beyond || file.startsWith(".") || file.equals("lost+found")) {

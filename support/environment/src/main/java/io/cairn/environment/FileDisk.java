@@ -114,9 +114,9 @@ public final class FileDisk implements Disk {
 
   private record ChannelFile(FileChannel channel, boolean syncs) implements DiskFile {
     /**
-     * The maximum size of one transfer from a heap buffer. The JDK copies the data through a native
-     * buffer of the same size, and caches that buffer per thread. Transferring a whole log segment
-     * at once would cost each thread 16 MB.
+     * The maximum size of one read or write with a heap buffer. The JDK copies the data through a
+     * native buffer of the same size, and caches that buffer per thread. Without this limit, a
+     * thread that reads a whole log segment would keep a 16 MB buffer.
      */
     private static final int HEAP_PIECE_BYTES = 256 << 10;
 

@@ -37,8 +37,8 @@ public final class FileFailure {
   }
 
   /**
-   * Describes a "no such file" error. This error also occurs when a file is created in a directory
-   * that does not exist.
+   * Describes a "no such file" error, saying whether the file or its parent directory is missing.
+   * Creating a file in a missing directory raises the same error.
    */
   private static String missing(Path file) {
     Path directory = file.toAbsolutePath().getParent();

@@ -41,9 +41,9 @@ public final class ProcessLimits {
   }
 
   /**
-   * Checks that {@code count} threads can be started, by starting them. Without this check, a
-   * native library could fail to start a thread, and would then terminate the process without a
-   * message.
+   * Starts {@code count} temporary threads to check that the system allows that many. Without this
+   * check, a native library could fail to start a thread, and would then terminate the process
+   * without a message.
    *
    * @throws IllegalStateException with advice, if the system does not allow that many threads
    */

@@ -81,8 +81,9 @@ public final class RotatingFile extends OutputStream {
   }
 
   /**
-   * Opens {@code file} for appending. For a symbolic link, the target is rotated in its own
-   * directory. A special file, such as {@code /dev/stdout}, is never rotated.
+   * Opens {@code file} for appending. If {@code file} is a symbolic link, its target is rotated,
+   * and the backups go into the target's directory. A special file, such as {@code /dev/stdout}, is
+   * never rotated.
    *
    * @param background runs slow work, such as compression
    */
@@ -148,8 +149,9 @@ public final class RotatingFile extends OutputStream {
 
   /**
    * Renames the log file to {@code backup} and starts a new file. The old file may be missing,
-   * because it was removed or the last rotation stopped halfway. A new file is needed in that case
-   * too, because writes to a removed file are lost but still take up disk space.
+   * because it was removed or the last rotation stopped halfway. A new file is started even then.
+   * Otherwise the log could keep writing to a deleted file, which cannot be read but still takes up
+   * disk space.
    */
   private OutputStream renameToBackup(Path backup) throws IOException {
     if (Files.exists(file)) {
@@ -205,8 +207,8 @@ public final class RotatingFile extends OutputStream {
             kept.add(backup.path());
           }
         }
-        // Compress last, because a full disk has free space only after old backups have been
-        // removed.
+        // Compress after removing the old backups. On a full disk, their removal frees the space
+        // that compression needs.
         for (Path backup : kept) {
           if (policy.compresses() && !backup.toString().endsWith(COMPRESSED)) {
             compress(backup);

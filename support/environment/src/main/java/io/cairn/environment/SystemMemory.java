@@ -60,8 +60,8 @@ public record SystemMemory(long totalBytes, long availableBytes) {
   }
 
   /**
-   * Applies the limits of a cgroup and of all its ancestors. A container may see only its own
-   * cgroup, which then appears as the root.
+   * Applies the limits of a cgroup and of all its ancestors. Inside a container the ancestors may
+   * be hidden, and the container's cgroup then appears as the root.
    */
   private SystemMemory withinGroups(Path root, Layout layout, String path) {
     Path group = root.resolve(layout.mount());

@@ -97,7 +97,8 @@ final class ThreadLane implements Lane {
   private void run() {
     busySince = System.nanoTime();
     while (true) {
-      // Read the flag first, so that every task queued before stop() is found.
+      // Read the flag before polling the queue. Otherwise the thread could exit and miss a task
+      // that was queued just before stop().
       boolean stops = stopping;
       Runnable task = queue.poll();
       if (task != null) {

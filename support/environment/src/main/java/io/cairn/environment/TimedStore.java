@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.environment;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
@@ -21,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
@@ -103,16 +103,17 @@ public final class TimedStore implements ObjectStore {
   }
 
   /**
-   * Runs {@code work} with a timeout. When the timeout expires, it is restarted if {@code advances}
-   * reports progress.
+   * Runs {@code work} with a timeout. When the timeout expires, the {@code advances} callback
+   * reports whether the work has made progress. If it has, the timeout starts again.
    */
   private <T> T call(Callable<T> work, BooleanSupplier advances) throws IOException {
     if (!calls.tryAcquire()) {
       throw new IOException("the object store has not responded to earlier requests");
     }
     AtomicBoolean begun = new AtomicBoolean();
-FutureTask<T> task = new FutureTask<>(() -> {
-begun.set(true);
+    FutureTask<T> task =
+        new FutureTask<>(() -> {
+          begun.set(true);
           try {
             return work.call();
           } finally {
@@ -134,7 +135,8 @@ begun.set(true);
       throw new IOException("the request to the object store was interrupted", e);
     } finally {
       waiting.remove(task);
-      // Interrupt an abandoned call. A call that has not begun must still run to release its permit.
+      // Interrupt an abandoned call. A call that has not begun must still run to release its
+      // permit.
       if (begun.get()) {
         task.cancel(true);
       }
@@ -155,7 +157,7 @@ begun.set(true);
     }
   }
 
-  /** Wraps a visitor, so that it receives no more names once the listing has been abandoned. */
+  /** Passes object names on to a visitor until the listing is abandoned. */
   private static final class Listing implements Predicate<String> {
     private final Predicate<String> visitor;
 

@@ -2,13 +2,13 @@
 package io.cairn.environment;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.concurrent.locks.LockSupport;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.virtualtime.VirtualObjectStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +64,7 @@ final class TimedStoreTest {
     }
   }
 
-@Test
+  @Test
   void abandonedCallIsInterrupted() {
     slow.inject((_, _) -> {
       entered.complete(null);

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.SequencedCollection;
 
 /**
- * Chooses a connection to close when too many connections have not identified themselves.
+ * Chooses which connection to close when there are too many unidentified connections.
  *
  * <p>If new connections were refused, a client could lock out all others by holding idle
  * connections. Instead, this class finds the host with the most connections and chooses that host's

@@ -7,20 +7,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue of slow handshake steps that wait for a thread. Steps run in arrival order unless the
- * wait becomes long.
+ * Queues the slow steps of TLS handshakes until a thread is free. Steps run in arrival order unless
+ * the wait becomes long.
  *
- * <p>When more clients connect than can be served, serving them in arrival order would make all of
- * them time out. The work of signing their handshakes would be wasted. So as soon as the oldest
- * step has waited for {@link #LIFO_THRESHOLD_NANOS}, the newest is taken first (LIFO). A handshake
- * that has begun then finishes quickly, and the older steps run when threads are free.
+ * <p>Under overload, arrival order would make every client wait so long that it times out. The work
+ * of signing their handshakes would be wasted. So as soon as the oldest step has waited for {@link
+ * #LIFO_THRESHOLD_NANOS}, the newest is taken first (LIFO). A handshake that has begun then
+ * finishes quickly, and the older steps run when threads are free.
  */
 final class HandshakeQueue extends LinkedBlockingDeque<Runnable> {
   private static final long serialVersionUID = 1;
 
   /**
-   * The queueing time after which the newest step runs first. It is half the shortest connect
-   * timeout among common clients, such as etcdctl.
+   * The queue switches to last-in, first-out order once the oldest handshake step has waited this
+   * long. The value is half of the shortest connect timeout that common clients such as etcdctl
+   * use.
    */
   static final long LIFO_THRESHOLD_NANOS = TimeUnit.SECONDS.toNanos(1);
 

@@ -105,8 +105,8 @@ final class HandshakeSteps extends ChannelInboundHandlerAdapter implements Execu
   }
 
   /**
-   * Called when the handshake has succeeded. From then on, later handlers decide whether a
-   * half-closed connection stays open.
+   * Called when the handshake has succeeded. From then on, the handlers further down the pipeline
+   * decide whether a half-closed connection stays open.
    */
   void succeeded() {
     hasSucceeded = true;

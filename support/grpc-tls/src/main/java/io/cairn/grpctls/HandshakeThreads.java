@@ -25,8 +25,8 @@ final class HandshakeThreads {
   private static final long IDLE_SECONDS = 30;
 
   /**
-   * The minimum number of threads. A single thread would get too little CPU time under a write load
-   * on two processors.
+   * The minimum number of threads. On a two-processor machine that is busy with writes, a single
+   * thread would get too little CPU time.
    */
   private static final int THREADS_MIN = 2;
 

@@ -12,14 +12,14 @@ import io.netty.channel.ChannelHandlerContext;
  */
 final class ReadLimit extends ChannelDuplexHandler {
   /**
-   * The read limit, which is enough for a short request after the handshake. The last read may
-   * exceed the limit.
+   * The number of bytes after which reading stops. It is enough for the handshake and a short
+   * request. The last read may exceed the limit.
    */
   static final int BYTES_MAX = 16 << 10;
 
   private long bytes;
   private boolean hasStoppedAutoRead;
-private boolean hasDeferredRead;
+  private boolean hasDeferredRead;
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
@@ -39,18 +39,18 @@ private boolean hasDeferredRead;
   public void read(ChannelHandlerContext context) {
     if (bytes < BYTES_MAX) {
       context.read();
-} else {
-hasDeferredRead = true;
-}
+    } else {
+      hasDeferredRead = true;
+    }
   }
 
   @Override
   public void handlerRemoved(ChannelHandlerContext context) {
     if (hasStoppedAutoRead) {
       var _ = context.channel().config().setAutoRead(true);
-}
-if (hasDeferredRead) {
-context.read();
-}
+    }
+    if (hasDeferredRead) {
+      context.read();
+    }
   }
 }

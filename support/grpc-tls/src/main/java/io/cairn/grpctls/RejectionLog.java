@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Logs refused connections. Each combination of address and reason is logged at most once in ten
- * seconds. At most twenty lines are logged in that time.
+ * Logs refused connections, at most twenty in each ten-second period. Within a period, duplicates
+ * with the same address and reason are suppressed.
  */
 @ThreadSafe
 public final class RejectionLog {

@@ -37,8 +37,8 @@ public final class ServerSockets {
   /** Creates an empty set of sockets, which will run on {@code acceptor}. */
   public ServerSockets(EventExecutor acceptor) {
     this.sockets = new DefaultChannelGroup(acceptor);
-    // A connection may still be accepted during shutdown. If this group is already closed, it
-    // closes the new connection too.
+    // A connection may still be accepted during shutdown. Passing true makes the group close any
+    // connection that is added after the group was closed.
     this.connections = new DefaultChannelGroup(acceptor, true);
   }
 

@@ -24,8 +24,8 @@ public final class TlsDialer implements TlsHandshake.Outcome {
   }
 
   /**
-   * Returns a handler for a channel that is connected to {@code host}. After the handshake, {@code
-   * next} replaces that handler.
+   * Returns a handler that performs the TLS handshake with {@code host}. After the handshake, the
+   * handler is replaced by {@code next}.
    *
    * @param whenFailed gets the reason if the handshake fails; the channel is closed then
    */

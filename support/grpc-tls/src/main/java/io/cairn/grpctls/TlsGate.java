@@ -25,9 +25,9 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first handler of an accepted connection. The gate checks that the connection uses TLS or
- * plain text, as the listen address requires. If so, it passes the connection on. Otherwise it
- * closes the connection and logs the reason.
+ * The first handler of an accepted connection. The gate checks that the client uses a protocol (TLS
+ * or plain text) that the listen address allows. If so, the gate passes the connection on.
+ * Otherwise it closes the connection and logs the reason.
  */
 public final class TlsGate {
   /**
@@ -69,8 +69,8 @@ public final class TlsGate {
   }
 
   /**
-   * Returns a handler for one accepted connection. After a successful check, {@code next} replaces
-   * that handler.
+   * Returns a handler that checks one accepted connection. If the connection passes the check,
+   * {@code next} takes the handler's place.
    */
   public ChannelHandler before(ChannelHandler next, Security security) {
     return before(next, security, MemoryAccount.UNLIMITED);
@@ -113,8 +113,8 @@ public final class TlsGate {
   private void reject(ChannelHandlerContext connection, String reason) {
     end(connection.channel());
     log.rejected(connection.channel().remoteAddress(), reason);
-    // Close through this handler's context to bypass the later handlers, which would send a final
-    // message first.
+    // Close the connection through this handler's context, which bypasses the later handlers in the
+    // pipeline. Those handlers would send a final message before closing.
     var _ = connection.close();
   }
 
@@ -123,9 +123,9 @@ public final class TlsGate {
   }
 
   /**
-   * A handler that accepts plain text, and rejects and logs an attempt to use TLS. It adds the next
-   * handler without waiting for the client's first byte, because a gRPC server may send data before
-   * the client does.
+   * Accepts plaintext connections, and rejects and logs TLS connections. A gRPC server may send
+   * data before the client does. The next handler is therefore installed immediately, without
+   * waiting for the client's first byte.
    */
   private final class PlainOnly extends ChannelInboundHandlerAdapter {
     private final ChannelHandler next;

@@ -11,14 +11,17 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 
-/** Inserts the TLS handler before itself and waits until the handshake has succeeded or failed. */
+/**
+ * A channel handler that waits for the TLS handshake to succeed or fail. It adds the TLS handler to
+ * the pipeline, just ahead of its own position.
+ */
 final class TlsHandshake extends ChannelInboundHandlerAdapter {
   /** etcd's handshake timeout, on both sides of a connection. */
   static final long SECONDS_MAX = 10;
 
   /**
-   * The limit on the whole handshake. It includes this member's own processing time, which {@link
-   * HandshakeSteps} does not count.
+   * The timeout for the whole handshake. Unlike {@link #SECONDS_MAX}, it also counts the time that
+   * this member spends in {@link HandshakeSteps}.
    */
   private static final long TOTAL_SECONDS_MAX = 60;
 
@@ -78,8 +81,8 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   }
 
   private void finish(ChannelHandlerContext context) {
-    // Identify the remote side before reporting success, because identification fails if the
-    // certificate cannot be read.
+    // Identifying the remote side fails if its certificate cannot be read, so do this before
+    // reporting success.
     engines
         .identify(tls.engine().getSession())
         .ifPresent(context.channel().attr(TlsGate.IDENTITY)::set);

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.grpctls;
 
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelOutboundHandlerAdapter;
-import java.util.concurrent.atomic.AtomicInteger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,9 +8,12 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.memory.MemoryAccount;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -111,18 +111,21 @@ final class HandshakeStepsTest {
     }
   }
 
-@Test
+  @Test
   void readThatWasRequestedDuringThePauseHappensAfterIt() {
     var reads = new AtomicInteger();
     var limit = new ReadLimit();
     var connection = new EmbeddedChannel(limit);
     connection.config().setAutoRead(false);
-    connection.pipeline().addFirst(new ChannelOutboundHandlerAdapter() {
-      @Override
-      public void read(ChannelHandlerContext context) {
-        reads.incrementAndGet();
-      }
-    });
+    connection
+        .pipeline()
+        .addFirst(
+            new ChannelOutboundHandlerAdapter() {
+              @Override
+              public void read(ChannelHandlerContext context) {
+                reads.incrementAndGet();
+              }
+            });
     connection.writeInbound(Unpooled.wrappedBuffer(new byte[ReadLimit.BYTES_MAX]));
 
     connection.read();

@@ -49,8 +49,8 @@ public final class ConnectionMemory {
     channel.attr(ACCOUNT).set(account);
     prepare(channel);
     channel.config().<PacedReads>getRecvByteBufAllocator().memory = memory;
-    // Defer closing the account until the handlers have freed their buffers. They do so in tasks
-    // that Netty queues after this listener has run.
+    // Close the account only after the handlers have freed their buffers. Netty queues that cleanup
+    // after this listener has run, so go through the event loop's queue twice.
     Runnable closeLater = () -> onLoop(channel, account::close);
     var _ = channel.closeFuture().addListener(_ -> onLoop(channel, closeLater));
   }
@@ -67,8 +67,8 @@ public final class ConnectionMemory {
     onLoop(
         channel,
         () -> {
-          // Close the channel from its first handler, to bypass the handlers that would wait for
-          // in-flight responses.
+          // Start the close at the front of the pipeline. This skips the later handlers, which
+          // would wait for in-flight responses.
           ChannelHandlerContext first = channel.pipeline().firstContext();
           var _ = first == null ? channel.close() : first.close();
         });
@@ -112,8 +112,8 @@ public final class ConnectionMemory {
       private final ExtendedHandle adaptive;
 
       /**
-       * The number of reads made during memory reclamation in the current iteration of the event
-       * loop.
+       * Counts the reads in the current iteration of the event loop. Reads count only while memory
+       * is being reclaimed.
        */
       private int pacedReads;
 

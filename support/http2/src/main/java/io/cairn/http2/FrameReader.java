@@ -53,8 +53,8 @@ final class FrameReader {
   private static final int PRIORITY_BYTES = 5;
 
   /**
-   * The hard limit on the size of a header block. A larger block closes the connection. Headers
-   * that only slightly exceed the normal limit fail just their own stream.
+   * The hard limit on the size of a header block. Exceeding it closes the whole connection, whereas
+   * exceeding the normal header limit fails only one stream.
    */
   private static final int BLOCK_BYTES_MAX = 2 * HpackDecoder.LIST_BYTES_MAX;
 
@@ -62,7 +62,8 @@ final class FrameReader {
       new FastThreadLocal<>() {
         @Override
         protected byte[] initialValue() {
-          // The buffer must fit a partial frame plus the data of the largest possible read.
+          // The buffer must be large enough for an incomplete frame followed by the largest
+          // possible read.
           return new byte[6 * Frames.PAYLOAD_BYTES_MAX];
         }
       };
@@ -232,8 +233,8 @@ final class FrameReader {
         requireSize(length == PRIORITY_BYTES);
       }
       case Frames.GOAWAY -> {
-        // GOAWAY only forbids new streams. It needs no action, because this module's client and
-        // server would not open another stream anyway.
+        // Validate the frame, but otherwise ignore it. GOAWAY tells the receiver not to open more
+        // streams, and this module would not open any more, either as client or as server.
         require(stream == 0, "GOAWAY on a stream");
         requireSize(length >= 2 * Integer.BYTES);
       }

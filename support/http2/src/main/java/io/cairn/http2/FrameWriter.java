@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * event loop share one buffer and one system call.
  *
  * <p><b>Bound.</b> Data is written only while {@link #hasRoom}. All other frames are responses to
- * frames from the peer. To bound them, reading pauses while more than {@link #UNSENT_BYTES_MAX}
- * bytes are unsent. All buffers are charged to the connection.
+ * frames from the peer. To keep these responses from piling up, the connection stops reading while
+ * more than {@link #UNSENT_BYTES_MAX} bytes are unsent. All buffers are charged to the connection.
  */
 @OnLane("event loop of the connection")
 final class FrameWriter {
@@ -173,7 +173,10 @@ final class FrameWriter {
     return chunk.buffer;
   }
 
-  /** Starts a new buffer. The buffer size grows if one flush needs several buffers. */
+  /**
+   * Starts a new buffer. Between two flushes, each buffer is about twice as large as the previous
+   * one, up to a limit.
+   */
   private Chunk nextChunk(int frameBytes) {
     int before = current == null ? 0 : current.bytes;
     int capacity = Math.clamp(2L * (before + frameBytes), BUFFER_BYTES_MIN, BUFFER_BYTES_MAX);
@@ -201,8 +204,9 @@ final class FrameWriter {
       current = null;
       ChannelFuture written = context.write(filled.buffer);
       if (written.isDone()) {
-        // The connection has closed. Defer the listeners, because they must not run while another
-        // frame is being written.
+        // The write finished at once, which means that the connection is closed. Notify the
+        // listeners in a separate task, because the caller may be in the middle of writing another
+        // frame.
         context.executor().execute(() -> filled.operationComplete(written));
       } else {
         var _ = written.addListener(filled);

@@ -10,8 +10,8 @@ final class Frames {
   static final int HEADER_BYTES = 9;
 
   /**
-   * The payload size that every endpoint accepts. This implementation neither accepts nor sends
-   * larger payloads.
+   * The maximum payload size of a frame, for both sending and receiving. Every HTTP/2 endpoint must
+   * accept payloads of this size.
    */
   static final int PAYLOAD_BYTES_MAX = 16_384;
 

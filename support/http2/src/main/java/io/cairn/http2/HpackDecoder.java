@@ -30,7 +30,10 @@ final class HpackDecoder {
    */
   private static final int INTEGER_SHIFT_MAX = 21;
 
-  /** The dynamic table: a ring of {@link #count} fields that starts at {@link #newest}. */
+  /**
+   * The dynamic table, as a ring buffer. It holds {@link #count} header fields, starting at index
+   * {@link #newest}.
+   */
   private final @Nullable HeaderField[] table = new HeaderField[SLOTS];
 
   private int newest;
@@ -51,8 +54,8 @@ final class HpackDecoder {
     }
     List<HeaderField> fields = new ArrayList<>(16);
     long listBytes = 0;
-    // Decoding continues past the limit, because later blocks depend on the table entries that this
-    // block adds.
+    // Decode the whole block even if it exceeds the size limit. The block may add entries to the
+    // dynamic table, and later blocks depend on those entries.
     while (at < end) {
       HeaderField field = field(block);
       listBytes += field.size();

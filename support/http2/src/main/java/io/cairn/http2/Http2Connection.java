@@ -187,8 +187,8 @@ final class Http2Connection {
   }
 
   /**
-   * Schedules a flush. This is needed even during a read, because TLS may deliver bytes without
-   * calling {@code channelReadComplete} afterwards.
+   * Schedules a flush. Even during a read, the flush cannot be left to {@code channelReadComplete},
+   * because TLS may deliver bytes without calling that method.
    */
   private void flushSoon() {
     if (!isFlushDue && state != State.CLOSED) {
@@ -208,8 +208,8 @@ final class Http2Connection {
   }
 
   /**
-   * Sends GOAWAY and closes all streams immediately. The peer has {@link #LINGER_SECONDS} to read
-   * the reason.
+   * Sends GOAWAY and closes all streams immediately. The socket stays open for up to {@link
+   * #LINGER_SECONDS}, so that the peer can read the reason.
    */
   private void abort(ErrorCode code, String reason) {
     if (state == State.CLOSED) {
@@ -225,8 +225,8 @@ final class Http2Connection {
 
   /**
    * Shuts the output down after the last frame, and discards input until the peer closes or {@link
-   * #LINGER_SECONDS} have passed. Closing a socket that has unread input resets the connection, and
-   * the peer then loses the frames that it has not read yet.
+   * #LINGER_SECONDS} have passed. The socket is not closed at once, because closing it with unread
+   * input would reset the connection. The peer could then lose the last frames.
    */
   private void linger() {
     if (!context.channel().isActive()) {
@@ -322,8 +322,9 @@ final class Http2Connection {
     @Override
     public void reset(int id) throws ProtocolViolation {
       require(id != 0, "RST_STREAM without a stream");
-      // Ignore the reset of an unopened stream, as etcd does, although RFC 9113 makes it an error.
-      // Some clients send such a reset when a call is cancelled before its headers have been sent.
+      // Ignore RST_STREAM for a stream that was never opened. RFC 9113 treats this as an error, but
+      // etcd accepts it. Some clients send the frame if a call is cancelled before its headers have
+      // been sent.
       Http2Stream stream = streams.get(id);
       if (stream != null) {
         stream.close(false);
@@ -344,8 +345,8 @@ final class Http2Connection {
                 value >= Frames.PAYLOAD_BYTES_MAX && value < FRAME_SIZE_LIMIT,
                 "an invalid SETTINGS_MAX_FRAME_SIZE");
         default -> {
-          // Ignore other settings. They are unknown or advisory, or they limit streams that this
-          // side never opens.
+          // Ignore all other settings. Some are unknown or only advisory. The limit on concurrent
+          // streams does not matter, because a server opens no streams and a client opens only one.
         }
       }
     }

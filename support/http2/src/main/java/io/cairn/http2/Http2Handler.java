@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Speaks HTTP/2 on a connected channel, as the last handler of its pipeline.
  *
- * <p>Closing the channel of a server lets its streams finish. Closing the channel of a client sends
- * only the output that can be sent immediately.
+ * <p>When a server closes the channel, open streams are allowed to finish. When a client closes the
+ * channel, it sends only the output that can be written immediately.
  */
 @OnLane("event loop of the connection")
 public final class Http2Handler extends ChannelDuplexHandler {
-  /** How long a new connection may take to send its first bytes, and then its settings. */
+  /**
+   * How long a new connection waits for the peer's first bytes. It then waits equally long for the
+   * peer's HTTP/2 settings.
+   */
   public static final long PREFACE_SECONDS_MAX = 120;
 
   /**

@@ -8,8 +8,8 @@ package io.cairn.http2;
  * @param streamWindowBytes the bytes that the peer may send on a new stream. The value must be at
  *     least the protocol's default, because the peer may use that default until it has read the
  *     settings
- * @param clientPingMillisMin the minimum interval between a client's pings while no responses are
- *     being sent to that client, 0 to accept any ping
+ * @param clientPingMillisMin the minimum interval between a client's pings, or 0 for no limit. It
+ *     applies only while the client is receiving no responses
  * @param idleMillis the idle time after which this side pings, 0 for never
  * @param pingTimeoutMillis the further idle time after which this side closes the connection, 0 for
  *     never

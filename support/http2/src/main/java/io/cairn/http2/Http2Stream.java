@@ -58,8 +58,8 @@ public final class Http2Stream {
   private static final int STREAM_BYTES = 512;
 
   /**
-   * At most this many queued bytes are charged to the client. A response above this size has its
-   * own reservation.
+   * The maximum number of queued bytes that are charged to the client. Larger responses are covered
+   * by a separate memory reservation.
    */
   private static final int QUEUE_CHARGE_MAX = 64 << 10;
 
@@ -80,7 +80,10 @@ public final class Http2Stream {
   private long sentBytes;
   private long queuedBytes;
 
-  /** Data that waits for the scheduler; null if there is none, as for most streams. */
+  /**
+   * The data that is waiting to be sent by the scheduler, or null if there is none. Most streams
+   * have no queued data.
+   */
   private @Nullable ArrayDeque<Queued> queue;
 
   /** The trailers to send after the queued data. */

@@ -34,16 +34,19 @@ final class Huffman {
   /** The symbols, in the order of their codes. */
   private static final int[] SYMBOLS = new int[BITS.length];
 
-  /** For each code length, the exclusive upper bound of the codes, left-aligned in 32 bits. */
+  /**
+   * {@code LIMITS[n]} is the exclusive upper bound of the n-bit codes. It is left-aligned in 32
+   * bits.
+   */
   private static final long[] LIMITS = new long[BITS_MAX + 1];
 
-  /**
-   * For each code length, the offset to add to a code to get the symbol's index in {@link
-   * #SYMBOLS}.
-   */
+  /** An n-bit code stands for the symbol {@code SYMBOLS[code + OFFSETS[n]]}. */
   private static final int[] OFFSETS = new int[BITS_MAX + 1];
 
-  /** Maps a byte to the length of the shortest code that can begin with that byte's bits. */
+  /**
+   * A lookup table, indexed by the next 8 bits of input. It gives the minimum length of the code
+   * that starts there.
+   */
   private static final byte[] SHORTEST = new byte[256];
 
   static {
@@ -93,7 +96,10 @@ final class Huffman {
     }
   }
 
-  /** Returns the length of the code at the start of the 32 bits {@code next}. */
+  /**
+   * Returns the length of the Huffman code that {@code next} starts with. {@code next} holds 32
+   * bits of input.
+   */
   private static int codeLength(long next, int bitsMin) {
     int bits = bitsMin;
     while (next >= LIMITS[bits]) {

@@ -61,8 +61,8 @@ final class KeepAlive {
   }
 
   /**
-   * Acknowledges a ping. A ping that follows a response is not rate-limited, because clients use
-   * such pings to measure bandwidth.
+   * Acknowledges a ping. Clients measure bandwidth by sending a ping when they receive a response,
+   * so the first ping after a response is exempt from the rate limit.
    */
   void acknowledge(long payload, boolean hasStreams) throws ProtocolViolation {
     long nanosMin =

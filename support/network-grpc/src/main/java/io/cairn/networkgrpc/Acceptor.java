@@ -70,8 +70,8 @@ final class Acceptor {
     Inbound inbound = new Inbound(environment, peer, channel, stream, this::limitUnknownCallers);
     peer.accepted(channel, inbound, MemberIncarnation.of(handshake));
     if (known == null) {
-      // Connect back to the peer only after registering its stream. Otherwise a failed connection
-      // attempt would remove the peer.
+      // Register the peer's incoming stream first, and only then connect back. If a connection
+      // attempt failed while no stream was registered, the peer would be removed.
       peer.reach(handshake.urls());
     }
     inbound.open();
@@ -84,10 +84,11 @@ final class Acceptor {
   }
 
   /**
-   * Limits the input buffered for callers that are not in the member list, because any client can
-   * claim to be a member. All these callers share the buffer limit of a single stream. If the limit
-   * is exceeded, the stream {@code grown} stays open and other streams are closed. This way, a
-   * caller that stalls in the middle of a batch cannot block a real member.
+   * Limits how much input is buffered for callers that are not in the member list. The limit is
+   * needed because any client can claim to be a member. Together, these callers may buffer only as
+   * much as a single stream. If new data on the stream {@code grown} takes them over the limit,
+   * their other streams are closed as needed. A caller that stalls in the middle of a batch
+   * therefore cannot block a real member.
    */
   private void limitUnknownCallers(Inbound grown) {
     if (!table.isUnknown(grown.peer())) {

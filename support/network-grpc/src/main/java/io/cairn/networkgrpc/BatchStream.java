@@ -96,7 +96,10 @@ final class BatchStream implements Http2Stream.Listener {
     }
   }
 
-  /** The buffered bytes, plus the memory that is reserved for the rest of the first batch. */
+  /**
+   * Returns the number of buffered bytes. If the oldest buffered batch is incomplete, its missing
+   * bytes count too, because memory is reserved for them.
+   */
   long bufferedBytes() {
     return incoming.isEmpty() ? 0 : incoming.size() + Math.min(incoming.missing(), batchBytesMax);
   }

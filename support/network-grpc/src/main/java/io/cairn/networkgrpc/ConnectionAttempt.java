@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 @OnLane("peer-network")
 final class ConnectionAttempt implements OutgoingCall.Listener {
   /**
-   * The interval between DNS look-ups while a host does not respond. It is also how long a link
-   * waits for a look-up before it uses the last known addresses.
+   * The interval between DNS look-ups while a host does not respond. If a look-up takes longer than
+   * this interval, the link falls back to the last known addresses.
    */
   static final long LOOK_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -93,9 +93,9 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
   }
 
   /**
-   * Returns the timeout of this attempt. The base timeout derives from the election timeout. A TLS
-   * handshake gets extra time, because its duration depends on CPU speed and DNS, and because it
-   * must start over after a timeout.
+   * Returns the timeout of this attempt. The base timeout derives from the election timeout. TLS
+   * connections get extra time. A slow CPU or slow DNS can delay the handshake, and a timeout would
+   * only make the handshake start over.
    */
   private long timeoutMillis() {
     return environment.options().silenceMillis()
@@ -107,9 +107,9 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
   }
 
   /**
-   * Schedules another DNS look-up of the host. DNS may return a moved pod's old address for a
-   * while. Packets to that address are dropped, so the attempt would otherwise wait until its
-   * timeout.
+   * Schedules another DNS look-up, to detect that the host's address has changed. After a pod
+   * moves, DNS may return the old address for a while, and packets to that address are dropped.
+   * Without another look-up, the attempt would hang until its timeout.
    */
   private void lookUpLater() {
     var _ = after(LOOK_UP_NANOS, () -> environment.names().find(url, LOOK_UP_NANOS, this::compare));

@@ -15,7 +15,7 @@ record Frame(Kind kind, long id, Bytes payload) {
   enum Kind {
     /** A message for the receiver of the channel. */
     MESSAGE(0),
-    /** A request for the responder. */
+    /** A request, which expects a response. */
     REQUEST(1),
     /** The response to a request. */
     RESPONSE(2),

@@ -9,10 +9,10 @@ import java.util.List;
 /**
  * The frames in one gRPC message.
  *
- * <p>A frame consists of the remaining length (four bytes, big endian), the kind (one byte), the
- * request id (eight bytes, in requests and responses only), and the payload. When sending, each
- * payload is copied once, into the transport's buffer. When receiving, the payloads are slices of
- * the one array that holds the message.
+ * <p>A frame starts with a length prefix (four bytes, big endian). The prefix is followed by the
+ * kind (one byte), the request id (eight bytes, in requests and responses only), and the payload.
+ * When sending, each payload is copied once, into the transport's buffer. When receiving, the
+ * payloads are slices of the one array that holds the message.
  */
 final class FrameBatch {
 

@@ -14,15 +14,16 @@ import java.net.InetAddress;
 /** Connects the members by gRPC. */
 public final class GrpcNetworkPlugin implements NetworkPlugin {
   /**
-   * How many bytes a message may have beyond the size of the largest request. The extra bytes are
-   * for the metadata of a log entry.
+   * A message may exceed the request size limit by this many bytes, which leaves space for the
+   * metadata of a log entry.
    */
   private static final int ENVELOPE_BYTES = 4 << 20;
 
   /**
-   * The smallest allowed message size limit, which fits the largest log entry (14 MiB). The message
-   * limit cannot be derived from this member's request limit alone. A peer's request limit may be
-   * higher, and the log may hold entries that were written under a higher limit.
+   * The message size limit is never lower than this, so that a message can carry the largest log
+   * entry (14 MiB). The message limit cannot be derived from this member's request limit alone. A
+   * peer's request limit may be higher, and the log may hold entries that were written under a
+   * higher limit.
    */
   public static final int MESSAGE_BYTES_MIN = 18 << 20;
 

@@ -35,12 +35,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Lifecycle.</b> Construction starts nothing. {@link #bind} opens the listening sockets while
  * the rest of the server starts. At that stage, remote callers are told that the member is
- * starting. {@link #ask} works from the beginning, because a joining member calls that method to
- * learn its own id. Call {@link #start} once the id is known, the state is recovered, and the
- * receivers, responder, watcher, gate and description are registered. The network then accepts
- * connections from members, and connects to the members passed to {@link #reach}, which may be
- * called before or after the start. {@link #stop} sends any data that can be sent without waiting,
- * and closes everything; the network cannot be started again.
+ * starting. {@link #ask} works before the network has started, because a joining member needs that
+ * method to learn its own id. Call {@link #start} once the id is known, the state is recovered, and
+ * the receivers, responder, watcher, gate and description are registered. The network then accepts
+ * connections from members, and connects to the members passed to {@link #reach}. {@code reach} may
+ * be called before or after the start. {@link #stop} sends any data that can be sent without
+ * waiting, and closes everything; the network cannot be started again.
  *
  * <p><b>Threads.</b> All methods may be called by any thread; callbacks and the completions of
  * returned stages run on the network's own lane and must return quickly. Only {@code bind} and
@@ -204,7 +204,7 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
       for (Peer peer : table.all()) {
         peer.close(null, "the member is stopping");
       }
-      // Queue the completion, so that it runs after the links' pending writes.
+      // Complete the future in a separate task, so that the links' pending writes run first.
       running.execute(() -> closed.complete(null));
     });
     closed.join();
@@ -356,7 +356,8 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
     NameLookup lookup;
     synchronized (this) {
       if (isStopped) {
-        // The network is stopped before the lanes are, so a lane's task may still call this method.
+        // During shutdown, the network stops first. Tasks that are still running on lanes may
+        // therefore call this method afterwards.
         return CompletableFuture.failedStage(new IOException("the peer network has been stopped"));
       }
       running = requireLoop();

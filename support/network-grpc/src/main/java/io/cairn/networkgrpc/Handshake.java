@@ -20,7 +20,7 @@ import java.util.List;
  * @param from the sender
  * @param to the member that the sender expects to reach
  * @param incarnation the random id of the sender's data directory
- * @param boot the number of starts on that directory
+ * @param boot how many times the sender has started with that directory
  * @param urls the sender's peer URLs
  * @param evidence the history of the sender's data directory, which the other member's gate checks;
  *     empty in earlier versions

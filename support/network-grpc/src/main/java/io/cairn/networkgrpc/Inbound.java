@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream opened by an accepted member.
+ * An incoming stream from another member whose handshake has been accepted.
  *
  * <p>The stream applies backpressure. Reading pauses if too many requests await a response, or if
  * the other member stops reading the responses.
@@ -38,7 +38,8 @@ final class Inbound implements BatchStream.Receiver {
   /**
    * Takes over {@code stream}.
    *
-   * @param whenBuffering called when data has arrived that cannot be delivered yet
+   * @param whenBuffering called when incoming data has to be buffered because it cannot be
+   *     delivered yet
    */
   Inbound(
       PeerEnvironment environment,
@@ -106,8 +107,8 @@ final class Inbound implements BatchStream.Receiver {
                   peer.id(), field("channel", channel.name()), field("error", e.reason())));
       end(Status.INVALID_ARGUMENT.withDescription(e.reason()));
     } catch (RuntimeException e) {
-      // If a receiver cannot process a message, close the stream but keep the process running. The
-      // fault may be the sender's.
+      // The message could not be processed. The fault may lie with the sender, so close only the
+      // stream and keep this member running.
       peer.metrics().receivedFailures.increment();
       environment
           .log()
@@ -124,7 +125,8 @@ final class Inbound implements BatchStream.Receiver {
           environment.callbacks().receiver(channel).received(peer.id(), frame.payload());
       case REQUEST -> respond(frame.id(), frame.payload());
       case PING -> {
-        // Send a pong only if the caller is reading, so that pongs do not accumulate.
+        // Send a pong only if the peer is reading from the stream. Otherwise unsent pongs would
+        // accumulate.
         if (stream.isWritable()) {
           BatchStream.send(stream, List.of(Frame.PONG));
         }

@@ -65,7 +65,8 @@ final class JoinCall {
 
   /**
    * Returns whether a subject alternative name in the caller's certificate matches the host in
-   * {@code peerUrl}. A wildcard matches only the first label.
+   * {@code peerUrl}. A wildcard stands for one label: {@code *.example.com} matches {@code
+   * a.example.com}, but not {@code a.b.example.com}.
    */
   static boolean isValidFor(TlsIdentity caller, String peerUrl) {
     PeerUrl url;

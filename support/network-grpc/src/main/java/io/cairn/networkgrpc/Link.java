@@ -52,11 +52,14 @@ final class Link {
   private @Nullable ConnectionAttempt current;
 
   /**
-   * The URL for the next connection attempt, while its host name is being resolved; otherwise null.
+   * The URL whose host name is being resolved for the next connection attempt; null if no look-up
+   * is in progress.
    */
   private @Nullable PeerUrl lookingUp;
 
-  /** Counts look-ups, so that the results of earlier ones can be ignored. */
+  /**
+   * The sequence number of the latest host name look-up. A result with an older number is ignored.
+   */
   private int lookUps;
 
   /**
@@ -129,8 +132,9 @@ final class Link {
 
   /**
    * Sets the member's addresses for the next connection. An established connection stays open,
-   * because the member might not listen at its new address until it restarts. All members may get
-   * new addresses before any of them restarts.
+   * because the member might not listen at its new address until it restarts. An operator may
+   * change every member's address before restarting any member. Closing the connections would then
+   * disconnect the whole cluster.
    */
   void reach(List<PeerUrl> addresses) {
     if (state == State.CLOSED || !schedule.list(addresses)) {
@@ -150,8 +154,8 @@ final class Link {
   }
 
   /**
-   * Sets the addresses that the running member advertises. After a change of its peer URLs, the
-   * member advertises the old URLs until it restarts.
+   * Sets the addresses that the running member advertises. These can differ from its registered
+   * peer URLs, because a member keeps advertising its old URLs until it restarts.
    */
   void setAdvertisedUrls(List<PeerUrl> addresses) {
     schedule.advertise(addresses);
@@ -339,7 +343,8 @@ final class Link {
     outbox.close();
     pauseTimer =
         environment.scheduler().after(schedule.failed(), environment.loop(), this::pauseOver);
-    // Call the peer object last. It notifies the network's watcher, which may close this link.
+    // This call must come last, because it notifies the network's watcher, which may close this
+    // link.
     peer.linkDown(channel, reason, rejection);
   }
 
@@ -349,7 +354,7 @@ final class Link {
     }
   }
 
-  /** Sends the queued frames that can be sent at once, and closes the link permanently. */
+  /** Sends as many queued frames as possible without waiting, and closes the link permanently. */
   void close() {
     if (state == State.UP) {
       drain();

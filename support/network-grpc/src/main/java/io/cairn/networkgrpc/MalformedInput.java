@@ -8,7 +8,8 @@ final class MalformedInput extends Exception {
   private final String reason;
 
   /**
-   * Creates the exception without a stack trace, which would say nothing about the sender's error.
+   * Creates the exception without a stack trace. The error is the sender's, so a local stack trace
+   * would not help.
    */
   MalformedInput(String message) {
     super(message, null, false, false);

@@ -78,9 +78,9 @@ final class NameLookup {
   }
 
   /**
-   * Passes the addresses of a URL to {@code found} within {@code timeoutNanos}: immediately for an
-   * IP address, and after a look-up for a host name. The list is empty if the name has never
-   * resolved.
+   * Resolves a URL, and calls {@code found} with its addresses within {@code timeoutNanos}. If the
+   * URL contains an IP address, {@code found} is called immediately. For a host name that has never
+   * been resolved successfully, the list of addresses is empty.
    */
   void find(PeerUrl url, long timeoutNanos, Consumer<List<InetSocketAddress>> found) {
     InetSocketAddress literal = url.literal();

@@ -49,7 +49,7 @@ final class NetworkLoop implements Lane {
     this.connections = new DefaultChannelGroup(loop);
   }
 
-  /** The loop as a group, which Netty's bootstraps require. */
+  /** Returns this loop as an {@code EventLoopGroup}, the type that Netty's bootstraps require. */
   EventLoopGroup group() {
     return group;
   }
@@ -106,7 +106,7 @@ final class NetworkLoop implements Lane {
     }
   }
 
-  /** Exits the process because of an error that Netty would only log. */
+  /** Exits the process after a fatal error. Netty by itself would only log the error. */
   Error fail(Error failure) {
     return exit.fail("a task on lane '" + name() + "' failed", failure);
   }

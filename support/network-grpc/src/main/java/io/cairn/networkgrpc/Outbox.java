@@ -10,9 +10,9 @@ import java.util.List;
 /**
  * The send queue of one link, bounded by message count and bytes.
  *
- * <p>The first message wakes the loop. Further messages are only queued, so a burst needs one
- * wake-up and is sent as one batch. Messages beyond the bound are dropped. Only the first drop is
- * reported until the queue is empty again.
+ * <p>The first message wakes the event loop. Further messages are only queued, so a burst needs one
+ * wake-up and is sent as one batch. Messages beyond the bound are dropped. After one drop has been
+ * reported, further drops go unreported until the queue has drained.
  *
  * <p><b>Threads.</b> Any thread may {@link #add}; the other methods are called by the loop alone.
  */
@@ -26,7 +26,7 @@ final class Outbox {
     QUEUED_FIRST,
     /** The frame was dropped. */
     DROPPED,
-    /** The frame was dropped, and the loop has to report the loss. */
+    /** The frame was dropped, and the event loop must report the loss. */
     DROPPED_FIRST
   }
 
@@ -64,8 +64,9 @@ final class Outbox {
   }
 
   /**
-   * Removes the oldest frames, up to about {@code batchBytes} in total, and always at least one
-   * frame. If the queue is empty, the next frame that is added wakes the loop again.
+   * Removes and returns the oldest frames, up to {@code batchBytes} in total. The first frame is
+   * taken even if it is larger. After a call finds the queue empty, the next {@link #add} wakes the
+   * event loop again.
    */
   synchronized List<Frame> take(int batchBytes) {
     List<Frame> taken = new ArrayList<>(Math.min(frames.size(), 16));

@@ -59,10 +59,13 @@ final class OutgoingCall {
     return new Http2Handler(PeerMethods.HTTP2, new Events());
   }
 
-  /** Takes over the channel. Netty connects it in a later task of the loop. */
+  /**
+   * Takes ownership of a channel that is not connected yet. Netty connects it later, on the event
+   * loop.
+   */
   void begin(ChannelFuture connecting) {
-    // If the process is out of file descriptors, no channel was created, and so there is no event
-    // loop to run a listener.
+    // Check for an immediate failure first. If the process is out of file descriptors, Netty
+    // creates no channel. The listener below would then have no event loop to run on.
     if (connecting.cause() != null) {
       failToConnect(connecting.cause());
       return;

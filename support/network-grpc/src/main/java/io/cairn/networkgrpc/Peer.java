@@ -45,8 +45,8 @@ final class Peer {
   private boolean hasLoggedInactive;
   private @Nullable Rejection rejection;
 
-  // The time at which the member became connected, or null while it is disconnected. The loop
-  // writes this field, and any thread may read it independently of other fields.
+  // The time at which the member became connected, or null while it is disconnected. The event loop
+  // writes this field, and any thread may read it. It need not be consistent with other fields.
   private volatile @Nullable Long connectedSince;
 
   /**
@@ -74,7 +74,9 @@ final class Peer {
     return metrics;
   }
 
-  /** The number of dropped messages to the member. Any thread may call this. */
+  /**
+   * Returns how many outgoing messages for this peer have been dropped. Any thread may call this.
+   */
   long dropped() {
     return links.values().stream().mapToLong(Link::dropped).sum();
   }
@@ -170,11 +172,11 @@ final class Peer {
   }
 
   /**
-   * Records which run of the member's process is connected. If the member has restarted, its old
-   * streams are closed before any message from the new run is handled.
+   * Records the identity of the member's current process. If the member has restarted, its old
+   * streams are closed before any message from the new process is handled.
    *
-   * @param via the link that connected to this run. That link stays open
-   * @return whether the run is new. If so, the watcher has been notified
+   * @param via the link that connected to the process. That link stays open
+   * @return whether the process is new. If so, the watcher has been notified
    */
   private boolean meet(MemberIncarnation now, @Nullable Link via) {
     MemberIncarnation before = memberIncarnation;
@@ -224,9 +226,9 @@ final class Peer {
 
   /**
    * Forgets this peer if it has disconnected and is not a known member. The peer is kept while an
-   * outgoing connection attempt to it is in progress, because the attempt may reveal that the local
-   * member has lost its data directory. Only other members can detect such a loss. They close their
-   * own connections, and give the reason when the local member connects to them.
+   * outgoing connection attempt is in progress, because the peer's response may matter. If the
+   * local member has lost its data directory, only a peer can detect the loss. That peer
+   * disconnects, and gives the reason in response to the local member's connection attempt.
    */
   private void forgetIfUnheard() {
     if (inbounds.isEmpty() && !isAccepting && !link(Channel.CONSENSUS).isConnecting()) {

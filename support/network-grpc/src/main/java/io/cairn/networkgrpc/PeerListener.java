@@ -45,8 +45,8 @@ final class PeerListener {
   private final @Nullable PeerHttpEndpoints pages;
   private final EventLog log;
 
-  // The listening sockets. This object's monitor guards both this field and the next, so that no
-  // socket stays bound if the listener is stopped during startup.
+  // The listening sockets. This object's monitor guards this field and {@code isStopped}, so that
+  // no socket stays bound if the listener is stopped during startup.
   private final ServerSockets sockets;
   private boolean isStopped;
 

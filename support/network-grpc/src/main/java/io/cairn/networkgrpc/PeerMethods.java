@@ -22,14 +22,15 @@ final class PeerMethods {
   static final String JOIN = "/cairn.Peer/Join";
 
   /**
-   * The header that carries a join request. Using a header makes the header size limit apply to the
-   * request.
+   * The header that carries a join request. Headers have a size limit, so the request's size is
+   * limited too.
    */
   static final String JOIN_REQUEST = "cairn-join-bin";
 
   /**
-   * The HTTP/2 settings for peer connections. A member needs only one stream per connection. The
-   * HTTP/2 pings are a fallback for idle connections; links send their own pings sooner.
+   * The HTTP/2 settings for peer connections. A member needs only one stream per connection. HTTP/2
+   * pings on idle connections are only a fallback, because each peer link sends its own pings at a
+   * shorter interval.
    */
   static final Http2Options HTTP2 =
       new Http2Options(8, BatchStream.WINDOW_BYTES, 5_000, 10_000, 5_000);

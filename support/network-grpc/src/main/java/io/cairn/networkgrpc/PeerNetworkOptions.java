@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of the peer network, which do not depend on the member's id.
  *
- * @param advertisedUrls the peer URLs of this member, sent to members that do not know them yet
+ * @param advertisedUrls this member's peer URLs, which it announces because other members may not
+ *     know them yet
  * @param localAddress the address that outgoing connections are bound to; null to let the system
  *     choose
  * @param messageBytesMax the largest message to send or to accept, at least 1 KiB

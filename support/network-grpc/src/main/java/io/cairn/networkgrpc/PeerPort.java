@@ -45,8 +45,8 @@ final class PeerPort {
   private static final long PREFACE_SECONDS_MAX = 5;
 
   /**
-   * The maximum number of connections that are not known to come from a member. Each may hold half
-   * a megabyte of unread responses.
+   * The maximum number of connections from unidentified peers. Each such connection may hold half a
+   * megabyte of unread responses.
    */
   static final int STRANGERS_MAX = 64;
 
@@ -59,8 +59,8 @@ final class PeerPort {
   private final RejectionLog log;
 
   /**
-   * The open connections, oldest first. Each value tells whether the connection carries a stream
-   * from a member.
+   * The open connections, oldest first. Each connection maps to a function that reports whether a
+   * member has a stream on it.
    */
   private final Map<Channel, BooleanSupplier> connections = new LinkedHashMap<>();
 
@@ -114,8 +114,8 @@ final class PeerPort {
   }
 
   /**
-   * Waits for the first bytes, which distinguish members from HTTP/1.1 clients. This handler
-   * precedes gRPC, because gRPC would send its settings before the protocol is known.
+   * Reads the first bytes of a connection to tell a member from an HTTP/1.1 client. The gRPC
+   * handler is added only afterwards, because it sends its HTTP/2 settings as soon as it is added.
    */
   private final class Guard extends ChannelInboundHandlerAdapter {
     private final Supplier<ChannelHandler> grpc;
@@ -171,8 +171,8 @@ final class PeerPort {
     }
 
     /**
-     * Serves the HTTP endpoints if the input may be HTTP/1.1. Such input begins with an upper-case
-     * method name.
+     * Handles a connection that does not speak HTTP/2. If the first byte is an upper-case letter,
+     * as in an HTTP/1.1 method name, the HTTP endpoints serve the connection.
      */
     private void takeOther(ChannelHandlerContext context) {
       byte begin = first.getByte(first.readerIndex());

@@ -63,15 +63,15 @@ final class PeerTable {
    *
    * @return null if the member has been removed
    */
-@Nullable Peer meet(long id, PeerEnvironment environment) {
+  @Nullable Peer meet(long id, PeerEnvironment environment) {
     Peer met;
     Peer oldest;
     synchronized (this) {
       Peer known = find(id);
       if (known != null || isForgotten(id)) {
-return known;
-}
-met = add(id, environment);
+        return known;
+      }
+      met = add(id, environment);
       unknown.put(id, met);
       oldest = unknown.size() > UNKNOWN_MAX ? unknown.firstEntry().getValue() : null;
     }

@@ -38,8 +38,8 @@ final class PendingRequests {
       return;
     }
     long id = ++lastId;
-    // Register the request before sending it, so that the request can be failed if the send
-    // discovers a broken link.
+    // Register the request before sending it. If the link turns out to be broken during the send,
+    // only registered requests are completed with an error.
     waiting.put(
         id,
         new Waiting(

@@ -7,18 +7,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Pings a member on an established stream, and reports when the member stops responding. Silence is
- * counted in ticks, not in time, so that a pause of this process is not blamed on the other member.
+ * Pings a member on an established stream, and reports when the member stops responding. The
+ * timeout counts timer ticks rather than elapsed time. Otherwise a pause of this process would make
+ * the other member look unresponsive.
  */
 @OnLane("peer-network")
 final class Pinger {
   private static final int TICKS_OF_SILENCE = 4;
 
   /**
-   * The ping timeout, in ticks, that applies while the member's other streams are delivering data.
-   * This timeout is longer than usual, because a ping may have to wait for a large message. On a
-   * slow network such a message takes seconds, and a shorter timeout would abort every attempt to
-   * send it.
+   * A longer ping timeout, in ticks. It applies while data keeps arriving on the member's other
+   * streams, because the ping may be waiting for a large message to get through. On a slow network,
+   * a large message takes seconds. With the usual timeout, every attempt to send the message would
+   * be aborted.
    */
   private static final int TICKS_WHILE_HEARD = 5 * TICKS_OF_SILENCE;
 

@@ -41,8 +41,9 @@ record Rejection(Refusal refusal, String text) {
         return new Rejection(refusal, text);
       }
     }
-    // A later version may send a reason that this version does not know. Only report such a reason.
-    // Treating it as UNWELCOME would make this member abandon its data directory permanently.
+    // The reason is unknown, and may come from a later version. Report it, but take no other
+    // action. Treating it as UNWELCOME would make this member abandon its data directory
+    // permanently.
     return new Rejection(Refusal.UNINTELLIGIBLE, kind + ": " + text);
   }
 }

@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 /**
  * Builds the directory {@code cairn} of a distribution, and its archive.
  *
- * <p>One file lists the inputs of the Java runtime, and another lists the inputs of everything
- * else. Each list is written after the corresponding build step has completed. The step is skipped
- * while the list is up to date. Whenever the jars are rewritten, the start-up cache is rebuilt too,
- * because the JVM accepts the cache only for jars of the same size and modification time.
+ * <p>The build has two steps: one for the Java runtime and one for everything else. When a step
+ * completes, it lists its inputs in a file. Later builds skip the step if the inputs have not
+ * changed. Whenever the jars are rewritten, the start-up cache is rebuilt too, because the JVM
+ * accepts the cache only for jars of the same size and modification time.
  */
 final class Assembly {
   private static final String HOME = "cairn";

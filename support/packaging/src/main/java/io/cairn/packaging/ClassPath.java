@@ -35,8 +35,8 @@ final class ClassPath {
   static final String INDEX = "cairn.jar";
 
   /**
-   * The libraries whose native code can be removed from their jars. These libraries can load the
-   * code from {@code java.library.path}, whereas others may look only in their jars.
+   * The libraries whose native code is moved out of their jars. These libraries can load the code
+   * from {@code java.library.path}. Other libraries might look for native code only in their jars.
    */
   private static final Set<String> TRIMMED =
       Set.of(
@@ -67,8 +67,8 @@ final class ClassPath {
       if (TRIMMED.contains(library.key()) && hasNativeCode(library.jar())) {
         trim(library.jar(), lib.resolve(name), architecture, natives);
       } else {
-        // Copy from a stream. Copying from a path would preserve the file's permissions in the
-        // local Maven repository.
+        // Copy from a stream rather than a path. Otherwise the copy would inherit the permissions
+        // of the jar in the local Maven repository.
         try (InputStream in = Files.newInputStream(library.jar())) {
           Files.copy(in, lib.resolve(name));
         }

@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/** Lists the licences of all libraries, followed by the licence and notice files in their jars. */
+/**
+ * Writes a report that lists each library's licence. The report also includes the licence and
+ * notice files from the libraries' jars.
+ */
 final class LicenseReport {
   private static final Pattern LEGAL_FILE =
       Pattern.compile("(?i)(META-INF/(.*/)?)?(LICEN[CS]E|NOTICE|COPYING)[^/]*(?<!\\.class)");

@@ -47,16 +47,17 @@ public final class PackageMojo extends AbstractMojo {
   private String name;
 
   /**
-   * The compression of the archive: {@code gz} or {@code xz}. With {@code directory}, no archive is
-   * made. With {@code none}, the start-up cache is left out as well.
+   * The output format. {@code gz} and {@code xz} produce a compressed archive. {@code directory}
+   * produces only the directory. {@code none} is like {@code directory}, but omits the start-up
+   * cache.
    */
   @Parameter(property = "cairn.archive", defaultValue = "gz")
   private String archive;
 
-  /** The JDK modules that plugins need in addition to those of the server. */
+  /** Additional JDK modules that plugins need, beyond the modules that the server needs. */
   @Parameter private List<String> modules = List.of();
 
-  /** Extra server options that are required to start the members for the training run. */
+  /** Additional server options that the members need in order to start during the training run. */
   @Parameter private List<String> trainingArguments = List.of();
 
   @Parameter(defaultValue = "${project}", readonly = true)

@@ -38,7 +38,10 @@ record RuntimeImage(Path jdk, String vendor, String version, SortedSet<String> m
   private static final List<String> PROVIDERS =
       List.of("java.smartcardio", "java.xml.crypto", "jdk.crypto.cryptoki", "jdk.security.jgss");
 
-  /** Describes the image for a recipe. Fails if the JDK is not release {@link #FEATURE_RELEASE}. */
+  /**
+   * Returns a description of the runtime image that {@code recipe} calls for. Fails unless the
+   * JDK's major version is {@link #FEATURE_RELEASE}.
+   */
   static RuntimeImage of(Recipe recipe) throws IOException {
     Properties release = new Properties();
     try (Reader in = Files.newBufferedReader(recipe.jdk().resolve("release"))) {

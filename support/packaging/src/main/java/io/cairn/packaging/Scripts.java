@@ -48,7 +48,8 @@ final class Scripts {
       String permissions = text.startsWith("#!") ? "rwxr-xr-x" : "rw-r--r--";
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
     }
-    // The container file copies this directory as the mount point of the data volume.
+    // This empty directory is copied into the container image, where it becomes the mount point of
+    // the data volume.
     Files.createDirectories(home.resolve("share/container/data"));
   }
 

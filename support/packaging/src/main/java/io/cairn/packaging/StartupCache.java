@@ -8,16 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Records the ahead-of-time cache while the packaged server runs {@code cairn-training}. */
+/**
+ * Builds the JVM's ahead-of-time cache by running {@code cairn-training} on the packaged server.
+ */
 final class StartupCache {
   private static final String FILE = "cairn.aot";
 
-  /** Output lines of the training run that have this prefix are shown in the build log. */
+  /** If the training run prints a line with this prefix, the line is shown in the build log. */
   private static final String WARNING = "training: ";
 
   /**
-   * The compile thresholds for training. The server's own thresholds are higher and would leave the
-   * recorded profiles incomplete.
+   * Lowers the JIT compiler thresholds for the training run. With the server's normal thresholds,
+   * the recorded profiles would be incomplete.
    */
   private static final String PROFILING =
       "-XX:Tier0InvokeNotifyFreqLog=7 -XX:Tier2InvokeNotifyFreqLog=11"

@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 
 /** The requests that the training client sends to the members of a cluster. */
 final class ClusterLoad {
-  /** The number of rounds is small, because the caches of all three members share one heap. */
+  /**
+   * The number of rounds. It is small to limit memory use: all three members keep their caches in
+   * the same heap.
+   */
   private static final int ROUNDS = 2;
 
   private static final int PUTS_AT_LEADER = 8_000;

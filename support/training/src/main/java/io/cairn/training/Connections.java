@@ -15,8 +15,8 @@ import javax.net.ssl.SSLException;
 
 /**
  * Several connections to one server. Half of them send the headers of etcd's Go client, so that the
- * training covers both code paths. If training misses a path, the JVM must recompile the code when
- * that path is first used.
+ * training covers the server's code paths for both kinds of client. If training misses a path, the
+ * JVM must recompile the code when that path is first used.
  */
 final class Connections implements AutoCloseable {
   static final String HOST = "127.0.0.1";

@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * Imitates the HTTP requests of health probes, dashboards and curl. Probes matter because a member
- * receives traffic only after its first probe has succeeded. They need a separate load because they
- * use HTTP/1.1, unlike gRPC clients.
+ * receives traffic only after its first probe has succeeded. Probes use HTTP/1.1, which the gRPC
+ * workload does not exercise.
  */
 final class HttpLoad {
   private static final int ROUNDS = 50;

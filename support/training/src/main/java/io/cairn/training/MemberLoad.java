@@ -52,7 +52,7 @@ final class MemberLoad {
   static void write(Connections member) throws Exception {
     member.send(SEQUENTIAL_PUTS, 1, (kv, i) -> kv.put(put(key(i, KEYS))));
     member.send(PUTS, IN_FLIGHT, (kv, i) -> kv.put(put(key(i, KEYS))));
-    // The watch begins with past events, like a watch that follows a list request.
+    // Start the watch at a past revision, as a client does after listing keys.
     CompletableFuture<WatchResponse> event = watch(member.one());
     member.send(MIXED, 16 * IN_FLIGHT, MemberLoad::mixed);
     event.get(SECONDS_MAX, TimeUnit.SECONDS);

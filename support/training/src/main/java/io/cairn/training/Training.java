@@ -61,7 +61,7 @@ public final class Training {
     if (!training.has(Kind.CONSENSUS, "raft") && !training.canStart()) {
       System.exit(0);
     }
-    // Run through Main, so that the process setup in Main is recorded as well.
+    // Start through Main, so that the JVM's training data also covers Main's process setup.
     Main.run(
         training.options,
         (_, _) -> {

@@ -86,7 +86,8 @@ final class CairnStoreExtension
   public void beforeAll(ExtensionContext context) {
     Class<?> type = context.getRequiredTestClass();
     inject(context, fields(type, true), null);
-    // With a per-class test instance, @BeforeAll methods may use instance fields.
+    // If one test instance serves the whole class, @BeforeAll methods can use its fields. So inject
+    // the shared values into those fields here.
     context
         .getTestInstance()
         .ifPresent(instance ->

@@ -111,8 +111,8 @@ final class MemberLanes implements AutoCloseable {
   private final class QueueLane implements Lane {
     private final String name;
     private final ConcurrentLinkedQueue<Runnable> queue = new ConcurrentLinkedQueue<>();
-    // The number of submitted tasks that have not finished. The thread that raises the count from 0
-    // starts the lane's thread.
+    // The number of submitted tasks that have not finished. When the count rises from 0 to 1, a
+    // thread is started to run the tasks.
     private final AtomicInteger unfinished = new AtomicInteger();
 
     private QueueLane(String name) {

@@ -40,7 +40,10 @@ final class MemoryDisk implements Disk {
     syncNanos = nanos;
   }
 
-  /** Sets whether syncs return at once, so that a stopping member does not wait for them. */
+  /**
+   * Turns the simulated sync delay off or on. The delay is turned off so that a member can stop
+   * without waiting for slow syncs.
+   */
   void skipDelays(boolean skips) {
     skipsDelays = skips;
   }

@@ -32,7 +32,10 @@ final class RestartableEngines {
     this.disk = disk;
   }
 
-  /** Opens the engine in a directory. One marker file represents the engine's files. */
+  /**
+   * Opens the engine in a directory. The data is kept in memory, so the directory holds only an
+   * empty marker file.
+   */
   synchronized StorageEngine open(String directory) {
     String file = directory + "/ENGINE";
     try {

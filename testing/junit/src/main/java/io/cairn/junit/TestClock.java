@@ -40,8 +40,8 @@ final class TestClock implements TimeSource, AutoCloseable {
   private long numbers;
 
   /**
-   * When the next alarm fires, in real time since {@link #originNanos}; {@link Long#MAX_VALUE} if
-   * no alarm is set.
+   * The time at which the next alarm fires, or {@link Long#MAX_VALUE} if no alarm is set. It is
+   * measured in real nanoseconds since {@link #originNanos}.
    */
   private long alarmIn = Long.MAX_VALUE;
 
@@ -162,7 +162,10 @@ final class TestClock implements TimeSource, AutoCloseable {
       this.task = task;
     }
 
-    /** The due time relative to the clock's origin, so that times can be compared. */
+    /**
+     * Returns the due time as an offset from the clock's origin. Unlike raw nanoTime values,
+     * offsets can be compared directly.
+     */
     private long dueIn() {
       return dueNanos - originNanos;
     }

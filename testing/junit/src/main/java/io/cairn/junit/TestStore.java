@@ -57,7 +57,10 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class TestStore implements AutoCloseable {
-  /** The real-time timeout for steps that take milliseconds on an idle machine. */
+  /**
+   * The timeout for internal steps, in real time. On an idle machine, these steps take only
+   * milliseconds.
+   */
   private static final long TIMEOUT_NANOS = 60_000_000_000L;
 
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -131,8 +134,8 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Waits for a leader, and then until the given members serve requests. Members that cannot reach
-   * a majority are skipped.
+   * Waits until a leader is elected and the given members are serving requests. Members that cannot
+   * reach a majority are skipped.
    */
   private void awaitServing(List<StoreMember> started) {
     if (hasMajority()) {
@@ -240,8 +243,9 @@ public final class TestStore implements AutoCloseable {
       throw new IllegalArgumentException("the duration must not be negative, but is " + duration);
     }
     journal.note("time advances by " + duration.toString().substring(2).toLowerCase(Locale.ROOT));
-    // The store rounds a lease's expiry up by at most a millisecond, so that no lease expires early
-    // in real time. Advance the lease clock by that millisecond too.
+    // The store rounds each lease deadline up by as much as 1 ms, so that no lease expires early.
+    // If deadlines have been set since the last call, advance the lease clock by an extra 1 ms to
+    // compensate.
     boolean isRounded = leasesRestarted.getAndSet(false);
     leaseTime.advance(duration.toNanos() + (isRounded ? NANOS_PER_MILLI : 0));
     time.advance(duration.toNanos());
@@ -466,8 +470,8 @@ public final class TestStore implements AutoCloseable {
   }
 
   /**
-   * Returns the established leader, or null if there is none. The leader must reach a majority, and
-   * every member that it reaches must follow it.
+   * Returns the established leader, or null if there is none. A leader is established when it is
+   * connected to a majority, and all connected members recognize it as leader.
    */
   private @Nullable StoreMember findLeader() {
     for (StoreMember member : members) {
@@ -489,7 +493,8 @@ public final class TestStore implements AutoCloseable {
 
   /**
    * Fast-forwards the Raft clock until there is a leader, so that no test waits for election
-   * timeouts. The pauses between ticks grow, to give messages enough real time to arrive.
+   * timeouts. Messages need real time to arrive, so this method sleeps after each tick, a little
+   * longer each time.
    */
   private void awaitLeader() {
     leasesRestarted.set(true); // A new leader restarts the TTL of every lease.
@@ -507,7 +512,7 @@ public final class TestStore implements AutoCloseable {
     }
   }
 
-  /** Waits for a response. The test's time limit interrupts the wait. */
+  /** Waits for a response. If the test times out, the wait is interrupted. */
   private <R> R await(CompletionStage<R> stage) {
     try {
       return stage.toCompletableFuture().get();

@@ -26,7 +26,7 @@ public final class EventQueue {
    */
   private static final long ORIGIN_NANOS = 1_000_000_000;
 
-  /** The minimum heap size at which cancelled events are removed. */
+  /** Cancelled events are purged only if the event heap has more than this many entries. */
   private static final int SWEPT_FROM = 256;
 
   /** An event that has not happened yet. */
@@ -183,8 +183,8 @@ public final class EventQueue {
     count++;
     note(event.what);
     task.run();
-    // Reset the elapsed time. The time that an event takes delays its own effects, but not
-    // unrelated events.
+    // Reset the elapsed time, so that a slow event delays only its own effects and not unrelated
+    // events.
     elapsedNanos = 0;
     return true;
   }

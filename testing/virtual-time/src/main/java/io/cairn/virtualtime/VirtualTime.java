@@ -46,7 +46,8 @@ public final class VirtualTime implements Scheduler, TimeSource {
   }
 
   /**
-   * Creates a clock in which {@code seed} determines the task order and all other random choices.
+   * Creates a clock whose tasks run in random order. The {@code seed} determines this order and all
+   * other random choices.
    */
   public VirtualTime(long seed) {
     this.random = new Random(seed);

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gives one owner the exclusive use of a directory (S9). The lock excludes other processes and
- * other owners in this process, whichever path they use for the directory. Storage engines and
- * members use this class.
+ * other owners in this process, even if they reach the directory by a different path. Storage
+ * engines and members use this class.
  *
  * <p>The locked file also records whether the engine's creation was completed. A directory that has
  * lost its data file is therefore not mistaken for the empty directory of a new engine.
@@ -35,9 +35,10 @@ public final class DirectoryLock implements AutoCloseable {
   private static final String NAME = "LOCK";
 
   /**
-   * The directories that are locked in this process. This set stops a second owner before it tries
-   * to lock the file. Otherwise, the second owner would fail and close the file, and closing a file
-   * releases all of the process's locks on it.
+   * The directories that are locked in this process. Closing any handle to a file releases all of
+   * the process's locks on that file. A second caller that merely opened and closed the lock file
+   * would therefore release the owner's lock. This set is used to refuse that caller before it
+   * opens the file.
    */
   private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
 

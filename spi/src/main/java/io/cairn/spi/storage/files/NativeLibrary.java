@@ -51,7 +51,8 @@ public final class NativeLibrary {
       throws IOException {
     URLConnection connection = packed.openConnection();
     long bytes = connection.getContentLengthLong();
-    // The checksum in the name keeps the libraries of two releases apart.
+    // The directory name includes a checksum, so that each release of the library gets its own
+    // directory.
     long checksum = connection instanceof JarURLConnection jar ? jar.getJarEntry().getCrc() : bytes;
     Path directory =
         Files.createDirectories(natives.resolve(product + "-" + Long.toHexString(checksum)))
@@ -64,9 +65,9 @@ public final class NativeLibrary {
   }
 
   /**
-   * Unpacks the library into a temporary file, syncs the file, and renames it. A power cut
-   * therefore cannot leave an incomplete library, which would cause an obscure load error at every
-   * later start.
+   * Unpacks the library into a temporary file, syncs the file, and renames it. Otherwise a power
+   * cut could leave an incomplete library, and every later start would fail with an obscure load
+   * error.
    */
   private static void unpack(URLConnection connection, Path directory, Path library)
       throws IOException {

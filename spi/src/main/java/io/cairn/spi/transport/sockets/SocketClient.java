@@ -30,7 +30,8 @@ public final class SocketClient {
   static final int FIXED_BYTES = 16 << 10;
 
   /**
-   * Assembling a request or response into one buffer temporarily keeps this many copies in memory.
+   * While a request or response is being assembled into one buffer, its bytes are in memory twice.
+   * Memory reservations are therefore multiplied by this factor.
    */
   private static final int COPIES = 2;
 
@@ -164,8 +165,8 @@ public final class SocketClient {
   }
 
   /**
-   * A call that never ends, because a blocked thread cannot notice that its client has
-   * disconnected.
+   * A call that never reports that it has ended. The connection's thread is blocked during the
+   * call, so it cannot notice if the client disconnects.
    */
   private record Call(String remoteAddress, MemoryAccount memory) implements Caller.Call {
     @Override

@@ -16,8 +16,9 @@ public final class ArchiveCommands {
   /**
    * Builds the specification of the {@code archive} command.
    *
-   * @param arguments the command line. This method declares any archive plugin options found there,
-   *     and the plugins validate them later. This way, other commands need not load any plugin
+   * @param arguments the command line. Options for archive plugins are accepted unchecked, and the
+   *     plugins validate them later. This avoids loading the plugins here, which would slow down
+   *     all other commands
    */
   public static CommandSpec specification(
       BackendSource backends,

@@ -99,9 +99,10 @@ final class ArchiveRestoreCommand implements Command {
   }
 
   /**
-   * Returns the amount by which to bump the revision, which is greater than {@code laterRevisions}.
-   * Members restore separately, and the archive may grow in between. The amount is rounded up so
-   * that all members still get the same value.
+   * Returns a revision bump that is greater than {@code laterRevisions}. All members need the same
+   * bump. However, if the archive is still growing, members that are restored at different times
+   * see different values of {@code laterRevisions}. Rounding up to a multiple of {@link #BUMP_STEP}
+   * hides this difference.
    */
   private static long bumpBeyond(long laterRevisions) {
     return Math.ceilDiv(laterRevisions + BUMP_STEP / 10, BUMP_STEP) * BUMP_STEP;

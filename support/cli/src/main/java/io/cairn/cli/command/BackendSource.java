@@ -42,7 +42,8 @@ public interface BackendSource {
   record Archive(String url, ObjectStore store, ArchiveKeys keys) {}
 
   /**
-   * Opens the archive that the server would use with {@code flags} and the environment.
+   * Opens an archive. Its settings come from {@code flags} and from environment variables, which
+   * have the same meaning as for the server.
    *
    * @throws ToolException if no archive is named, or an option is invalid
    */

@@ -19,7 +19,7 @@ import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code cairnutl defrag}: returns the unused space of a stopped member to the file system. */
+/** {@code cairnutl defrag}: frees unused disk space in the data directory of a stopped member. */
 public final class DefragCommand implements Command {
   private final BackendSource backends;
 

@@ -17,8 +17,8 @@ import java.util.Optional;
 /**
  * Changes the backend of a stopped member's data directory.
  *
- * <p>The consensus log stays unchanged: it continues after the engine's applied index, which is the
- * same in the new engine. {@link EngineSwap} lists the outcome of a crash at each step.
+ * <p>The consensus log needs no change, because the new engine has the same applied index as the
+ * old engine. {@link EngineSwap} lists the outcome of a crash at each step.
  */
 final class Migration {
   private final Path dataDir;

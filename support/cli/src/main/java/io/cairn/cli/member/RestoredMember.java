@@ -37,9 +37,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * The data directory that a restore creates for a member of a new cluster. If the restore crashes,
- * the server refuses the incomplete directory ({@link NewDirectory}). If the restore fails in any
- * other way, it removes the directory.
+ * Creates the data directory for a member of a restored cluster. If the restore fails with an
+ * error, the directory is removed. If the process crashes, the incomplete directory remains, but
+ * the server refuses to start with it ({@link NewDirectory}).
  */
 public final class RestoredMember {
   public static final String BACKEND = "--backend";
@@ -120,8 +120,8 @@ public final class RestoredMember {
   }
 
   /**
-   * Checks that reading {@code engine} yields exactly {@code content}. Errors name {@code place} as
-   * the engine's location.
+   * Reads {@code engine} back, and checks that it holds exactly {@code content}. {@code place} is
+   * the engine's location, for use in error messages.
    */
   public static void compare(
       StorageEngine engine, Restoration.Content content, String place, ProgressLine progress) {

@@ -39,7 +39,10 @@ final class BackupFile implements DatabaseBytes, AutoCloseable {
     }
   }
 
-  /** Passes the length of each later read to {@code listener}. Any earlier listener is replaced. */
+  /**
+   * Sets the listener that receives the number of bytes after each read. It replaces any earlier
+   * listener.
+   */
   void onRead(LongConsumer listener) {
     reads = listener;
   }

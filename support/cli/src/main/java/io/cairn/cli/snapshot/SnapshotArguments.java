@@ -17,8 +17,8 @@ public final class SnapshotArguments {
   }
 
   /**
-   * Declares the file argument. The number of arguments is checked later, so that errors have
-   * etcd's wording.
+   * Declares the file argument. The parser accepts any number of files. The count is checked later,
+   * so that the error message can match etcd's.
    */
   static PositionalParamSpec file() {
     return PositionalParamSpec.builder()

@@ -157,8 +157,7 @@ public final class SnapshotRestoreCommand implements Command {
     long bump = SharedOptions.number(arguments, BUMP, 0);
     boolean marked = arguments.matchedOptionValue(MARK_COMPACTED, false);
     if (bump > 0 && !marked) {
-      throw new ToolException(
-          "--bump-revision requires --mark-compacted", ToolException.ARGUMENTS);
+      throw new ToolException("--bump-revision requires --mark-compacted", ToolException.ARGUMENTS);
     }
     if (bump == 0 && marked) {
       throw new ToolException(

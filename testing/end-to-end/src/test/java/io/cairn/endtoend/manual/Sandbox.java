@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.manual;
 
-import java.util.stream.Collectors;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.endtoend.Namespaces;
@@ -14,6 +11,9 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Runs a script after replacing the manual's addresses, ports and directories with the test's own.
@@ -51,8 +51,10 @@ final class Sandbox {
   /** Substitutes this sandbox's addresses, ports and directories in {@code text}. */
   String translate(String text) {
     // Replace in one pass, because a replacement such as ":23819" can contain another key.
-    return Pattern.compile(places.keySet().stream().map(Pattern::quote).collect(Collectors.joining("|")))
-      .matcher(text).replaceAll(key -> Matcher.quoteReplacement(places.get(key.group())));
+    return Pattern.compile(
+            places.keySet().stream().map(Pattern::quote).collect(Collectors.joining("|")))
+        .matcher(text)
+        .replaceAll(key -> Matcher.quoteReplacement(places.get(key.group())));
   }
 
   /**
