@@ -122,7 +122,7 @@ public final class ClusterFacade implements ClusterService {
 
   @Override
   public CompletableFuture<Members> remove(Caller caller, long id) {
-    return administer(
+    return context.administer(
         caller,
         () ->
             ifSafe(
@@ -151,7 +151,7 @@ public final class ClusterFacade implements ClusterService {
 
   @Override
   public CompletableFuture<Members> update(Caller caller, long id, List<String> peerUrls) {
-    return administer(
+    return context.administer(
         caller,
         () -> {
           List<String> urls = PeerUrls.parse(peerUrls).orElse(null);
@@ -165,7 +165,7 @@ public final class ClusterFacade implements ClusterService {
 
   @Override
   public CompletableFuture<Members> promote(Caller caller, long id) {
-    return administer(caller, () -> leaderForwarder.run(caller, new Promoting(caller, id)));
+    return context.administer(caller, () -> leaderForwarder.run(caller, new Promoting(caller, id)));
   }
 
   /** Asks the leader to promote this member, which is a learner. */
@@ -320,13 +320,5 @@ public final class ClusterFacade implements ClusterService {
 
   private StrictChecks checks() {
     return new StrictChecks(members.membership(), memberStatus.memberId(), health);
-  }
-
-  private <R> CompletableFuture<R> administer(
-      Caller caller, Supplier<CompletableFuture<R>> action) {
-    Reason refusal = memberStatus.rejectionFor(caller);
-    return refusal != null
-        ? StoreFutures.refused(refusal)
-        : context.callers().administer(caller, identity -> action.get());
   }
 }

@@ -178,13 +178,13 @@ public final class MaintenanceFacade implements MaintenanceService {
     // Wait until compactions have freed their records. When a store is full, the operator compacts
     // it, defragments it and disarms the alarm. If defragmentation returned before the space was
     // free, the alarm would be raised again.
-    return administer(
+    return context.administer(
         caller, () -> StoreFutures.then(parts.compacted().get(), done -> spaceReclaimer.reclaim()));
   }
 
   @Override
   public CompletableFuture<Hash> hash(Caller caller) {
-    return administer(
+    return context.administer(
         caller,
         () ->
             StoreFutures.then(
@@ -194,7 +194,8 @@ public final class MaintenanceFacade implements MaintenanceService {
 
   @Override
   public CompletableFuture<KvHash> hashKv(Caller caller, long revision) {
-    return administer(caller, () -> parts.metrics().revisionHash(() -> hashKvAt(caller, revision)));
+    return context.administer(
+        caller, () -> parts.metrics().revisionHash(() -> hashKvAt(caller, revision)));
   }
 
   /**
@@ -299,13 +300,13 @@ public final class MaintenanceFacade implements MaintenanceService {
 
   @Override
   public CompletableFuture<Void> moveLeader(Caller caller, long target) {
-    return administer(caller, () -> transfer.to(target, caller.call()));
+    return context.administer(caller, () -> transfer.to(target, caller.call()));
   }
 
   @Override
   public CompletableFuture<Downgrade> downgrade(
       Caller caller, DowngradeAction action, String version) {
-    return administer(
+    return context.administer(
         caller,
         () ->
             switch (action) {
@@ -346,13 +347,5 @@ public final class MaintenanceFacade implements MaintenanceService {
 
   private ResponseHeader header() {
     return memberStatus.header(context.statePublisher().state().revision());
-  }
-
-  private <R> CompletableFuture<R> administer(
-      Caller caller, Supplier<CompletableFuture<R>> action) {
-    Reason refusal = memberStatus.rejectionFor(caller);
-    return refusal != null
-        ? StoreFutures.refused(refusal)
-        : context.callers().administer(caller, identity -> action.get());
   }
 }

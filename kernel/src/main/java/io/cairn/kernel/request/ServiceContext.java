@@ -8,6 +8,10 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The components that all of a member's services share.
@@ -25,4 +29,12 @@ public record ServiceContext(
     Scheduler scheduler,
     Lane background,
     TimeSource time,
-    EventLog log) {}
+    EventLog log) {
+  /** Runs {@code action} if this member accepts the request and the caller may administer it. */
+  public <R> CompletableFuture<R> administer(Caller caller, Supplier<CompletableFuture<R>> action) {
+    Reason refusal = memberStatus.rejectionFor(caller);
+    return refusal != null
+        ? StoreFutures.refused(refusal)
+        : callers.administer(caller, identity -> action.get());
+  }
+}
