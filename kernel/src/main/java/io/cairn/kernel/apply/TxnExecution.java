@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.apply;
 
+import io.cairn.kernel.range.RangeReader;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.DeleteRequest;
@@ -8,7 +9,6 @@ import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.OperationResult;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
-import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
@@ -69,27 +69,14 @@ final class TxnExecution {
     for (Operation operation : path.operations()) {
       switch (operation) {
         case PutRequest put -> keys.check(put);
-        case RangeRequest range -> checkRevision(range.revision());
+        case RangeRequest range ->
+            RangeReader.checkTxnRevision(range.revision(), keys.revision(), keys.compactRevision());
         case TxnRequest _ -> check(path.nested().get(nested++));
         case Operation.Missing _ -> throw missing();
         case DeleteRequest _ -> {
           // A delete cannot fail.
         }
       }
-    }
-  }
-
-  /**
-   * Rejects a revision that is in the future or has been compacted. Revision 0 means the latest
-   * revision. A negative revision has no special meaning here, so it can be rejected as compacted.
-   * etcd has the same quirk.
-   */
-  private void checkRevision(long revision) {
-    if (revision > keys.revision()) {
-      throw new StoreException(new Reason.FutureRevision());
-    }
-    if (revision != 0 && revision < keys.compactRevision()) {
-      throw new StoreException(new Reason.Compacted(keys.compactRevision()));
     }
   }
 

@@ -3,7 +3,7 @@ package io.cairn.kernel.kv;
 
 import io.cairn.kernel.apply.Compares;
 import io.cairn.kernel.index.IndexReader;
-import io.cairn.kernel.state.State;
+import io.cairn.kernel.range.RangeReader;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
@@ -14,9 +14,7 @@ import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.OperationResult;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
-import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
-import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
 import java.util.ArrayList;
@@ -65,7 +63,8 @@ final class ReadOnlyTxn {
     List<Operation> operations = succeeded ? txn.success() : txn.failure();
     ResponseHeader inner = ResponseHeader.ofRevision(view.state().revision());
     for (Operation operation : operations) {
-      check(range(operation).revision());
+      RangeReader.checkTxnRevision(
+          range(operation).revision(), view.state().revision(), view.state().compactRevision());
     }
     List<OperationResult> results = new ArrayList<>(operations.size());
     for (Operation operation : operations) {
@@ -92,21 +91,6 @@ final class ReadOnlyTxn {
 
   private @Nullable RangeResult read(RangeRequest range, ResponseHeader inner) {
     return LocalRanges.read(range, view, records, inner);
-  }
-
-  /**
-   * Rejects a revision that is in the future or has been compacted. Revision 0 means the latest
-   * revision. A negative revision has no special meaning here, so it can be rejected as compacted.
-   * etcd has the same quirk.
-   */
-  private void check(long revision) {
-    State state = view.state();
-    if (revision > state.revision()) {
-      throw new StoreException(new Reason.FutureRevision());
-    }
-    if (revision != 0 && revision < state.compactRevision()) {
-      throw new StoreException(new Reason.Compacted(state.compactRevision()));
-    }
   }
 
   private void fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {

@@ -14,7 +14,9 @@ import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeRequest.SortOrder;
 import io.cairn.spi.store.RangeRequest.SortTarget;
 import io.cairn.spi.store.RangeResult;
+import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
+import io.cairn.spi.store.StoreException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -76,6 +78,20 @@ public final class RangeReader {
     this.revision = revision;
     this.range = request.range();
     this.limit = request.limit() > 0 ? request.limit() : Long.MAX_VALUE;
+  }
+
+  /**
+   * Rejects a revision that is in the future or has been compacted. Revision 0 means the latest
+   * revision. A negative revision has no special meaning in a transaction, so it can be rejected as
+   * compacted. etcd has the same quirk.
+   */
+  public static void checkTxnRevision(long revision, long newest, long compactRevision) {
+    if (revision > newest) {
+      throw new StoreException(new Reason.FutureRevision());
+    }
+    if (revision != 0 && revision < compactRevision) {
+      throw new StoreException(new Reason.Compacted(compactRevision));
+    }
   }
 
   /** The number of keys in the range, regardless of limit and filters. */
