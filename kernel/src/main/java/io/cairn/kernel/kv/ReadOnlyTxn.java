@@ -68,8 +68,7 @@ final class ReadOnlyTxn {
     }
     List<OperationResult> results = new ArrayList<>(operations.size());
     for (Operation operation : operations) {
-      RangeRequest range = range(operation);
-      RangeResult result = read(range, inner);
+      RangeResult result = LocalRanges.read(range(operation), view, records, inner);
       if (result == null) {
         return null;
       }
@@ -87,10 +86,6 @@ final class ReadOnlyTxn {
       }
     }
     return keys;
-  }
-
-  private @Nullable RangeResult read(RangeRequest range, ResponseHeader inner) {
-    return LocalRanges.read(range, view, records, inner);
   }
 
   private void fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
