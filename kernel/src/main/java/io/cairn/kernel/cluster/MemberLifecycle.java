@@ -45,14 +45,7 @@ public final class MemberLifecycle {
     this.network = network;
     KernelOptions options = context.options();
     this.reach = new PeerAddressUpdater(network, options.memberId());
-    this.removalDetector =
-        new RemovalDetector(
-            options,
-            members,
-            context.memberStatus(),
-            network,
-            context.scheduler(),
-            context.background());
+    this.removalDetector = new RemovalDetector(context, members, network);
     this.attributesPublisher =
         new AttributesPublisher(
             new Command.MemberAttributes(

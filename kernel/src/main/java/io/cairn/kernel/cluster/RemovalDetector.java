@@ -3,6 +3,7 @@ package io.cairn.kernel.cluster;
 
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.MemberStatus;
+import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
@@ -42,20 +43,14 @@ public final class RemovalDetector implements MemberRegistry.Listener {
   // This state is accessed only on the detector's lane.
   private boolean stopped;
 
-  /** Creates a detector that runs on {@code lane}. */
-  public RemovalDetector(
-      KernelOptions options,
-      MemberRegistry members,
-      MemberStatus memberStatus,
-      PeerNetwork network,
-      Scheduler scheduler,
-      Lane lane) {
-    this.options = options;
+  /** Creates a detector that runs on the background lane. */
+  public RemovalDetector(ServiceContext context, MemberRegistry members, PeerNetwork network) {
+    this.options = context.options();
     this.members = members;
-    this.memberStatus = memberStatus;
+    this.memberStatus = context.memberStatus();
     this.network = network;
-    this.scheduler = scheduler;
-    this.lane = lane;
+    this.scheduler = context.scheduler();
+    this.lane = context.background();
     this.askAfterNanos = Math.max(LINGER_NANOS, options.electionMillis() * 1_000_000L);
   }
 
