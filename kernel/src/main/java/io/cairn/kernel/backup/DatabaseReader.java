@@ -121,8 +121,8 @@ public final class DatabaseReader {
         .collect(Collectors.joining(" ", "[", "]"));
   }
 
-  /** Creates a SHA-256 digest, for computing the checksum at the end of a backup file. */
-  static MessageDigest sha256() {
+  /** Creates a SHA-256 digest, for the checksum of a backup file or of restored content. */
+  public static MessageDigest sha256() {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
