@@ -101,14 +101,7 @@ final class HistoryPart {
   }
 
   private void add(RevisionKey at, KeyValue kv) {
-    partition.add(
-        kv.key(),
-        at.main(),
-        at.sub(),
-        at.tombstone(),
-        kv.createRevision(),
-        kv.version(),
-        kv.lease());
+    partition.add(kv, at.main(), at.sub(), at.tombstone());
   }
 
   /** Decodes the revision from the storage key of a record. */

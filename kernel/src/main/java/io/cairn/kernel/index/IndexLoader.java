@@ -4,6 +4,7 @@ package io.cairn.kernel.index;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -317,6 +318,11 @@ public final class IndexLoader {
     private int lastSub;
 
     private Partition() {}
+
+    /** Adds the next record, whose decoded content is {@code kv}. */
+    public void add(KeyValue kv, long main, int sub, boolean tombstone) {
+      add(kv.key(), main, sub, tombstone, kv.createRevision(), kv.version(), kv.lease());
+    }
 
     /**
      * Adds the next record.

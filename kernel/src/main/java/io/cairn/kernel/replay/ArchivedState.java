@@ -61,14 +61,7 @@ public final class ArchivedState implements AutoCloseable {
           }
           RevisionKey at = replay.at();
           KeyValue kv = KeyValueFormat.decode(replay.record());
-          keys.add(
-              kv.key(),
-              at.main(),
-              at.sub(),
-              at.tombstone(),
-              kv.createRevision(),
-              kv.version(),
-              kv.lease());
+          keys.add(kv, at.main(), at.sub(), at.tombstone());
         }
       }
       var _ = loader.finish(replay.revision());

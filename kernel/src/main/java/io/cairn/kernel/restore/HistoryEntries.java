@@ -68,14 +68,7 @@ final class HistoryEntries {
     IndexLoader loader = index.loader(1);
     try (IndexLoader.Partition keys = loader.partition(0)) {
       while (next()) {
-        keys.add(
-            content.key(),
-            at.main(),
-            at.sub(),
-            at.tombstone(),
-            content.createRevision(),
-            content.version(),
-            content.lease());
+        keys.add(content, at.main(), at.sub(), at.tombstone());
       }
     }
     return loader.finish(newest);
