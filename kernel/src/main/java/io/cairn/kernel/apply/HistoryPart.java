@@ -22,8 +22,6 @@ import java.util.function.BiConsumer;
 final class HistoryPart {
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
 
-  static final BiConsumer<Bytes, Bytes> NO_WITNESS = (key, content) -> {};
-
   /** The key at which reading continues. */
   private Bytes next;
 

@@ -38,13 +38,13 @@ final class RecoveryMemoryTest {
       try (KeyIndex unlimited = new KeyIndex();
           KeyIndex limited = new KeyIndex(LIMIT);
           KeyIndex received = new KeyIndex(LIMIT)) {
-        var _ = recovery(world, unlimited, 8).run(HistoryPart.NO_WITNESS);
-        var _ = recovery(world, limited, 8).run(HistoryPart.NO_WITNESS);
+        var _ = recovery(world, unlimited, 8).run((_, _) -> {});
+        var _ = recovery(world, limited, 8).run((_, _) -> {});
         Recovery stepwise = recovery(world, received, 0);
         for (int revision = 2; revision < KEYS * VERSIONS; revision += KEYS) {
-          stepwise.readAhead(RevisionKey.firstOf(revision), Long.MAX_VALUE, HistoryPart.NO_WITNESS);
+          stepwise.readAhead(RevisionKey.firstOf(revision), Long.MAX_VALUE, (_, _) -> {});
         }
-        var _ = stepwise.run(HistoryPart.NO_WITNESS);
+        var _ = stepwise.run((_, _) -> {});
 
         assertThat(unlimited.reservedBytes()).isGreaterThan(10 * LIMIT);
         assertThat(limited.reservedBytes()).isLessThanOrEqualTo(3 * LIMIT);
