@@ -193,7 +193,7 @@ final class KernelFactory {
             config.cluster().corruptionAlarms(),
             home.joinedMembers(),
             config.cluster().comparisons()),
-        retention(),
+        config.limits().compaction(),
         plan.kernel().withIndexBytes(indexBytes()),
         new KernelOptions.Flush(
             flush.operations(),
@@ -209,15 +209,5 @@ final class KernelFactory {
     IndexLimit limit = new IndexLimit(SystemMemory.read().totalBytes(), budget);
     limit.warnIfShort(config.limits().indexBytes(), log);
     return limit.bytes(config.limits().indexBytes());
-  }
-
-  private KernelOptions.Retention retention() {
-    return switch (config.limits().compaction()) {
-      case ServerConfig.Compaction.Off _ -> new KernelOptions.Retention.Everything();
-      case ServerConfig.Compaction.Periodic(long nanos) ->
-          new KernelOptions.Retention.Period(nanos);
-      case ServerConfig.Compaction.Revisions(long count) ->
-          new KernelOptions.Retention.Revisions(count);
-    };
   }
 }

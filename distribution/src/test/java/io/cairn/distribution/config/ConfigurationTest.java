@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import io.cairn.distribution.config.ServerConfig.Compaction;
 import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.environment.RotatingFile;
+import io.cairn.kernel.options.KernelOptions.Retention;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.tls.ListenAddress;
@@ -48,7 +48,7 @@ final class ConfigurationTest {
         .containsExactly(
             new ListenAddress(new InetSocketAddress("localhost", 2380), Security.PLAIN));
     assertThat(config.cluster().learnersMax()).isEqualTo(1);
-    assertThat(config.limits().compaction()).isEqualTo(new Compaction.Off());
+    assertThat(config.limits().compaction()).isEqualTo(new Retention.Everything());
     assertThat(config.syncs()).isTrue();
   }
 
@@ -196,7 +196,7 @@ final class ConfigurationTest {
     assertThat(config.name()).isEqualTo("from-file");
     assertThat(config.dataDir()).isEqualTo(Path.of("from-file.etcd"));
     assertThat(config.listen().transport().keepAliveMinMillis()).isEqualTo(1000);
-    assertThat(config.limits().compaction()).isEqualTo(new Compaction.Revisions(1000));
+    assertThat(config.limits().compaction()).isEqualTo(new Retention.Revisions(1000));
     assertThat(config.listen().clientUrls()).containsExactly("http://127.0.0.1:12379");
   }
 

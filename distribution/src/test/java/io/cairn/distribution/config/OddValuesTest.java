@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.options.KernelOptions.Retention;
 import io.cairn.spi.environment.EventLog.Level;
 import io.cairn.spi.plugin.Option;
 import io.cairn.tls.PemTlsPlugin;
@@ -126,7 +127,7 @@ final class OddValuesTest {
                 .comparisons())
         .isEqualTo(new KernelOptions.Comparisons(1_000_000_000, 1_000_000_000));
     assertThat(resolve("--auto-compaction-retention=1ns").limits().compaction())
-        .isEqualTo(new ServerConfig.Compaction.Periodic(10_000_000));
+        .isEqualTo(new Retention.Period(10_000_000));
     assertThat(resolve("--corrupt-check-time=-1s").cluster().comparisons())
         .isEqualTo(KernelOptions.Comparisons.DEFAULT);
   }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.distribution.config.Configuration.Notice;
-import io.cairn.distribution.config.ServerConfig.Compaction;
 import io.cairn.distribution.config.ServerConfig.Discovery;
+import io.cairn.kernel.options.KernelOptions.Retention;
 import io.cairn.spi.environment.EventLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,10 +63,10 @@ final class ToleratedOptionsTest {
   void retentionMayBeEmptyOrADurationInEitherMode() {
     String revisions = "--auto-compaction-mode=revision --auto-compaction-retention=";
 
-    assertThat(compaction("--auto-compaction-retention=")).isEqualTo(new Compaction.Off());
-    assertThat(compaction(revisions + "0s")).isEqualTo(new Compaction.Off());
-    assertThat(compaction(revisions + "+5")).isEqualTo(new Compaction.Revisions(5));
-    assertThat(compaction(revisions + "1s")).isEqualTo(new Compaction.Revisions(1_000_000_000));
+    assertThat(compaction("--auto-compaction-retention=")).isEqualTo(new Retention.Everything());
+    assertThat(compaction(revisions + "0s")).isEqualTo(new Retention.Everything());
+    assertThat(compaction(revisions + "+5")).isEqualTo(new Retention.Revisions(5));
+    assertThat(compaction(revisions + "1s")).isEqualTo(new Retention.Revisions(1_000_000_000));
     assertThat(warnings(revisions + "1s"))
         .singleElement()
         .asString()
@@ -87,7 +87,7 @@ final class ToleratedOptionsTest {
     assertThat(read("--log-level=warning").resolve().log().level()).isEqualTo(EventLog.Level.WARN);
   }
 
-  private static Compaction compaction(String line) {
+  private static Retention compaction(String line) {
     return read(line).resolve().limits().compaction();
   }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-import io.cairn.distribution.config.ServerConfig.Compaction;
 import io.cairn.environment.GoDuration;
+import io.cairn.kernel.options.KernelOptions.Retention;
 import java.util.concurrent.TimeUnit;
 
 /** Resolves the options for automatic compaction. */
@@ -26,14 +26,14 @@ final class CompactionOptions {
    *
    * @throws ConfigException naming the option that is wrong
    */
-  Compaction resolve() {
+  Retention resolve() {
     String mode = values.text("auto-compaction-mode");
     return switch (mode) {
       case "periodic" -> {
         long nanos = retention(TimeUnit.HOURS.toNanos(1));
         yield nanos == 0
-            ? new Compaction.Off()
-            : new Compaction.Periodic(Math.max(RETENTION_NANOS_MIN, nanos));
+            ? new Retention.Everything()
+            : new Retention.Period(Math.max(RETENTION_NANOS_MIN, nanos));
       }
       case "revision" -> {
         long revisions = retention(1);
@@ -46,7 +46,7 @@ final class CompactionOptions {
               RETENTION,
               values.text(RETENTION));
         }
-        yield revisions == 0 ? new Compaction.Off() : new Compaction.Revisions(revisions);
+        yield revisions == 0 ? new Retention.Everything() : new Retention.Revisions(revisions);
       }
       case "" ->
           throw ConfigException.invalid("--auto-compaction-mode must be 'periodic' or 'revision'");

@@ -192,20 +192,8 @@ public record ServerConfig(
       long indexBytes,
       int txnOperationsMax,
       long progressIntervalNanos,
-      Compaction compaction,
+      KernelOptions.Retention compaction,
       KernelOptions.Warnings warnings) {}
-
-  /** The policy for automatic compaction. */
-  public sealed interface Compaction {
-    /** History is never compacted automatically. */
-    record Off() implements Compaction {}
-
-    /** History older than the retention period is compacted. */
-    record Periodic(long retentionNanos) implements Compaction {}
-
-    /** The newest {@code retained} revisions are kept, and older history is compacted. */
-    record Revisions(long retained) implements Compaction {}
-  }
 
   /**
    * A feature gate.
