@@ -2,6 +2,7 @@
 package io.cairn.distribution.audit;
 
 import io.cairn.distribution.audit.Recorder.What;
+import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.ClusterService;
@@ -25,30 +26,29 @@ record AuditedCluster(ClusterService cluster, Recorder recorder) implements Clus
   @Override
   public CompletionStage<Members> remove(Caller caller, long id) {
     return recorder.call(
-        caller, What.of("MemberRemove", MEMBER, hex(id)), () -> cluster.remove(caller, id));
+        caller,
+        What.of("MemberRemove", MEMBER, MemberIds.text(id)),
+        () -> cluster.remove(caller, id));
   }
 
   @Override
   public CompletionStage<Members> update(Caller caller, long id, List<String> peerUrls) {
     return recorder.call(
         caller,
-        What.of("MemberUpdate", MEMBER, hex(id), URLS, String.join(",", peerUrls)),
+        What.of("MemberUpdate", MEMBER, MemberIds.text(id), URLS, String.join(",", peerUrls)),
         () -> cluster.update(caller, id, peerUrls));
   }
 
   @Override
   public CompletionStage<Members> promote(Caller caller, long id) {
     return recorder.call(
-        caller, What.of("MemberPromote", MEMBER, hex(id)), () -> cluster.promote(caller, id));
+        caller,
+        What.of("MemberPromote", MEMBER, MemberIds.text(id)),
+        () -> cluster.promote(caller, id));
   }
 
   @Override
   public CompletionStage<Members> list(Caller caller, boolean linearizable) {
     return cluster.list(caller, linearizable);
-  }
-
-  /** Formats an id as etcdctl does. */
-  static String hex(long id) {
-    return Long.toHexString(id);
   }
 }

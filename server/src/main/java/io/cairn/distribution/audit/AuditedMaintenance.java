@@ -2,6 +2,7 @@
 package io.cairn.distribution.audit;
 
 import io.cairn.distribution.audit.Recorder.What;
+import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.BackupStream;
@@ -56,7 +57,7 @@ record AuditedMaintenance(MaintenanceService maintenance, Recorder recorder)
   public CompletionStage<Void> moveLeader(Caller caller, long target) {
     return recorder.call(
         caller,
-        What.of("MoveLeader", "member", AuditedCluster.hex(target)),
+        What.of("MoveLeader", "member", MemberIds.text(target)),
         () -> maintenance.moveLeader(caller, target));
   }
 

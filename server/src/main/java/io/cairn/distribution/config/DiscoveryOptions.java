@@ -129,22 +129,18 @@ final class DiscoveryOptions {
   }
 
   private RegistrySecurity security() {
-    Optional<Path> certificate = path("discovery-cert");
-    Optional<Path> key = path("discovery-key");
+    Optional<Path> certificate = values.path("discovery-cert");
+    Optional<Path> key = values.path("discovery-key");
     if (certificate.isPresent() != key.isPresent()) {
       throw ConfigException.invalid("--discovery-cert and --discovery-key must both be set");
     }
-    Optional<Path> authorities = path("discovery-cacert");
+    Optional<Path> authorities = values.path("discovery-cacert");
     return new RegistrySecurity(
         certificate.isPresent()
             || authorities.isPresent()
             || !values.isTrue("discovery-insecure-transport"),
         new TlsProvider.ClientFiles(
             certificate, key, authorities, values.isTrue("discovery-insecure-skip-tls-verify")));
-  }
-
-  private Optional<Path> path(String option) {
-    return Optional.of(values.text(option)).filter(text -> !text.isEmpty()).map(Path::of);
   }
 
   private Optional<RegistryUser> user() {
