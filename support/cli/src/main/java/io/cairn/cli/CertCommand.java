@@ -4,6 +4,7 @@ package io.cairn.cli;
 import static io.cairn.cli.command.SharedOptions.text;
 
 import io.cairn.cli.command.Command;
+import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.environment.FileFailure;
@@ -19,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
@@ -53,11 +53,7 @@ final class CertCommand implements Command {
     CommandSpec cert =
         CommandSpec.wrapWithoutInspection(new CertCommand())
             .addPositional(
-                PositionalParamSpec.builder()
-                    .type(List.class)
-                    .auxiliaryTypes(String.class)
-                    .arity("0..*")
-                    .paramLabel("NAME=HOST[,HOST...]")
+                SharedOptions.operands("NAME=HOST[,HOST...]")
                     .description(
                         "The name of a member, and all host names and IP addresses at which it"
                             + " is reached.")

@@ -2,12 +2,12 @@
 package io.cairn.cli;
 
 import io.cairn.cli.command.Command;
+import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import java.util.List;
 import picocli.AutoComplete;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code cairnutl completion}: prints a shell completion script. */
@@ -24,11 +24,7 @@ final class CompletionCommand implements Command {
     CommandSpec completion =
         CommandSpec.wrapWithoutInspection(new CompletionCommand())
             .addPositional(
-                PositionalParamSpec.builder()
-                    .type(List.class)
-                    .auxiliaryTypes(String.class)
-                    .arity("0..*")
-                    .paramLabel("bash|zsh")
+                SharedOptions.operands("bash|zsh")
                     .completionCandidates(SHELLS)
                     .description("The shell.")
                     .build());

@@ -2,12 +2,12 @@
 package io.cairn.cli;
 
 import io.cairn.cli.command.Command;
+import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
 /** {@code cairnutl help [command]}: the same as {@code --help}. */
@@ -18,11 +18,7 @@ final class HelpCommand implements Command {
     CommandSpec help =
         CommandSpec.wrapWithoutInspection(new HelpCommand())
             .addPositional(
-                PositionalParamSpec.builder()
-                    .type(List.class)
-                    .auxiliaryTypes(String.class)
-                    .arity("0..*")
-                    .paramLabel("COMMAND")
+                SharedOptions.operands("COMMAND")
                     .description("The command, such as 'snapshot restore'.")
                     .build());
     help.usageMessage().description("Shows the help of a command.");

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
 /** The data directory options that several commands share, and helpers for reading options. */
@@ -65,6 +66,15 @@ public final class SharedOptions {
         .paramLabel(value)
         .description(description)
         .build();
+  }
+
+  /** Begins a positional parameter that accepts any number of strings. */
+  public static PositionalParamSpec.Builder operands(String label) {
+    return PositionalParamSpec.builder()
+        .type(List.class)
+        .auxiliaryTypes(String.class)
+        .arity("0..*")
+        .paramLabel(label);
   }
 
   /** Fails if any of these options is missing. The message is the same as in etcd's tools. */

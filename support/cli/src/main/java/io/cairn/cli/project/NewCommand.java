@@ -2,6 +2,7 @@
 package io.cairn.cli.project;
 
 import io.cairn.cli.command.Command;
+import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.environment.FileFailure;
@@ -62,12 +63,7 @@ public final class NewCommand implements Command {
                             + String.join(", ", DistributionProject.PLUGINS.keySet())
                             + ".")
                     .build())
-            .addOption(
-                OptionSpec.builder(DIR)
-                    .type(String.class)
-                    .paramLabel("DIR")
-                    .description("The directory to create; NAME if not given.")
-                    .build());
+            .addOption(SharedOptions.text(DIR, "DIR", "The directory to create; NAME if not given."));
     command.usageMessage().description("Writes a Maven project for a distribution or a plugin.");
     return command;
   }

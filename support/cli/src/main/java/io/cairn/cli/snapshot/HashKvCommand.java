@@ -5,6 +5,7 @@ import io.cairn.cli.command.Command;
 import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.ResultFormat;
 import io.cairn.cli.command.ResultFormat.Result;
+import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.kernel.backup.DatabaseReader;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
@@ -35,11 +35,7 @@ public final class HashKvCommand implements Command {
         CommandSpec.wrapWithoutInspection(new HashKvCommand())
             .addPositional(SnapshotArguments.file())
             .addOption(
-                OptionSpec.builder(REVISION)
-                    .type(String.class)
-                    .paramLabel("N")
-                    .description("The last revision to hash; default the newest.")
-                    .build());
+                SharedOptions.text(REVISION, "N", "The last revision to hash; default the newest."));
     hash.usageMessage()
         .description(
             "Prints the hash of a backup's keys and their history. It equals that of 'etcdctl"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.snapshot;
 
-import java.util.List;
+import io.cairn.cli.command.SharedOptions;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
@@ -21,11 +21,7 @@ public final class SnapshotArguments {
    * so that the error message can match etcd's.
    */
   static PositionalParamSpec file() {
-    return PositionalParamSpec.builder()
-        .paramLabel("FILE")
-        .type(List.class)
-        .auxiliaryTypes(String.class)
-        .arity("0..*")
+    return SharedOptions.operands("FILE")
         .description("A backup written by 'etcdctl snapshot save'.")
         .build();
   }
