@@ -50,36 +50,33 @@ final class CertCommand implements Command {
   private record Owner(String name, List<String> hosts, Purpose purpose) {}
 
   static CommandSpec specification() {
-    CommandSpec cert =
-        CommandSpec.wrapWithoutInspection(new CertCommand())
-            .addPositional(
-                SharedOptions.operands("NAME=HOST[,HOST...]")
-                    .description(
-                        "The name of a member, and all host names and IP addresses at which it"
-                            + " is reached.")
-                    .build())
-            .addOption(text(DIR, "DIR", "The output directory; default 'certs'."))
-            .addOption(
-                OptionSpec.builder(CLIENT)
-                    .type(List.class)
-                    .auxiliaryTypes(String.class)
-                    .paramLabel("NAME")
-                    .description("A client; may be repeated.")
-                    .build())
-            .addOption(text(DAYS, "N", "The validity of certificates in days; default 365."))
-            .addOption(
-                OptionSpec.builder(DUE)
-                    .type(Boolean.class)
-                    .arity("0")
-                    .description(
-                        "Issue only certificates that are missing, lack a host, or have "
-                            + "less than a third of their validity left.")
-                    .build());
-    cert.usageMessage()
-        .description(
+    return new CertCommand()
+        .describedAs(
             "Creates ca.crt and ca.key, unless they exist, and NAME.crt and NAME.key for every"
-                + " member and client. Run it again to renew certificates or to add some.");
-    return cert;
+                + " member and client. Run it again to renew certificates or to add some.")
+        .addPositional(
+            SharedOptions.operands("NAME=HOST[,HOST...]")
+                .description(
+                    "The name of a member, and all host names and IP addresses at which it"
+                        + " is reached.")
+                .build())
+        .addOption(text(DIR, "DIR", "The output directory; default 'certs'."))
+        .addOption(
+            OptionSpec.builder(CLIENT)
+                .type(List.class)
+                .auxiliaryTypes(String.class)
+                .paramLabel("NAME")
+                .description("A client; may be repeated.")
+                .build())
+        .addOption(text(DAYS, "N", "The validity of certificates in days; default 365."))
+        .addOption(
+            OptionSpec.builder(DUE)
+                .type(Boolean.class)
+                .arity("0")
+                .description(
+                    "Issue only certificates that are missing, lack a host, or have "
+                        + "less than a third of their validity left.")
+                .build());
   }
 
   @Override

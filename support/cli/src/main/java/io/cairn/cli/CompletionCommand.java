@@ -21,17 +21,13 @@ final class CompletionCommand implements Command {
   private CompletionCommand() {}
 
   static CommandSpec specification() {
-    CommandSpec completion =
-        CommandSpec.wrapWithoutInspection(new CompletionCommand())
-            .addPositional(
-                SharedOptions.operands("bash|zsh")
-                    .completionCandidates(SHELLS)
-                    .description("The shell.")
-                    .build());
-    completion
-        .usageMessage()
-        .description("Prints a script that completes commands: source <(cairnutl completion bash)");
-    return completion;
+    return new CompletionCommand()
+        .describedAs("Prints a script that completes commands: source <(cairnutl completion bash)")
+        .addPositional(
+            SharedOptions.operands("bash|zsh")
+                .completionCandidates(SHELLS)
+                .description("The shell.")
+                .build());
   }
 
   @Override

@@ -15,14 +15,12 @@ final class HelpCommand implements Command {
   private HelpCommand() {}
 
   static CommandSpec specification() {
-    CommandSpec help =
-        CommandSpec.wrapWithoutInspection(new HelpCommand())
-            .addPositional(
-                SharedOptions.operands("COMMAND")
-                    .description("The command, such as 'snapshot restore'.")
-                    .build());
-    help.usageMessage().description("Shows the help of a command.");
-    return help;
+    return new HelpCommand()
+        .describedAs("Shows the help of a command.")
+        .addPositional(
+            SharedOptions.operands("COMMAND")
+                .description("The command, such as 'snapshot restore'.")
+                .build());
   }
 
   @Override

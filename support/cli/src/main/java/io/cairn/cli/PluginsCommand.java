@@ -21,11 +21,9 @@ final class PluginsCommand implements Command {
   }
 
   static CommandSpec specification(BackendSource source) {
-    CommandSpec plugins =
-        CommandSpec.wrapWithoutInspection(new PluginsCommand(source))
-            .addOption(SharedOptions.pluginsDir());
-    plugins.usageMessage().description("Lists the installed plugins with their jars and options.");
-    return plugins;
+    return new PluginsCommand(source)
+        .describedAs("Lists the installed plugins with their jars and options.")
+        .addOption(SharedOptions.pluginsDir());
   }
 
   @Override

@@ -15,9 +15,8 @@ final class VersionCommand implements Command {
   private VersionCommand() {}
 
   static CommandSpec specification() {
-    CommandSpec version = CommandSpec.wrapWithoutInspection(new VersionCommand());
-    version.usageMessage().description("Prints the versions of etcdutl, the API and Cairn.");
-    return version;
+    return new VersionCommand()
+        .describedAs("Prints the versions of etcdutl, the API and Cairn.");
   }
 
   @Override

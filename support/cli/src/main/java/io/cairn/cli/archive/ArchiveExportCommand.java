@@ -36,8 +36,12 @@ final class ArchiveExportCommand implements Command {
   }
 
   static CommandSpec specification(BackendSource backends) {
-    CommandSpec export = CommandSpec.wrapWithoutInspection(new ArchiveExportCommand(backends));
-    ScratchEngine.addOptions(OpenArchive.Selectors.TO.addTo(export), "next to the file")
+    CommandSpec export =
+        new ArchiveExportCommand(backends)
+            .describedAs(
+                "Exports an archived state as a backup file, in the format of 'etcdctl snapshot"
+                    + " save'.");
+    return ScratchEngine.addOptions(OpenArchive.Selectors.TO.addTo(export), "next to the file")
         .addPositional(
             PositionalParamSpec.builder()
                 .paramLabel("FILE")
@@ -45,12 +49,6 @@ final class ArchiveExportCommand implements Command {
                 .required(true)
                 .description("The file to create. It is not encrypted.")
                 .build());
-    export
-        .usageMessage()
-        .description(
-            "Exports an archived state as a backup file, in the format of 'etcdctl snapshot"
-                + " save'.");
-    return export;
   }
 
   @Override

@@ -40,8 +40,11 @@ final class ArchiveGetCommand implements Command {
   }
 
   static CommandSpec specification(BackendSource backends) {
-    CommandSpec get = CommandSpec.wrapWithoutInspection(new ArchiveGetCommand(backends));
-    AT.addTo(get)
+    CommandSpec get =
+        new ArchiveGetCommand(backends)
+            .describedAs(
+                "Prints keys and values as they were at a time or a revision, without a restore.");
+    return AT.addTo(get)
         .addPositional(
             PositionalParamSpec.builder()
                 .paramLabel("KEY")
@@ -52,10 +55,6 @@ final class ArchiveGetCommand implements Command {
         .addOption(toggle(PREFIX, "Print all keys that begin with KEY."))
         .addOption(toggle(KEYS_ONLY, "Print no values."))
         .addOption(toggle(VALUE_ONLY, "Print no keys."));
-    get.usageMessage()
-        .description(
-            "Prints keys and values as they were at a time or a revision, without a restore.");
-    return get;
   }
 
   /**

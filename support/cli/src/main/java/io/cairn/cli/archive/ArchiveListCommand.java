@@ -29,12 +29,10 @@ final class ArchiveListCommand implements Command {
   }
 
   static CommandSpec specification(BackendSource backends) {
-    CommandSpec list = CommandSpec.wrapWithoutInspection(new ArchiveListCommand(backends));
-    list.usageMessage()
-        .description(
+    return new ArchiveListCommand(backends)
+        .describedAs(
             "Lists the revisions and times that can be restored, and the gaps between them. It"
                 + " reads only the names of objects; 'verify' reads their content.");
-    return list;
   }
 
   @Override

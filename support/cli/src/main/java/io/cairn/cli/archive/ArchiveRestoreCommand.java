@@ -32,21 +32,18 @@ final class ArchiveRestoreCommand implements Command {
 
   static CommandSpec specification(BackendSource backends, ClusterFounding founding) {
     CommandSpec restore =
-        CommandSpec.wrapWithoutInspection(new ArchiveRestoreCommand(backends, founding));
-    RestoredMember.addOptions(OpenArchive.Selectors.TO.addTo(restore))
+        new ArchiveRestoreCommand(backends, founding)
+            .describedAs(
+                "Creates the data directory of a member of a new cluster from an archive. Restore"
+                    + " the same state for every member, each with its own name. Run it as the"
+                    + " user that runs the server.");
+    return RestoredMember.addOptions(OpenArchive.Selectors.TO.addTo(restore))
         .addOption(
             SharedOptions.text(
                 BUMP,
                 "N",
                 "Raise the revision by N and compact the history, so that watchers and caches start"
                     + " again; default one billion. 0 keeps revision and history."));
-    restore
-        .usageMessage()
-        .description(
-            "Creates the data directory of a member of a new cluster from an archive. Restore the"
-                + " same state for every member, each with its own name. Run it as the user that"
-                + " runs the server.");
-    return restore;
   }
 
   @Override

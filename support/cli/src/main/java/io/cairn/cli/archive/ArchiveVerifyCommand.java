@@ -37,18 +37,17 @@ final class ArchiveVerifyCommand implements Command {
   }
 
   static CommandSpec specification(BackendSource backends) {
-    CommandSpec verify = CommandSpec.wrapWithoutInspection(new ArchiveVerifyCommand(backends));
-    ScratchEngine.addOptions(OpenArchive.Selectors.TO.addTo(verify), "the temporary directory")
+    CommandSpec verify =
+        new ArchiveVerifyCommand(backends)
+            .describedAs(
+                "Restores a state into a temporary engine, checks all checksums, and prints the"
+                    + " hash that 'etcdctl endpoint hashkv' prints for it. A success is recorded in"
+                    + " the archive.");
+    return ScratchEngine.addOptions(
+            OpenArchive.Selectors.TO.addTo(verify), "the temporary directory")
         .addOption(
             SharedOptions.flag(
                 ALL, "Also check objects that are not needed to restore this state."));
-    verify
-        .usageMessage()
-        .description(
-            "Restores a state into a temporary engine, checks all checksums, and prints the hash"
-                + " that 'etcdctl endpoint hashkv' prints for it. A success is recorded in the"
-                + " archive.");
-    return verify;
   }
 
   @Override

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.command;
 
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
@@ -9,4 +10,11 @@ import picocli.CommandLine.ParseResult;
  */
 public interface Command {
   void run(ParseResult arguments, Terminal terminal) throws ToolException;
+
+  /** Creates a specification that runs this command. The caller adds the options. */
+  default CommandSpec describedAs(String description) {
+    CommandSpec specification = CommandSpec.wrapWithoutInspection(this);
+    specification.usageMessage().description(description);
+    return specification;
+  }
 }

@@ -28,16 +28,12 @@ public final class DefragCommand implements Command {
   }
 
   public static CommandSpec specification(BackendSource backends) {
-    CommandSpec defrag =
-        CommandSpec.wrapWithoutInspection(new DefragCommand(backends))
-            .addOption(SharedOptions.dataDir())
-            .addOption(SharedOptions.pluginsDir());
-    defrag
-        .usageMessage()
-        .description(
+    return new DefragCommand(backends)
+        .describedAs(
             "Returns the unused space of a stopped member to the file system, as far as its"
-                + " backend can. 'etcdctl defrag' does the same while the member serves.");
-    return defrag;
+                + " backend can. 'etcdctl defrag' does the same while the member serves.")
+        .addOption(SharedOptions.dataDir())
+        .addOption(SharedOptions.pluginsDir());
   }
 
   @Override

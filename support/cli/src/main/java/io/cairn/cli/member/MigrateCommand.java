@@ -38,21 +38,17 @@ public final class MigrateCommand implements Command {
   }
 
   public static CommandSpec specification(BackendSource backends) {
-    CommandSpec migrate =
-        CommandSpec.wrapWithoutInspection(new MigrateCommand(backends))
-            .addOption(SharedOptions.dataDir())
-            .addOption(text(FROM, "BACKEND", "The current backend."))
-            .addOption(text(TO, "BACKEND", "The new backend."))
-            .addOption(SharedOptions.pluginsDir())
-            .addOption(OptionSpec.builder(TARGET_VERSION).type(String.class).hidden(true).build())
-            .addOption(OptionSpec.builder(FORCE).hidden(true).build());
-    migrate
-        .usageMessage()
-        .description(
+    return new MigrateCommand(backends)
+        .describedAs(
             "Changes the storage backend of a stopped member. The old engine is kept until the new"
                 + " one is complete, verified and durable; an interrupted migration can be"
-                + " repeated. Run it as the user that runs the server.");
-    return migrate;
+                + " repeated. Run it as the user that runs the server.")
+        .addOption(SharedOptions.dataDir())
+        .addOption(text(FROM, "BACKEND", "The current backend."))
+        .addOption(text(TO, "BACKEND", "The new backend."))
+        .addOption(SharedOptions.pluginsDir())
+        .addOption(OptionSpec.builder(TARGET_VERSION).type(String.class).hidden(true).build())
+        .addOption(OptionSpec.builder(FORCE).hidden(true).build());
   }
 
   @Override

@@ -35,37 +35,35 @@ public final class NewCommand implements Command {
   private NewCommand() {}
 
   public static CommandSpec specification() {
-    CommandSpec command =
-        CommandSpec.wrapWithoutInspection(new NewCommand())
-            .addPositional(
-                PositionalParamSpec.builder()
-                    .index("0")
-                    .required(true)
-                    .paramLabel("KIND")
-                    .completionCandidates(KINDS)
-                    .description("One of " + String.join(", ", KINDS) + ".")
-                    .build())
-            .addPositional(
-                PositionalParamSpec.builder()
-                    .index("1")
-                    .required(true)
-                    .paramLabel("NAME")
-                    .description("The name of the distribution or plugin.")
-                    .build())
-            .addOption(
-                OptionSpec.builder(WITH)
-                    .type(List.class)
-                    .auxiliaryTypes(String.class)
-                    .splitRegex(",")
-                    .paramLabel("PLUGIN")
-                    .description(
-                        "The plugins of a distribution: GROUP:ARTIFACT:VERSION, or one of "
-                            + String.join(", ", DistributionProject.PLUGINS.keySet())
-                            + ".")
-                    .build())
-            .addOption(SharedOptions.text(DIR, "DIR", "The directory to create; NAME if not given."));
-    command.usageMessage().description("Writes a Maven project for a distribution or a plugin.");
-    return command;
+    return new NewCommand()
+        .describedAs("Writes a Maven project for a distribution or a plugin.")
+        .addPositional(
+            PositionalParamSpec.builder()
+                .index("0")
+                .required(true)
+                .paramLabel("KIND")
+                .completionCandidates(KINDS)
+                .description("One of " + String.join(", ", KINDS) + ".")
+                .build())
+        .addPositional(
+            PositionalParamSpec.builder()
+                .index("1")
+                .required(true)
+                .paramLabel("NAME")
+                .description("The name of the distribution or plugin.")
+                .build())
+        .addOption(
+            OptionSpec.builder(WITH)
+                .type(List.class)
+                .auxiliaryTypes(String.class)
+                .splitRegex(",")
+                .paramLabel("PLUGIN")
+                .description(
+                    "The plugins of a distribution: GROUP:ARTIFACT:VERSION, or one of "
+                        + String.join(", ", DistributionProject.PLUGINS.keySet())
+                        + ".")
+                .build())
+        .addOption(SharedOptions.text(DIR, "DIR", "The directory to create; NAME if not given."));
   }
 
   @Override

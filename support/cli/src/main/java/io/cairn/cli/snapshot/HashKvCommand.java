@@ -31,16 +31,13 @@ public final class HashKvCommand implements Command {
   private HashKvCommand() {}
 
   public static CommandSpec specification() {
-    CommandSpec hash =
-        CommandSpec.wrapWithoutInspection(new HashKvCommand())
-            .addPositional(SnapshotArguments.file())
-            .addOption(
-                SharedOptions.text(REVISION, "N", "The last revision to hash; default the newest."));
-    hash.usageMessage()
-        .description(
+    return new HashKvCommand()
+        .describedAs(
             "Prints the hash of a backup's keys and their history. It equals that of 'etcdctl"
-                + " endpoint hashkv' on a member with the same content.");
-    return hash;
+                + " endpoint hashkv' on a member with the same content.")
+        .addPositional(SnapshotArguments.file())
+        .addOption(
+            SharedOptions.text(REVISION, "N", "The last revision to hash; default the newest."));
   }
 
   @Override

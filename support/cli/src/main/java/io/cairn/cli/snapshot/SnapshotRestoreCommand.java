@@ -48,24 +48,21 @@ public final class SnapshotRestoreCommand implements Command {
 
   public static CommandSpec specification(BackendSource backends, ClusterFounding founding) {
     CommandSpec restore =
-        RestoredMember.addOptions(
-                CommandSpec.wrapWithoutInspection(new SnapshotRestoreCommand(backends, founding)))
-            .addPositional(SnapshotArguments.file())
-            .addOption(
-                flag(SKIP_HASH_CHECK, "Accept a file without SHA-256, such as a copied database."))
-            .addOption(
-                text(BUMP, "N", "Raise the revision by N, beyond those that clients have seen."))
-            .addOption(
-                flag(MARK_COMPACTED, "With --bump-revision: mark earlier revisions as compacted."))
-            .addOption(SharedOptions.pluginsDir())
-            .addOption(OptionSpec.builder(MAP_SIZE).type(String.class).hidden(true).build());
-    restore
-        .usageMessage()
-        .description(
-            "Creates the data directory of a member of a new cluster from a backup of Cairn or"
-                + " etcd. Restore the same file for every member, each with its own name. Run it as"
-                + " the user that runs the server.");
-    return restore;
+        new SnapshotRestoreCommand(backends, founding)
+            .describedAs(
+                "Creates the data directory of a member of a new cluster from a backup of Cairn or"
+                    + " etcd. Restore the same file for every member, each with its own name. Run"
+                    + " it as the user that runs the server.");
+    return RestoredMember.addOptions(restore)
+        .addPositional(SnapshotArguments.file())
+        .addOption(
+            flag(SKIP_HASH_CHECK, "Accept a file without SHA-256, such as a copied database."))
+        .addOption(
+            text(BUMP, "N", "Raise the revision by N, beyond those that clients have seen."))
+        .addOption(
+            flag(MARK_COMPACTED, "With --bump-revision: mark earlier revisions as compacted."))
+        .addOption(SharedOptions.pluginsDir())
+        .addOption(OptionSpec.builder(MAP_SIZE).type(String.class).hidden(true).build());
   }
 
   @Override

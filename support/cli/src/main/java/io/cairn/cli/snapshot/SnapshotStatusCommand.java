@@ -27,14 +27,10 @@ public final class SnapshotStatusCommand implements Command {
   private SnapshotStatusCommand() {}
 
   public static CommandSpec specification() {
-    CommandSpec status =
-        CommandSpec.wrapWithoutInspection(new SnapshotStatusCommand())
-            .addPositional(SnapshotArguments.file());
-    status
-        .usageMessage()
-        .description(
-            "Verifies a backup of Cairn or etcd; prints its hash, revision, keys and size.");
-    return status;
+    return new SnapshotStatusCommand()
+        .describedAs(
+            "Verifies a backup of Cairn or etcd; prints its hash, revision, keys and size.")
+        .addPositional(SnapshotArguments.file());
   }
 
   @Override
