@@ -104,15 +104,8 @@ final class ArchiveVerifyCommand implements Command {
   }
 
   private static ResultFormat.Result result(ArchivedState state, int hash) {
-    ResultFormat.Result result =
-        HashKvCommand.result(new BackupHash(hash, state.revision(), state.compactRevision()));
-    String time = Instant.ofEpochMilli(state.millis()).toString();
-    result.columns().put("TOTAL KEYS", Long.toString(state.keyCount()));
-    result.columns().put("TIME", time);
-    result.json().put("totalKey", state.keyCount());
-    result.json().put("time", time);
-    result.fields().put("Keys", state.keyCount());
-    result.fields().put("Time", time);
-    return result;
+    return HashKvCommand.result(new BackupHash(hash, state.revision(), state.compactRevision()))
+        .add("TOTAL KEYS", "totalKey", "Keys", state.keyCount())
+        .add("TIME", "time", "Time", Instant.ofEpochMilli(state.millis()).toString());
   }
 }

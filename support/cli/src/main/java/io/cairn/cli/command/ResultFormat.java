@@ -2,6 +2,7 @@
 package io.cairn.cli.command;
 
 import io.cairn.spi.text.JsonString;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Function;
@@ -20,7 +21,25 @@ public final class ResultFormat {
   public record Result(
       SequencedMap<String, String> columns,
       SequencedMap<String, Object> json,
-      SequencedMap<String, Object> fields) {}
+      SequencedMap<String, Object> fields) {
+    /** Creates a result without values. */
+    public Result() {
+      this(new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
+    }
+
+    /** Appends a value under the name that it has in each format. */
+    public Result add(String header, String jsonName, String fieldName, Object value) {
+      return add(header, jsonName, fieldName, value, value.toString());
+    }
+
+    /** Appends a value that {@code simple} and {@code table} show as {@code cell}. */
+    public Result add(String header, String jsonName, String fieldName, Object value, String cell) {
+      columns.put(header, cell);
+      json.put(jsonName, value);
+      fields.put(fieldName, value);
+      return this;
+    }
+  }
 
   private ResultFormat() {}
 

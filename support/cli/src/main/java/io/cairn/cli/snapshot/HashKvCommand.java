@@ -14,9 +14,7 @@ import io.cairn.kernel.restore.BackupHash;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -72,19 +70,9 @@ public final class HashKvCommand implements Command {
   }
 
   public static Result result(BackupHash hash) {
-    long value = Integer.toUnsignedLong(hash.hash());
-    SequencedMap<String, String> columns = new LinkedHashMap<>();
-    columns.put("HASH", Long.toString(value));
-    columns.put("HASH REVISION", Long.toString(hash.hashRevision()));
-    columns.put("COMPACT REVISION", Long.toString(hash.compactRevision()));
-    SequencedMap<String, Object> json = new LinkedHashMap<>();
-    json.put("hash", value);
-    json.put("hashRevision", hash.hashRevision());
-    json.put("compactRevision", hash.compactRevision());
-    SequencedMap<String, Object> fields = new LinkedHashMap<>();
-    fields.put("Hash", value);
-    fields.put("Hash revision", hash.hashRevision());
-    fields.put("Compact revision", hash.compactRevision());
-    return new Result(columns, json, fields);
+    return new Result()
+        .add("HASH", "hash", "Hash", Integer.toUnsignedLong(hash.hash()))
+        .add("HASH REVISION", "hashRevision", "Hash revision", hash.hashRevision())
+        .add("COMPACT REVISION", "compactRevision", "Compact revision", hash.compactRevision());
   }
 }

@@ -12,10 +12,8 @@ import io.cairn.kernel.backup.DatabaseReader;
 import io.cairn.kernel.restore.Backup;
 import io.cairn.kernel.restore.BackupStatus;
 import java.io.IOException;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.SequencedMap;
 import java.util.function.Function;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -55,25 +53,12 @@ public final class SnapshotStatusCommand implements Command {
 
   private static Result result(BackupStatus status) {
     long hash = Integer.toUnsignedLong(status.hash());
-    SequencedMap<String, String> columns = new LinkedHashMap<>();
-    columns.put("HASH", Long.toHexString(hash));
-    columns.put("REVISION", Long.toString(status.revision()));
-    columns.put("TOTAL KEYS", Long.toString(status.keys()));
-    columns.put("TOTAL SIZE", size(status.bytes()));
-    columns.put("VERSION", status.version());
-    SequencedMap<String, Object> json = new LinkedHashMap<>();
-    json.put("hash", hash);
-    json.put("revision", status.revision());
-    json.put("totalKey", status.keys());
-    json.put("totalSize", status.bytes());
-    json.put("version", status.version());
-    SequencedMap<String, Object> fields = new LinkedHashMap<>();
-    fields.put("Hash", hash);
-    fields.put("Revision", status.revision());
-    fields.put("Keys", status.keys());
-    fields.put("Size", status.bytes());
-    fields.put("Version", status.version());
-    return new Result(columns, json, fields);
+    return new Result()
+        .add("HASH", "hash", "Hash", hash, Long.toHexString(hash))
+        .add("REVISION", "revision", "Revision", status.revision())
+        .add("TOTAL KEYS", "totalKey", "Keys", status.keys())
+        .add("TOTAL SIZE", "totalSize", "Size", status.bytes(), size(status.bytes()))
+        .add("VERSION", "version", "Version", status.version());
   }
 
   /**
