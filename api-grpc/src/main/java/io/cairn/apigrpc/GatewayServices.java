@@ -39,8 +39,6 @@ import org.jspecify.annotations.Nullable;
 public final class GatewayServices {
   private final StoreService store;
   private final CallEnvironment environment;
-  private final int messageBytesMax;
-  private final RequestMemoryLimiter requests;
   private final MethodTable grpc;
   private final MethodTable methods;
   private final MethodTable wholeMethods;
@@ -49,8 +47,6 @@ public final class GatewayServices {
       StoreService store, List<ServerServiceDefinition> services, CallEnvironment environment) {
     this.store = store;
     this.environment = environment;
-    this.messageBytesMax = environment.messageBytesMax();
-    this.requests = environment.requests();
     this.grpc = new MethodTable(services);
     // Watches need their own implementation here, because gateway calls have no HTTP/2 stream to
     // write to.
@@ -87,7 +83,7 @@ public final class GatewayServices {
 
   /** The size of the largest request message that a call accepts. */
   public int messageBytesMax() {
-    return messageBytesMax;
+    return environment.messageBytesMax();
   }
 
   /**
@@ -169,8 +165,8 @@ public final class GatewayServices {
   }
 
   /**
-   * Checks that the sender of a large request body has logged in. Call this before {@link
-   * #reserve}.
+   * Checks that the sender of a large request body has logged in. Call this before reserving memory
+   * from {@link #requests}.
    *
    * @return the status with which the request is refused; empty if the request is allowed
    */
@@ -180,52 +176,8 @@ public final class GatewayServices {
         .handle((_, failure) -> Optional.ofNullable(failure).map(environment::statusOf));
   }
 
-  /**
-   * Reserves memory for a large request body.
-   *
-   * @param whenTaken runs on any thread when a queued reservation is granted. It does not run if
-   *     the reservation is granted immediately
-   * @return the reservation, to be closed when the call has ended; null if too many requests are
-   *     queued already
-   */
-  public @Nullable Place reserve(long bytes, Runnable whenTaken) {
-    RequestMemoryLimiter.Place place = requests.enter(bytes, whenTaken);
-    return place == null ? null : new Place(place);
-  }
-
-  /**
-   * How long a client may stall while sending a large body. After that time, the client loses its
-   * memory reservation.
-   */
-  public long stalledMillis() {
-    return requests.stalledMillis();
-  }
-
-  /** Whether any request is waiting for memory. */
-  public boolean isMemoryAwaited() {
-    return requests.isAwaited();
-  }
-
-  /** The memory reservation of a large request, which is either granted or queued. */
-  public static final class Place implements AutoCloseable {
-    private final RequestMemoryLimiter.Place place;
-
-    private Place(RequestMemoryLimiter.Place place) {
-      this.place = place;
-    }
-
-    /** Whether the reservation has been granted, so that the request may be read. */
-    public boolean isTaken() {
-      return place.isTaken();
-    }
-
-    /**
-     * Releases the memory, or cancels the reservation if it is still queued. Closing twice is
-     * harmless.
-     */
-    @Override
-    public void close() {
-      place.giveBack();
-    }
+  /** Returns the limiter that reserves memory for large request bodies. */
+  public RequestMemoryLimiter requests() {
+    return environment.requests();
   }
 }

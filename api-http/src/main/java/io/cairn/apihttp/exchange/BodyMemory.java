@@ -2,6 +2,7 @@
 package io.cairn.apihttp.exchange;
 
 import io.cairn.apigrpc.GatewayServices;
+import io.cairn.apigrpc.memory.RequestMemoryLimiter;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.MemoryCharge;
 import io.grpc.Status;
@@ -39,7 +40,7 @@ public final class BodyMemory {
   /** The pending check of the client's credentials; null if none is in flight. */
   private @Nullable CompletableFuture<Optional<Status>> login;
 
-  private GatewayServices.@Nullable Place place;
+  private RequestMemoryLimiter.@Nullable Place place;
   private @Nullable Future<?> nextCheck;
   private int size;
 
@@ -108,7 +109,7 @@ public final class BodyMemory {
       refuse.accept(ApiError.of(refusal.get()));
       return;
     }
-    place = services.reserve(bytes, () -> response.execute(() -> response.read(true)));
+    place = services.requests().enter(bytes, () -> response.execute(() -> response.read(true)));
     if (place == null) {
       refuse.accept(ApiError.TOO_MANY_REQUESTS);
       return;
@@ -127,12 +128,12 @@ public final class BodyMemory {
 
   private void checkLater() {
     sizeSeen = isAwaited() ? -1 : size;
-    nextCheck =
-        response.schedule(this::check, TimeUnit.MILLISECONDS.toNanos(services.stalledMillis()));
+    long stalledNanos = TimeUnit.MILLISECONDS.toNanos(services.requests().stalledMillis());
+    nextCheck = response.schedule(this::check, stalledNanos);
   }
 
   private void check() {
-    if (size == sizeSeen && services.isMemoryAwaited()) {
+    if (size == sizeSeen && services.requests().isAwaited()) {
       release();
       refuse.accept(ApiError.TOO_MANY_REQUESTS);
     } else {
@@ -158,10 +159,10 @@ public final class BodyMemory {
    */
   public void release() {
     complete();
-    GatewayServices.Place reserved = place;
+    RequestMemoryLimiter.Place reserved = place;
     if (reserved != null) {
       place = null;
-      reserved.close();
+      reserved.giveBack();
     }
   }
 }
