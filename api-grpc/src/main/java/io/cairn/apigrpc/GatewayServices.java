@@ -27,7 +27,6 @@ import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -141,10 +140,7 @@ public final class GatewayServices {
 
   /** The error message that etcd's clients get when the store fails with {@code failure}. */
   public static String textOf(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = CallEnvironment.causeOf(failure);
     return cause instanceof StoreException refusal
         ? StatusMapping.textOf(refusal.reason())
         : cause.toString();

@@ -117,10 +117,7 @@ public final class CallEnvironment {
    * error.
    */
   public Status statusOf(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = causeOf(failure);
     if (cause instanceof StoreException refusal) {
       return statusOf(refusal.reason());
     }
@@ -136,6 +133,12 @@ public final class CallEnvironment {
       log.error("a request failed unexpectedly", field("error", internal.toString()));
     }
     return StatusMapping.of(reason);
+  }
+
+  /** Removes the {@link CompletionException} in which a dependent stage wraps its failure. */
+  public static Throwable causeOf(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof CompletionException && cause != null ? cause : failure;
   }
 
   /** Logs an internal error. */

@@ -13,7 +13,6 @@ import io.cairn.spi.coordination.Locks;
 import io.cairn.spi.store.StoreException;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -99,7 +98,7 @@ final class CoordinationServices {
 
   private static <T> CompletionStage<T> unknown(CompletionStage<T> result) {
     return result.exceptionallyCompose(failure -> {
-      Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+      Throwable cause = CallEnvironment.causeOf(failure);
       return CompletableFuture.failedFuture(
           cause instanceof StoreException refusal
                   && !StatusMapping.concernsEveryCall(refusal.reason())

@@ -16,7 +16,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +62,7 @@ final class HealthCalls {
         .list(anonymous, false)
         .thenApply(members -> ServingStatus.SERVING)
         .exceptionallyCompose(failure -> {
-          Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+          Throwable cause = CallEnvironment.causeOf(failure);
           return cause instanceof StoreException refusal
                   && StatusMapping.concernsEveryCall(refusal.reason())
               ? CompletableFuture.failedFuture(refusal)

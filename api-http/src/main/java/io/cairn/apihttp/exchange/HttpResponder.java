@@ -5,6 +5,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.apigrpc.GatewayServices;
+import io.cairn.apigrpc.call.CallEnvironment;
 import io.cairn.apigrpc.call.ResponseClient;
 import io.cairn.http2.ConnectionMemory;
 import io.cairn.http2.Http2Handler;
@@ -30,7 +31,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -168,10 +168,7 @@ public final class HttpResponder implements ResponseClient {
   }
 
   private void fail(Throwable failure) {
-    Throwable cause =
-        failure instanceof CompletionException && failure.getCause() != null
-            ? failure.getCause()
-            : failure;
+    Throwable cause = CallEnvironment.causeOf(failure);
     if (cause instanceof ApiError.Failure refusal && state != State.STREAMING) {
       refusal.error().sendText(this);
     } else if (cause instanceof StoreException refusal && state != State.STREAMING) {
