@@ -42,18 +42,9 @@ public final class ProtoReader {
 
   /** Creates a reader that is positioned before the first field of {@code message}. */
   public ProtoReader(Bytes message) {
-    this(message, 0);
-  }
-
-  /**
-   * Creates a reader that is positioned before the first field of {@code message}. The message is
-   * nested {@code depth} levels below the request.
-   */
-  ProtoReader(Bytes message, int depth) {
     this.array = message.array();
     this.at = message.offset();
     this.limit = at + message.length();
-    this.depth = depth;
   }
 
   /**
