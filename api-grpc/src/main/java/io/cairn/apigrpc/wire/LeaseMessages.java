@@ -42,16 +42,7 @@ public final class LeaseMessages {
 
   /** Reads a {@code LeaseKeepAliveRequest} and returns the lease ID. */
   public static long keepAlive(Bytes message) {
-    ProtoReader in = new ProtoReader(message);
-    long id = 0;
-    for (int tag = in.tag(); tag != 0; tag = in.tag()) {
-      if (tag == 0x08) {
-        id = in.int64();
-      } else {
-        in.skip(tag);
-      }
-    }
-    return id;
+    return new ProtoReader(message).lastInt64(0x08, 0);
   }
 
   /** Writes a {@code LeaseKeepAliveResponse}. */

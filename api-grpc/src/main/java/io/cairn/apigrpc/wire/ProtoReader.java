@@ -94,6 +94,22 @@ public final class ProtoReader {
     return int64() != 0;
   }
 
+  /**
+   * Reads to the end of the current message, and returns the last number with the tag {@code
+   * wanted}, or {@code absent} if there is none.
+   */
+  long lastInt64(int wanted, long absent) {
+    long value = absent;
+    for (int tag = tag(); tag != 0; tag = tag()) {
+      if (tag == wanted) {
+        value = int64();
+      } else {
+        skip(tag);
+      }
+    }
+    return value;
+  }
+
   /** Reads a bytes field without copying it. The result shares the message's array. */
   public Bytes bytes() {
     int length = length();

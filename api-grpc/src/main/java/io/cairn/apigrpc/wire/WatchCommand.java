@@ -44,7 +44,7 @@ public sealed interface WatchCommand {
       int outer = in.enter();
       switch (tag) {
         case 0x0a -> create.merge(in);
-        case 0x12 -> canceled = mergeCancel(in, canceled);
+        case 0x12 -> canceled = in.lastInt64(0x08, canceled);
         default -> passOver(in);
       }
       in.leave(outer);
@@ -55,18 +55,6 @@ public sealed interface WatchCommand {
       case 0x1a -> new Progress();
       default -> new Nothing();
     };
-  }
-
-  private static long mergeCancel(ProtoReader in, long before) {
-    long watchId = before;
-    for (int tag = in.tag(); tag != 0; tag = in.tag()) {
-      if (tag == 0x08) {
-        watchId = in.int64();
-      } else {
-        in.skip(tag);
-      }
-    }
-    return watchId;
   }
 
   private static void passOver(ProtoReader in) {
