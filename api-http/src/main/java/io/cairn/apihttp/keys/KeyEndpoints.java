@@ -17,7 +17,6 @@ import io.cairn.apiprotos.etcdserverpb.RangeResponse;
 import io.cairn.apiprotos.etcdserverpb.RequestOp;
 import io.cairn.apiprotos.etcdserverpb.TxnResponse;
 import io.cairn.apiprotos.mvccpb.KeyValue;
-import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.EmptyHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -65,9 +64,7 @@ public final class KeyEndpoints {
         : run(
             request,
             response,
-            calls ->
-                calls.call(
-                    "etcdserverpb.KV/Range", query.page(), RangeResponse.getDefaultInstance()),
+            calls -> calls.range(query.page()),
             page ->
                 texts.send(
                     page.getSerializedSize(),
@@ -100,7 +97,7 @@ public final class KeyEndpoints {
     return run(
         request,
         response,
-        calls -> calls.call("etcdserverpb.KV/Range", range, RangeResponse.getDefaultInstance()),
+        calls -> calls.range(range),
         found -> {
           if (found.getKvsCount() == 0) {
             notFound(response);
@@ -152,11 +149,7 @@ public final class KeyEndpoints {
     return run(
         request,
         response,
-        calls ->
-            calls.call(
-                "etcdserverpb.KV/Txn",
-                KeyConditions.guard(request, key, deletion),
-                TxnResponse.getDefaultInstance()),
+        calls -> calls.txn(KeyConditions.guard(request, key, deletion)),
         done -> {
           if (!done.getSucceeded()) {
             conditionFailed(response, done);
@@ -196,22 +189,7 @@ public final class KeyEndpoints {
       HttpRequest request, HttpResponder response, Start<T> start, Consumer<T> respond) {
     StoreCalls calls = new StoreCalls(services, request, response);
     response.when(start.begin(calls), respond);
-    return new Exchange() {
-      @Override
-      public void body(ByteBuf part, boolean last) {
-        // These requests have no body.
-      }
-
-      @Override
-      public void completed() {
-        calls.complete();
-      }
-
-      @Override
-      public void cancelled() {
-        calls.cancel();
-      }
-    };
+    return calls;
   }
 
   /** Starts a call to the store. */

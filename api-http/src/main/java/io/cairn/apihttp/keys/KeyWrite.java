@@ -104,10 +104,7 @@ final class KeyWrite implements Exchange {
 
   private CompletableFuture<TxnResponse> put(PutRequest.Builder put) {
     RequestOp change = RequestOp.newBuilder().setRequestPut(put).build();
-    return calls.call(
-        "etcdserverpb.KV/Txn",
-        KeyConditions.guard(request, key, change),
-        TxnResponse.getDefaultInstance());
+    return calls.txn(KeyConditions.guard(request, key, change));
   }
 
   /** Revokes a lease that has no key. If that fails, the lease expires by itself. */
@@ -135,12 +132,12 @@ final class KeyWrite implements Exchange {
   @Override
   public void completed() {
     memory.release();
-    calls.complete();
+    calls.completed();
   }
 
   @Override
   public void cancelled() {
     memory.release();
-    calls.cancel();
+    calls.cancelled();
   }
 }

@@ -7,8 +7,13 @@ import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apigrpc.call.ResponseClient;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.apihttp.exchange.ApiError;
+import io.cairn.apihttp.exchange.Exchange;
 import io.cairn.apihttp.exchange.GatewayHeaders;
 import io.cairn.apihttp.exchange.HttpResponder;
+import io.cairn.apiprotos.etcdserverpb.RangeRequest;
+import io.cairn.apiprotos.etcdserverpb.RangeResponse;
+import io.cairn.apiprotos.etcdserverpb.TxnRequest;
+import io.cairn.apiprotos.etcdserverpb.TxnResponse;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Bytes;
@@ -18,6 +23,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -31,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * on behalf of the HTTP client.
  */
 @OnLane("event loop of the connection")
-final class StoreCalls {
+final class StoreCalls implements Exchange {
   /**
    * The size limit of a response. Three copies of each response are held in memory: the encoded
    * bytes, the parsed message, and the text.
@@ -89,19 +95,34 @@ final class StoreCalls {
     return call.result;
   }
 
+  CompletableFuture<RangeResponse> range(RangeRequest request) {
+    return call("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance());
+  }
+
+  CompletableFuture<TxnResponse> txn(TxnRequest request) {
+    return call("etcdserverpb.KV/Txn", request, TxnResponse.getDefaultInstance());
+  }
+
+  @Override
+  public void body(ByteBuf part, boolean last) {
+    // Reads and deletions have no body. KeyWrite takes the body of a PUT.
+  }
+
   /**
    * Called when the response has been written. At that point the results are no longer in memory.
    */
-  void complete() {
+  @Override
+  public void completed() {
     completed = true;
     responded.forEach(call -> call.listener.onComplete());
     responded.clear();
   }
 
   /** Cancels the calls in flight after the client has disconnected. */
-  void cancel() {
+  @Override
+  public void cancelled() {
     List.copyOf(running).forEach(Call::cancel);
-    complete();
+    completed();
   }
 
   private final class Call<T extends Message> extends ServerCall<Bytes, Reply>
