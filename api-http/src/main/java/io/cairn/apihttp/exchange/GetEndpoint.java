@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.apihttp.exchange;
 
-import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponseStatus;
 import java.util.function.Consumer;
 
 /**
@@ -24,10 +22,7 @@ public record GetEndpoint(Consumer<HttpResponder> respond) implements Endpoint {
     if (request.method().equals(HttpMethod.GET)) {
       respond.accept(response);
     } else {
-      response.sendError(
-          HttpResponseStatus.METHOD_NOT_ALLOWED,
-          "Method Not Allowed",
-          new DefaultHttpHeaders().set("Allow", "GET"));
+      response.refuseMethod("GET");
     }
     return Exchange.IGNORES_BODY;
   }

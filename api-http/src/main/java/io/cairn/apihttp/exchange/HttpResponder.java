@@ -257,6 +257,12 @@ public final class HttpResponder implements ResponseClient {
     send(status, TEXT, text + "\n", more.copy().set("X-Content-Type-Options", "nosniff"));
   }
 
+  /** Responds with status 405 and the list of {@code allowed} methods. */
+  public void refuseMethod(String allowed) {
+    HttpHeaders more = new DefaultHttpHeaders().set("Allow", allowed);
+    sendError(HttpResponseStatus.METHOD_NOT_ALLOWED, "Method Not Allowed", more);
+  }
+
   /** Begins a response of unknown length. Does nothing if the response has already begun. */
   public void beginStream(String contentType, HttpHeaders more) {
     if (state == State.PENDING) {

@@ -177,10 +177,7 @@ public final class KeyEndpoints {
   }
 
   private static Exchange wrongMethod(HttpResponder response, String allowed) {
-    response.sendError(
-        HttpResponseStatus.METHOD_NOT_ALLOWED,
-        "Method Not Allowed",
-        new DefaultHttpHeaders().set("Allow", allowed));
+    response.refuseMethod(allowed);
     return Exchange.IGNORES_BODY;
   }
 

@@ -19,7 +19,6 @@ import io.cairn.spi.environment.EventLog.Level;
 import io.cairn.spi.store.Caller;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -51,10 +50,7 @@ public final class LogLevelEndpoint {
 
   private Exchange begin(AdjustableLog adjustable, HttpRequest request, HttpResponder response) {
     if (!request.method().equals(HttpMethod.PUT)) {
-      response.sendError(
-          HttpResponseStatus.METHOD_NOT_ALLOWED,
-          "Method Not Allowed",
-          new DefaultHttpHeaders().set("Allow", "PUT"));
+      response.refuseMethod("PUT");
       return Exchange.IGNORES_BODY;
     }
     ByteBuf body = Unpooled.buffer(0);
