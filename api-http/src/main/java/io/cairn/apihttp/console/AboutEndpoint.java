@@ -2,14 +2,11 @@
 package io.cairn.apihttp.console;
 
 import com.google.gson.Gson;
-import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apihttp.exchange.Endpoint;
 import io.cairn.apihttp.exchange.Exchange;
-import io.cairn.apihttp.exchange.GatewayHeaders;
 import io.cairn.apihttp.exchange.HttpResponder;
 import io.cairn.spi.plugin.HealthCheck;
 import io.cairn.spi.plugin.PluginRegistry;
-import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.MaintenanceService;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -28,10 +25,8 @@ record AboutEndpoint(MaintenanceService maintenance, PluginRegistry plugins) imp
 
   @Override
   public Exchange begin(HttpRequest request, HttpResponder response) {
-    Caller caller =
-        GatewayServices.callerOf(GatewayHeaders.metadataOf(request), response.attributes());
     response.when(
-        maintenance.status(caller),
+        maintenance.status(response.caller()),
         _ -> response.send(HttpResponseStatus.OK, HttpResponder.JSON, JSON.toJson(about())));
     return Exchange.IGNORES_BODY;
   }

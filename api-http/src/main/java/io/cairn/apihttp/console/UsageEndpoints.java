@@ -2,10 +2,8 @@
 package io.cairn.apihttp.console;
 
 import com.google.gson.Gson;
-import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apihttp.exchange.ApiError;
 import io.cairn.apihttp.exchange.Exchange;
-import io.cairn.apihttp.exchange.GatewayHeaders;
 import io.cairn.apihttp.exchange.HttpResponder;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -152,10 +150,7 @@ final class UsageEndpoints {
       if (ranges.size() > RANGES_MAX) {
         throw malformed("a request may have at most " + RANGES_MAX + " ranges");
       }
-      return new Query(
-          GatewayServices.callerOf(GatewayHeaders.metadataOf(request), response.attributes()),
-          ranges.stream().map(Query::range).toList(),
-          parameters);
+      return new Query(response.caller(), ranges.stream().map(Query::range).toList(), parameters);
     }
 
     private static KeyRange range(String text) {

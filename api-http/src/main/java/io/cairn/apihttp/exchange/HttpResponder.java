@@ -12,6 +12,7 @@ import io.cairn.http2.Http2Handler;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.MemoryCharge;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.StoreException;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
@@ -103,6 +104,11 @@ public final class HttpResponder implements ResponseClient {
         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
         .set(GatewayServices.memoryKey(), ConnectionMemory.of(channel))
         .build();
+  }
+
+  /** Creates the {@code Caller} for a request that is not part of etcd's API. */
+  public Caller caller() {
+    return GatewayServices.callerOf(GatewayHeaders.metadataOf(request), attributes());
   }
 
   public ByteBufAllocator allocator() {

@@ -11,12 +11,10 @@ import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apihttp.exchange.ApiError;
 import io.cairn.apihttp.exchange.Endpoint;
 import io.cairn.apihttp.exchange.Exchange;
-import io.cairn.apihttp.exchange.GatewayHeaders;
 import io.cairn.apihttp.exchange.HttpResponder;
 import io.cairn.spi.environment.AdjustableLog;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.EventLog.Level;
-import io.cairn.spi.store.Caller;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpMethod;
@@ -60,17 +58,14 @@ public final class LogLevelEndpoint {
       }
       body.writeBytes(part);
       if (last) {
-        change(adjustable, parse(body.toString(UTF_8)), request, response);
+        change(adjustable, parse(body.toString(UTF_8)), response);
       }
     };
   }
 
-  private void change(
-      AdjustableLog adjustable, Level level, HttpRequest request, HttpResponder response) {
-    Caller caller =
-        GatewayServices.callerOf(GatewayHeaders.metadataOf(request), response.attributes());
+  private void change(AdjustableLog adjustable, Level level, HttpResponder response) {
     response.when(
-        services.store().auth().authorizeSetting(caller, "log-level", level.name()),
+        services.store().auth().authorizeSetting(response.caller(), "log-level", level.name()),
         _ -> {
           adjustable.setLevel(level);
           log.log(level, "changed the log level", field("level", level.name()));
