@@ -12,7 +12,6 @@ import io.cairn.apigrpc.wire.KvRequests;
 import io.cairn.apigrpc.wire.Replies;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -68,11 +67,6 @@ public final class GatewayServices {
   /** Returns the method table that serves gRPC clients. */
   MethodTable grpc() {
     return grpc;
-  }
-
-  /** Returns the key of the call attribute that holds the connection's memory account. */
-  public static Attributes.Key<MemoryAccount> memoryKey() {
-    return RequestMetadata.MEMORY;
   }
 
   /** Returns the underlying store, for requests that are not part of etcd's API. */

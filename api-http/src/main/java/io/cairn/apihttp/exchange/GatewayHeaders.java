@@ -2,6 +2,7 @@
 package io.cairn.apihttp.exchange;
 
 import io.cairn.apigrpc.call.GrpcTimeout;
+import io.cairn.apigrpc.call.RequestMetadata;
 import io.grpc.Metadata;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -14,9 +15,9 @@ import org.jspecify.annotations.Nullable;
 /** Translates HTTP request headers into the metadata of the corresponding gRPC call. */
 public final class GatewayHeaders {
   /** The header that marks calls from the gateway, as in etcd. */
-  private static final Metadata.Key<String> ACCEPT = key("grpcgateway-accept");
+  private static final Metadata.Key<String> ACCEPT = RequestMetadata.key("grpcgateway-accept");
 
-  private static final Metadata.Key<String> AUTHORIZATION = key("authorization");
+  private static final Metadata.Key<String> AUTHORIZATION = RequestMetadata.key("authorization");
 
   /**
    * A marker in the list of WebSocket subprotocols. A browser sends its token as the list entry
@@ -34,10 +35,6 @@ public final class GatewayHeaders {
 
   private GatewayHeaders() {}
 
-  private static Metadata.Key<String> key(String name) {
-    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
-  }
-
   /** Converts the request's headers to gRPC call metadata. */
   public static Metadata metadataOf(HttpRequest request) {
     HttpHeaders headers = request.headers();
@@ -52,7 +49,7 @@ public final class GatewayHeaders {
       if (name.startsWith(METADATA_PREFIX)) {
         String plain = name.substring(METADATA_PREFIX.length());
         if (NAME.matcher(plain).matches()) {
-          metadata.put(key(plain), header.getValue());
+          metadata.put(RequestMetadata.key(plain), header.getValue());
         }
       }
     }

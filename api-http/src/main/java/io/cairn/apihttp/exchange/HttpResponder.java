@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apigrpc.call.CallEnvironment;
+import io.cairn.apigrpc.call.RequestMetadata;
 import io.cairn.apigrpc.call.ResponseClient;
 import io.cairn.http2.ConnectionMemory;
 import io.cairn.http2.Http2Handler;
@@ -102,7 +103,7 @@ public final class HttpResponder implements ResponseClient {
   public Attributes attributes() {
     return Attributes.newBuilder()
         .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
-        .set(GatewayServices.memoryKey(), ConnectionMemory.of(channel))
+        .set(RequestMetadata.MEMORY, ConnectionMemory.of(channel))
         .build();
   }
 

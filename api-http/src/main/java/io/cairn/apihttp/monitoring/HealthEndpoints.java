@@ -197,7 +197,7 @@ public final class HealthEndpoints {
               return read(store, serializable)
                   .thenApply(failure -> failure == null ? null : "RANGE ERROR:" + failure);
             })
-            .exceptionally(failure -> "RANGE ERROR:" + textOf(failure));
+            .exceptionally(failure -> "RANGE ERROR:" + GatewayServices.textOf(failure));
     response.when(verdict, reason -> respond(reason, response));
   }
 
@@ -251,15 +251,11 @@ public final class HealthEndpoints {
 
   private static <T> CompletionStage<@Nullable String> passes(
       CompletionStage<T> future, Function<T, @Nullable String> judge) {
-    return future.handle(
-        (result, failure) -> failure == null ? judge.apply(result) : textOf(failure));
+    return future.handle((result, failure) ->
+        failure == null ? judge.apply(result) : GatewayServices.textOf(failure));
   }
 
   private static CompletionStage<@Nullable String> done(@Nullable String reason) {
     return CompletableFuture.completedFuture(reason);
-  }
-
-  private static String textOf(Throwable failure) {
-    return GatewayServices.textOf(failure);
   }
 }
