@@ -237,7 +237,7 @@ final class Link {
         if (frameBatch.isEmpty()) {
           break;
         }
-        peer.metrics().sent(frameBatch);
+        peer.metrics().sentBytes.add(FrameBatch.sizeOf(frameBatch));
         connectionAttempt.call().send(frameBatch);
       }
     }

@@ -4,7 +4,6 @@ package io.cairn.networkgrpc;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.metrics.Histogram;
 import io.cairn.spi.metrics.MetricSink;
-import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the traffic with one other member. */
@@ -15,15 +14,6 @@ final class PeerMetrics {
   final LongAdder receivedFailures = new LongAdder();
   final LongAdder disconnections = new LongAdder();
   final Histogram roundTrips = Histogram.ofSeconds(0.0001, 16);
-
-  /** Adds the size of {@code frames} to the count of bytes sent. */
-  void sent(List<Frame> frames) {
-    long bytes = 0;
-    for (Frame frame : frames) {
-      bytes += FrameBatch.sizeOf(frame);
-    }
-    sentBytes.add(bytes);
-  }
 
   /**
    * Reports the metrics that member {@code self} has collected for {@code peers}, using etcd's
