@@ -102,12 +102,12 @@ final class NetworkLoop implements Lane {
     try {
       task.run();
     } catch (Throwable failure) {
-      throw exit.fail("a task on lane '" + name() + "' failed", failure);
+      throw fail(failure);
     }
   }
 
   /** Exits the process after a fatal error. Netty by itself would only log the error. */
-  Error fail(Error failure) {
+  Error fail(Throwable failure) {
     return exit.fail("a task on lane '" + name() + "' failed", failure);
   }
 
