@@ -51,8 +51,6 @@ public final class CommittedRun {
     }
   }
 
-  private final StateMachine machine;
-  private final Inbox inbox;
   private final List<CommittedEntry> entries;
   private final @Nullable ConfigurationChange change;
   private final @Nullable Binding binding;
@@ -60,15 +58,11 @@ public final class CommittedRun {
   private final long proposalBytes;
 
   private CommittedRun(
-      StateMachine machine,
-      Inbox inbox,
       List<CommittedEntry> entries,
       @Nullable ConfigurationChange change,
       @Nullable Binding binding,
       int proposals,
       long proposalBytes) {
-    this.machine = machine;
-    this.inbox = inbox;
     this.entries = entries;
     this.change = change;
     this.binding = binding;
@@ -82,20 +76,19 @@ public final class CommittedRun {
    *
    * @param ownProposals the tracker of this process's proposals
    */
-  public static List<CommittedRun> split(
-      List<Entry> entries, StateMachine machine, Inbox inbox, ProposalTracker ownProposals) {
+  public static List<CommittedRun> split(List<Entry> entries, ProposalTracker ownProposals) {
     List<CommittedRun> runs = new ArrayList<>(1);
     for (int from = 0; from < entries.size(); ) {
       int to = from + 1;
       if (entries.get(from).kind() == EntryKind.CONFIGURATION) {
-        runs.add(ofChange(entries.get(from), machine, inbox, ownProposals));
+        runs.add(ofChange(entries.get(from), ownProposals));
       } else if (entries.get(from).kind() == EntryKind.BINDING) {
-        runs.add(ofBinding(entries.get(from), machine, inbox, ownProposals));
+        runs.add(ofBinding(entries.get(from), ownProposals));
       } else {
         while (to < entries.size() && !changesMembers(entries.get(to))) {
           to++;
         }
-        runs.add(ofCommands(entries.subList(from, to), machine, inbox, ownProposals));
+        runs.add(ofCommands(entries.subList(from, to), ownProposals));
       }
       from = to;
     }
@@ -109,8 +102,7 @@ public final class CommittedRun {
     };
   }
 
-  private static CommittedRun ofCommands(
-      List<Entry> entries, StateMachine machine, Inbox inbox, ProposalTracker ownProposals) {
+  private static CommittedRun ofCommands(List<Entry> entries, ProposalTracker ownProposals) {
     List<CommittedEntry> committed = new ArrayList<>(entries.size());
     int proposals = 0;
     long bytes = 0;
@@ -123,19 +115,16 @@ public final class CommittedRun {
       }
       committed.add(new CommittedEntry(entry.index(), entry.term(), entry.payload(), proposal));
     }
-    return new CommittedRun(machine, inbox, committed, null, null, proposals, bytes);
+    return new CommittedRun(committed, null, null, proposals, bytes);
   }
 
   /**
    * Creates a {@code CommittedRun} for an entry that binds a member to its data directory. The
    * state machine receives an empty entry instead.
    */
-  private static CommittedRun ofBinding(
-      Entry entry, StateMachine machine, Inbox inbox, ProposalTracker ownProposals) {
+  private static CommittedRun ofBinding(Entry entry, ProposalTracker ownProposals) {
     var _ = ownProposals.originOf(entry);
     return new CommittedRun(
-        machine,
-        inbox,
         List.of(new CommittedEntry(entry.index(), entry.term(), Bytes.EMPTY, null)),
         null,
         Binding.decode(entry.payload()),
@@ -143,16 +132,13 @@ public final class CommittedRun {
         0);
   }
 
-  private static CommittedRun ofChange(
-      Entry entry, StateMachine machine, Inbox inbox, ProposalTracker ownProposals) {
+  private static CommittedRun ofChange(Entry entry, ProposalTracker ownProposals) {
     ConfigurationChange change = ChangeFormat.decode(entry.payload());
     Proposal proposal =
         ownProposals.originOf(entry) instanceof RaftRequests.Change mine ? mine.proposal() : null;
     int proposals = proposal == null ? 0 : 1;
     Bytes payload = change.context();
     return new CommittedRun(
-        machine,
-        inbox,
         List.of(new CommittedEntry(entry.index(), entry.term(), payload, proposal)),
         change,
         null,
@@ -168,7 +154,7 @@ public final class CommittedRun {
    * Applies these entries to the state machine. Call this method on the apply lane, which owns
    * {@code membership}.
    */
-  public Input apply(Membership membership) {
+  public Input apply(StateMachine machine, Membership membership, Inbox inbox) {
     Input outcome;
     if (binding != null) {
       // This entry binds a member to its data directory. Update the membership first, so that any

@@ -426,8 +426,8 @@ final class RaftLoop {
     }
     earlyApply.stepped();
     if (!effects.apply().isEmpty()) {
-      for (CommittedRun run : CommittedRun.split(effects.apply(), machine, inbox, ownProposals)) {
-        logPipeline.onApply(() -> run.apply(membership));
+      for (CommittedRun run : CommittedRun.split(effects.apply(), ownProposals)) {
+        logPipeline.onApply(() -> run.apply(machine, membership, inbox));
       }
     }
     for (Effects.ReadReady read : effects.reads()) {
