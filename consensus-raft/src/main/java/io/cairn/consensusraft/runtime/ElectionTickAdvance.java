@@ -41,24 +41,18 @@ final class ElectionTickAdvance {
   private final EventLog events;
   private boolean over;
 
-  private ElectionTickAdvance(
-      RaftCore core, int silentTicks, PeerNetwork network, EventLog events) {
-    this.core = core;
-    this.silentTicks = silentTicks;
-    this.network = network;
-    this.events = events;
-    this.over = silentTicks <= 0;
-  }
-
   /** Creates an instance for a member whose shortest election timeout is {@code electionTicks}. */
-  static ElectionTickAdvance of(
+  ElectionTickAdvance(
       RaftCore core,
       int electionTicks,
       ConsensusOptions options,
       PeerNetwork network,
       EventLog events) {
-    int silentTicks = options.initialElectionTickAdvance() ? electionTicks - TICKS_LEFT : 0;
-    return new ElectionTickAdvance(core, silentTicks, network, events);
+    this.core = core;
+    this.silentTicks = options.initialElectionTickAdvance() ? electionTicks - TICKS_LEFT : 0;
+    this.network = network;
+    this.events = events;
+    this.over = silentTicks <= 0;
   }
 
   /**

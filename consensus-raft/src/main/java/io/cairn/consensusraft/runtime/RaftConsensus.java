@@ -268,7 +268,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
                       var _ = reportLoss(refusal);
                     }),
                 new PeerInquiry(core, settings().electionTicks(), network),
-                ElectionTickAdvance.of(core, settings().electionTicks(), options, network, events)),
+                new ElectionTickAdvance(
+                    core, settings().electionTicks(), options, network, events)),
             new RaftLoop.Surroundings(time, events, looksOn),
             new RaftLoop.Limits(
                 options.boot(),

@@ -32,7 +32,7 @@ final class ElectionTickAdvanceTest {
   private final RaftCore core =
       RaftCore.start(freshMember(1, votersOf(1, 2, 3)), Settings.of(TICKS), new ZeroRng());
   private final ElectionTickAdvance electionTickAdvance =
-      ElectionTickAdvance.of(core, TICKS, hastening(), self, new SilentLog());
+      new ElectionTickAdvance(core, TICKS, hastening(), self, new SilentLog());
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
