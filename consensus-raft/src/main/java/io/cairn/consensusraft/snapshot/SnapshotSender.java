@@ -177,22 +177,14 @@ final class SnapshotSender {
     Bytes frame;
     try {
       Bytes part = source.next();
-      if (part == null) {
-        outgoingTransfer.ended = true;
-        frame =
-            snapshotMessenger.encode(
-                outgoingTransfer.member,
-                new SnapshotMessage.End(
-                    outgoingTransfer.transfer,
-                    outgoingTransfer.nextSequence,
-                    outcomes.describe(source.point())));
-      } else {
-        frame =
-            snapshotMessenger.encode(
-                outgoingTransfer.member,
-                new SnapshotMessage.Part(
-                    outgoingTransfer.transfer, outgoingTransfer.nextSequence, part));
-      }
+      long transfer = outgoingTransfer.transfer;
+      long sequence = outgoingTransfer.nextSequence;
+      outgoingTransfer.ended = part == null;
+      SnapshotMessage message =
+          part == null
+              ? new SnapshotMessage.End(transfer, sequence, outcomes.describe(source.point()))
+              : new SnapshotMessage.Part(transfer, sequence, part);
+      frame = snapshotMessenger.encode(outgoingTransfer.member, message);
     } catch (RuntimeException e) {
       fail(outgoingTransfer, e);
       return;
