@@ -5,7 +5,6 @@ import io.cairn.spi.environment.Scale;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -110,10 +109,6 @@ final class RunIndex {
   }
 
   void removeBefore(long sequence) {
-    for (Iterator<Run> i = runs.iterator(); i.hasNext(); ) {
-      if (i.next().position.sequence() < sequence) {
-        i.remove();
-      }
-    }
+    runs.removeIf(run -> run.position.sequence() < sequence);
   }
 }
