@@ -23,8 +23,6 @@ record SegmentHeader(
     long previousIndex,
     boolean isContinued) {
 
-  private static final int USED_BYTES = WalFormat.HEADER_BYTES;
-
   /**
    * Writes both copies of the header and advances the buffer's position. The position must
    * initially be 0.
@@ -109,7 +107,7 @@ record SegmentHeader(
 
   private static int checksum(ByteBuffer buffer, int at) {
     CRC32C crc = new CRC32C();
-    crc.update(buffer.duplicate().limit(at + USED_BYTES).position(at + 4));
+    crc.update(buffer.duplicate().limit(at + WalFormat.HEADER_BYTES).position(at + 4));
     return (int) crc.getValue();
   }
 }
