@@ -14,14 +14,18 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class TreeCursor implements Cursor {
   private final MemoryView view;
   final Tree tree;
+  final Bytes from;
+  final Bytes to;
   Node.@Nullable Leaf leaf;
   int index;
   private boolean started;
   private boolean ended;
 
-  private TreeCursor(MemoryView view, Tree tree) {
+  private TreeCursor(MemoryView view, Tree tree, Bytes from, Bytes to) {
     this.view = view;
     this.tree = tree;
+    this.from = from.compact();
+    this.to = to.compact();
   }
 
   /** Moves to the first entry, if there is one. */
@@ -74,13 +78,8 @@ abstract sealed class TreeCursor implements Cursor {
   }
 
   static final class Ascending extends TreeCursor {
-    private final Bytes from;
-    private final Bytes to;
-
     Ascending(MemoryView view, Tree tree, Bytes from, Bytes to) {
-      super(view, tree);
-      this.from = from.compact();
-      this.to = to.compact();
+      super(view, tree, from, to);
     }
 
     @Override
@@ -131,13 +130,8 @@ abstract sealed class TreeCursor implements Cursor {
   }
 
   static final class Descending extends TreeCursor {
-    private final Bytes from;
-    private final Bytes to;
-
     Descending(MemoryView view, Tree tree, Bytes from, Bytes to) {
-      super(view, tree);
-      this.from = from.compact();
-      this.to = to.compact();
+      super(view, tree, from, to);
     }
 
     @Override
