@@ -60,17 +60,8 @@ abstract sealed class Node {
    * {@code size} if there is none.
    */
   final int lowerBound(int from, Bytes key) {
-    int low = Math.min(from, size);
-    int high = size;
-    while (low < high) {
-      int middle = (low + high) >>> 1;
-      if (keys[middle].compareTo(key) < 0) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    return low;
+    int found = Arrays.binarySearch(keys, Math.min(from, size), size, key);
+    return found >= 0 ? found : -found - 1;
   }
 
   /** Inserts a key and its value or child at {@code index}. The node must not be full. */
