@@ -79,17 +79,11 @@ final class SqliteWriter {
 
   private void flush() throws SQLException {
     int done = 0;
-    Table table = runTable;
-    while (table != null && done < run.size()) {
-      int rows = ROWS[0];
-      for (int candidate : ROWS) {
-        if (candidate <= run.size() - done) {
-          rows = candidate;
-          break;
-        }
+    for (int rows : ROWS) {
+      while (run.size() - done >= rows) {
+        execute(new Shape(run.getFirst().table(), runOfPuts, rows), done);
+        done += rows;
       }
-      execute(new Shape(table, runOfPuts, rows), done);
-      done += rows;
     }
     run.clear();
     runBytes = 0;
