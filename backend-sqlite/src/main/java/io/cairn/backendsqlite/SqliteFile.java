@@ -72,7 +72,7 @@ final class SqliteFile implements AutoCloseable {
       }
       session.run("PRAGMA synchronous=NORMAL");
       session.run("PRAGMA wal_autocheckpoint=0");
-      setCache(session, Math.max(WRITER_CACHE_BYTES_MIN, memoryBytesMax / 2));
+      session.run(cachePragma(Math.max(WRITER_CACHE_BYTES_MIN, memoryBytesMax / 2)));
       requireOurs(session);
       makeTables(session, tables);
       if (!created) {
@@ -133,21 +133,9 @@ final class SqliteFile implements AutoCloseable {
 
   /** Opens a session for reading. */
   Session openReader() throws SQLException {
-    Session session = connect();
-    boolean complete = false;
-    try {
-      session.run("PRAGMA query_only=ON");
-      setCache(
-          session,
-          Math.clamp(
-              memoryBytesMax / READER_SHARE, READER_CACHE_BYTES_MIN, READER_CACHE_BYTES_MAX));
-      complete = true;
-      return session;
-    } finally {
-      if (!complete) {
-        session.close();
-      }
-    }
+    long cacheBytes =
+        Math.clamp(memoryBytesMax / READER_SHARE, READER_CACHE_BYTES_MIN, READER_CACHE_BYTES_MAX);
+    return connect("PRAGMA query_only=ON", cachePragma(cacheBytes));
   }
 
   /** Opens the session that runs checkpoints. Its checkpoints are synced to disk. */
@@ -158,7 +146,7 @@ final class SqliteFile implements AutoCloseable {
     return session;
   }
 
-  private Session connect() throws SQLException {
+  private Session connect(String... pragmas) throws SQLException {
     // Use a URI, so that the driver does not interpret special characters in the path.
     String url = JDBC.PREFIX + directory.toAbsolutePath().resolve(DATA).toUri();
     Session session = new Session(JDBC.createConnection(url, new Properties()));
@@ -167,6 +155,9 @@ final class SqliteFile implements AutoCloseable {
       session.run("PRAGMA busy_timeout=" + BUSY_MILLIS);
       session.run("PRAGMA cell_size_check=ON");
       session.run("PRAGMA temp_store=MEMORY");
+      for (String pragma : pragmas) {
+        session.run(pragma);
+      }
       complete = true;
       return session;
     } finally {
@@ -176,8 +167,8 @@ final class SqliteFile implements AutoCloseable {
     }
   }
 
-  private static void setCache(Session session, long bytes) throws SQLException {
-    session.run("PRAGMA cache_size=-" + (bytes >> 10)); // A negative cache size is in KiB.
+  private static String cachePragma(long bytes) {
+    return "PRAGMA cache_size=-" + (bytes >> 10); // A negative cache size is in KiB.
   }
 
   /** The size of the file and its log. */
