@@ -51,16 +51,9 @@ final class SqliteCursor implements Cursor {
       return false;
     }
     try {
-      ResultSet present = rows;
-      if (present == null) {
-        present = begin();
-      }
-      if (present.next()) {
-        position = Position.ON_ENTRY;
-        return true;
-      }
-      position = Position.AFTER;
-      return false;
+      ResultSet present = rows == null ? begin() : rows;
+      position = present.next() ? Position.ON_ENTRY : Position.AFTER;
+      return position == Position.ON_ENTRY;
     } catch (SQLException e) {
       position = Position.AFTER;
       throw view.failure(table, e);
