@@ -48,16 +48,11 @@ final class ReloadingEngines implements TlsEngines {
   private Map<Path, PemFile> latest;
   private @Nullable String lastWarning;
 
-  private ReloadingEngines(
-      SslContextFactory factory,
-      Map<Path, PemFile> files,
-      SessionScope loaded,
-      Scheduler scheduler,
-      Lane lane,
-      EventLog log) {
+  private ReloadingEngines(SslContextFactory factory, Scheduler scheduler, Lane lane, EventLog log)
+      throws IOException {
     this.factory = factory;
-    this.latest = files;
-    this.loaded = loaded;
+    this.latest = factory.read();
+    this.loaded = factory.load(latest);
     this.scheduler = scheduler;
     this.lane = lane;
     this.log = log;
@@ -66,11 +61,9 @@ final class ReloadingEngines implements TlsEngines {
   /** Reads the files, and starts to check them periodically. */
   static ReloadingEngines open(
       SslContextFactory factory, Scheduler scheduler, Lane lane, EventLog log) throws IOException {
-    Map<Path, PemFile> files = factory.read();
-    ReloadingEngines engines =
-        new ReloadingEngines(factory, files, factory.load(files), scheduler, lane, log);
+    ReloadingEngines engines = new ReloadingEngines(factory, scheduler, lane, log);
     engines.warnIfExpired();
-    if (!files.isEmpty()) {
+    if (!engines.latest.isEmpty()) {
       engines.scheduleCheck();
     }
     return engines;
