@@ -10,6 +10,7 @@ import java.security.Key;
 import java.security.interfaces.ECPublicKey;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.crypto.spec.SecretKeySpec;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
@@ -112,15 +113,11 @@ public record SigningKey(String method, Optional<Key> signing, Key verifying) {
   }
 
   /** Selects the wanted object among the entries of a PEM file. */
-  private interface Wanted<T> {
-    @Nullable T in(Object entry);
-  }
-
-  private static <T> T pem(Path file, Wanted<T> wanted) throws IOException {
+  private static <T> T pem(Path file, Function<Object, @Nullable T> wanted) throws IOException {
     String text = Files.readString(file, StandardCharsets.ISO_8859_1);
     try (PEMParser parser = new PEMParser(new StringReader(text))) {
       for (Object entry = parser.readObject(); entry != null; entry = parser.readObject()) {
-        T found = wanted.in(entry);
+        T found = wanted.apply(entry);
         if (found != null) {
           return found;
         }
