@@ -13,8 +13,6 @@ import java.security.cert.CertificateException;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -37,7 +35,6 @@ import software.amazon.awssdk.services.s3.model.S3Object;
  */
 @ThreadSafe
 final class S3Store implements ObjectStore {
-  private static final ExecutorService UPLOADS = Executors.newVirtualThreadPerTaskExecutor();
 
   private final S3Client client;
   private final String bucket;
@@ -64,21 +61,17 @@ final class S3Store implements ObjectStore {
             "application/octet-stream");
     // A socket has no write timeout, and an interrupt ends a blocked write only on a virtual
     // thread.
-    Future<?> upload =
-        UPLOADS.submit(() ->
-            client.putObject(
-                request -> request.bucket(bucket).key(root + name).contentMD5(md5(content)), body));
-    try {
-      var _ = upload.get();
-    } catch (ExecutionException e) {
-      throw failure(
-          "write",
-          name,
-          e.getCause() instanceof RuntimeException cause ? cause : new CompletionException(e));
-    } catch (InterruptedException e) {
-      upload.cancel(true);
-      Thread.currentThread().interrupt();
-      throw new IOException("the upload of '" + name + "' was interrupted", e);
+    // Closing the executor waits for the upload, and passes an interrupt on to it.
+    Future<?> upload;
+    try (ExecutorService thread = Executors.newVirtualThreadPerTaskExecutor()) {
+      upload =
+          thread.submit(() ->
+              client.putObject(
+                  request -> request.bucket(bucket).key(root + name).contentMD5(md5(content)),
+                  body));
+    }
+    if (upload.state() != Future.State.SUCCESS) {
+      throw failure("write", name, upload.exceptionNow());
     }
   }
 
@@ -159,7 +152,7 @@ final class S3Store implements ObjectStore {
     }
   }
 
-  private IOException failure(String action, String name, RuntimeException cause) {
+  private IOException failure(String action, String name, Throwable cause) {
     String reason =
         cause instanceof S3Exception refusal && refusal.awsErrorDetails() != null
             ? "the server responded with status %d, %s: %s"

@@ -5,15 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.store.Bytes;
-import java.io.OutputStream;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,24 +40,27 @@ final class S3StoreTest {
                         S3ArchivePlugin.CREDENTIALS_FILE,
                         credentials.toString()))
                 .open("s3://bucket")) {
-      FutureTask<Boolean> upload =
-          new FutureTask<>(() -> {
+      Callable<Boolean> put =
+          () -> {
             store.put("a/1", Bytes.of(new byte[OBJECT_BYTES]));
             return true;
-          });
-      Thread uploader = Thread.ofPlatform().daemon().start(upload);
-      try (Socket connection = server.accept()) {
-        connection.setSoTimeout(30_000);
-        connection.getInputStream().skipNBytes(100_000);
+          };
+      try (ExecutorService uploaders = Executors.newCachedThreadPool()) {
+        Future<Boolean> first = uploaders.submit(put);
+        try (Socket _ = server.accept()) {
+          // The first upload fills the socket's buffer while the second one computes its checksums.
+          Future<Boolean> second = uploaders.submit(put);
+          try (Socket _ = server.accept()) {
+            uploaders.shutdownNow();
 
-        uploader.interrupt();
-
-        assertThat(upload)
-            .failsWithin(Duration.ofSeconds(30))
-            .withThrowableThat()
-            .withMessageContaining("interrupted");
-        assertThat(connection.getInputStream().transferTo(OutputStream.nullOutputStream()))
-            .isLessThan(OBJECT_BYTES - 100_000);
+            for (Future<Boolean> upload : List.of(first, second)) {
+              assertThat(upload)
+                  .failsWithin(Duration.ofSeconds(30))
+                  .withThrowableThat()
+                  .withCauseInstanceOf(IOException.class);
+            }
+          }
+        }
       }
     }
   }
