@@ -11,7 +11,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -77,18 +79,24 @@ final class Mutants {
             : mutants.stream()
                 .filter(mutant -> names.stream().anyMatch(mutant.name()::startsWith))
                 .toList();
-    int survivors = 0;
+    if (chosen.isEmpty()) {
+      throw new IllegalArgumentException(
+          "no planted bug has a name that begins with one of " + names);
+    }
+    Set<String> survivors = new TreeSet<>();
     for (Mutant mutant : chosen) {
       Path classes = compile(mutant);
       for (int range = 0; range < (all ? RANGES : 1); range++) {
         long from = 1 + 1_000_000L * range;
         String found = hunt(classes, from, from + mutant.seeds() - 1, names.isEmpty());
         out.println(mutant.name() + ": " + found);
-        survivors += found.startsWith("found") ? 0 : 1;
+        if (!found.startsWith("found")) {
+          survivors.add(mutant.name());
+        }
       }
     }
-    out.println(survivors + " of " + chosen.size() + " survived");
-    return survivors == 0 ? 0 : 1;
+    out.println(survivors.size() + " of " + chosen.size() + " survived");
+    return survivors.isEmpty() ? 0 : 1;
   }
 
   /**
