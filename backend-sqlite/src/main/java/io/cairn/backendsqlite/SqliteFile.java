@@ -140,10 +140,7 @@ final class SqliteFile implements AutoCloseable {
 
   /** Opens the session that runs checkpoints. Its checkpoints are synced to disk. */
   Session openCheckpointer() throws SQLException {
-    Session session = connect();
-    session.run("PRAGMA synchronous=NORMAL");
-    session.run("PRAGMA wal_autocheckpoint=0");
-    return session;
+    return connect("PRAGMA synchronous=NORMAL", "PRAGMA wal_autocheckpoint=0");
   }
 
   private Session connect(String... pragmas) throws SQLException {
