@@ -80,7 +80,8 @@ record AltName(Kind kind, String value) {
     try {
       return InetAddress.getByAddress(value.getBytes(ISO_8859_1));
     } catch (UnknownHostException e) {
-      throw new IllegalStateException("an IP address has " + value.length() + " bytes", e);
+      throw new IllegalStateException(
+          "an IP address must have 4 or 16 bytes, not " + value.length(), e);
     }
   }
 

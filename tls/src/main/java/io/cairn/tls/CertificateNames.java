@@ -70,7 +70,7 @@ record CertificateNames(String commonName, List<AltName> altNames) {
   private static AltName checked(AltName name) throws IOException {
     int length = name.value().length();
     if (name.kind() == Kind.IP && length != 4 && length != 16) {
-      throw new IOException("an IP address has " + length + " bytes");
+      throw new IOException("an IP address must have 4 or 16 bytes, not " + length);
     }
     if (name.kind() == Kind.URI && !AltName.isDomain(name.hostAndPort())) {
       throw new IOException("the " + name.describe() + " has an invalid host");

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Carries one call over an HTTP/2 stream. The services send no metadata of their own.
  *
- * <p>Some messages are never in memory all at once, so they cannot use {@link #sendMessage}. They
- * are written to {@link #http2} part by part, between the headers and the trailers.
+ * <p>A very large message is produced in parts, so it cannot use {@link #sendMessage}. Its parts
+ * are written directly to {@link #http2}, between the headers and the trailers.
  */
 @OnLane("event loop of the connection")
 public final class GrpcStream extends ServerCall<Bytes, Reply>

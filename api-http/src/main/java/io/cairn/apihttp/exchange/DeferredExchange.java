@@ -27,7 +27,10 @@ public final class DeferredExchange implements Exchange {
   private boolean isBodyComplete;
   private @Nullable Exchange begun;
 
-  /** Calls {@code begin} when the member has started, unless the request has ended. */
+  /**
+   * Defers a request until the member has started. The supplier is called only if the request is
+   * still pending at that time.
+   */
   public DeferredExchange(Startup startup, HttpResponder response, Supplier<Exchange> begin) {
     this.response = response;
     this.begin = begin;

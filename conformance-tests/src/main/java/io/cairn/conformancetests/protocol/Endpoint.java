@@ -35,7 +35,7 @@ final class Endpoint implements AutoCloseable {
   private static final long CALL_SECONDS_MAX = 30;
 
   /**
-   * HTTP/2's smallest flow control window, which is the number of bytes that a server may send
+   * HTTP/2's initial flow control window, which is the number of bytes that a server may send
    * before the client reads.
    */
   private static final int WINDOW_BYTES_MIN = 65_535;

@@ -33,7 +33,7 @@ public final class SystemCaSockets extends WrappedFactory {
     if (certificate.isPresent() != key.isPresent()
         || parameters.getProperty("sslpassword") != null) {
       throw new IOException(
-          "with sslrootcert=system, sslcert and sslkey must both name unencrypted PEM files");
+          "sslcert and sslkey must both name unencrypted PEM files if sslrootcert=system");
     }
     if (certificate.isEmpty()) {
       return tls.clientContext(List.of());

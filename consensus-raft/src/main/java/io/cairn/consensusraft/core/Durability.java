@@ -78,8 +78,8 @@ final class Durability {
   }
 
   /**
-   * Registers a log write and returns its token. The write makes the log durable up to {@code last}
-   * and records the commit index.
+   * Registers a log write and returns its token. The write stores the commit index, and makes all
+   * entries up to {@code last} durable.
    */
   long issue(long last, long commitIndex) {
     lastToken++;

@@ -8,8 +8,8 @@ import io.cairn.kernel.state.StateStore;
  *
  * @param store the store that holds the snapshot
  * @param point the snapshot's position in the log
- * @param registries the snapshot's registries; access control is read from the store when the
- *     snapshot is installed
+ * @param registries the snapshot's registries, excluding users and roles, which are read from the
+ *     store when the snapshot is installed
  */
 public record ReceivedState(
     StateStore store, Recovery.Recovered point, ReplicatedState.Registries registries) {}

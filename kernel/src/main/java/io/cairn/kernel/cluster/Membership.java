@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * The members and versions of the cluster as of a given log entry.
  *
  * @param members all members, ascending by unsigned id
- * @param removed the ids of removed members, in the same order; ids are never reused
+ * @param removed the ids of removed members, also ascending; ids are never reused
  * @param clusterVersion the version that the members have agreed on, empty until they have agreed
  * @param downgradeTarget the target version of a running downgrade, empty if there is none
  * @param releases the releases that the members have published, ascending by member

@@ -193,7 +193,7 @@ public final class MemberDirectory {
    */
   public void forget() throws IOException {
     for (String name : disk.list(MEMBER)) {
-      if (!name.equals("LOCK") && !FORMAT.endsWith(name)) {
+      if (!name.equals("LOCK") && !FORMAT.equals(MEMBER + "/" + name)) {
         listing.remove(MEMBER + "/" + name);
       }
     }

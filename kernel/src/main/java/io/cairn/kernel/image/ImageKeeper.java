@@ -51,8 +51,8 @@ public final class ImageKeeper {
   private static final int COST_MIN_MIB = 256;
 
   /**
-   * Controls how much the scan cost must grow before a new image is written. The threshold is
-   * {@code cost / GROWTH_DIVISOR} or {@link #GROWTH_MIN_MIB}, whichever is larger.
+   * A new image is written only after the scan cost has grown by 1/64 of its current value, and by
+   * at least {@link #GROWTH_MIN_MIB}.
    */
   private static final long GROWTH_DIVISOR = 64;
 

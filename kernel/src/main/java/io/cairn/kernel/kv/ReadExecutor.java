@@ -117,8 +117,8 @@ final class ReadExecutor {
       R result = read.run(view, new InMemory());
       return result == null ? null : CompletableFuture.completedFuture(result);
     } catch (StoreException refusal) {
-      // Even a read of the newest revision can fail as compacted, if a compaction runs
-      // concurrently. Return null, so that the read is retried on a lane.
+      // A concurrent compaction can cause a "compacted" error even for the newest revision. Return
+      // null, so that the read is retried on a lane.
       return refusal.reason() instanceof Reason.Compacted
           ? null
           : CompletableFuture.failedFuture(refusal);

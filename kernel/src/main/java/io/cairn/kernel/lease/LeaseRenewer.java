@@ -46,7 +46,10 @@ final class LeaseRenewer {
   /** The memory overhead of a key in a response. */
   private static final int KEY_BYTES = 64;
 
-  /** A response may always hold this many bytes of keys, however small the memory budget is. */
+  /**
+   * The size limit for the keys in a response is at least this large, even with a small memory
+   * budget.
+   */
   private static final long KEYS_BYTES_MIN = 4 << 20;
 
   private final ServiceContext context;

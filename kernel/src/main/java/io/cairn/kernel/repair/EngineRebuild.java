@@ -189,13 +189,13 @@ public final class EngineRebuild {
               }
               if (!fetch.replacement.isReceiving()) {
                 log.error(
-                    "the storage engine of this member must be rebuilt, but no leader sends a"
+                    "the storage engine of this member must be rebuilt, but no leader has sent a"
                         + " snapshot; nothing has been removed, and the member keeps waiting. Start"
-                        + " the other members. If no majority of them is intact, decide which data"
-                        + " to keep: start an intact member with --force-new-cluster, or restore a"
-                        + " backup. To start this member on its old engine, which may have wrong"
-                        + " data, use --auto-repair=false. If this member was removed from its"
-                        + " cluster, stop it");
+                        + " the other members. If the intact members are not a majority, decide"
+                        + " which data to keep: start an intact member with --force-new-cluster, or"
+                        + " restore a backup. To start this member on its old engine, which may"
+                        + " have wrong data, use --auto-repair=false. If this member was removed"
+                        + " from its cluster, stop it");
               }
               remind(fetch, scheduler, lane);
             });

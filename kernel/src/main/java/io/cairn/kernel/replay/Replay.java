@@ -187,7 +187,7 @@ final class Replay {
     Item item = deltaItems.next();
     if (item == null) {
       throw new IllegalArgumentException(
-          "the delta is truncated: it does not reach the end position that its name states");
+          "the delta is truncated: it ends earlier than its name indicates");
     }
     return item;
   }

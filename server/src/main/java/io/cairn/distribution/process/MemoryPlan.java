@@ -14,8 +14,8 @@ import io.cairn.kernel.options.KernelOptions;
  * @param engineBytes the engine's caches and buffers
  * @param waitingBytes the limit on the total size of proposals that are waiting to be logged or
  *     applied. Further proposals are refused. A proposal uses twice its size in memory, because its
- *     request is retained too. Large requests wait before they are proposed, and take at most the
- *     same amount
+ *     request is retained too. A separate limit applies to large requests that have not been
+ *     proposed yet
  * @param waitingProposals the limit on the number of waiting proposals, which matters for small
  *     proposals: each client call takes {@link #CALL_BYTES}
  * @param clientBytes the memory that all client connections may hold, on the heap and in network

@@ -339,7 +339,7 @@ public final class LogInvariants {
           "O2",
           () -> member + " syncs a persist that was not issued: " + token);
       // The sync may still be in progress in simulated time. In that case, record when it will
-      // complete, because a power failure can lose the data until then.
+      // complete, because a power failure before that time can lose the data.
       syncs.add(new Sync(token, member.life().isInvisible() ? queue.now() : Long.MIN_VALUE));
       settle();
     }

@@ -34,7 +34,7 @@ public final class SimulatedMember {
    * A witness is a peer that can detect a rollback of this member's directory. When this member is
    * refused, the simulator may crash its witnesses after this delay.
    */
-  private static final int WITNESS_DIES_WITHIN_NANOS = 2_000_000;
+  private static final int WITNESS_DIES_AFTER_NANOS = 2_000_000;
 
   private final SimulatedCluster cluster;
   private final EventQueue queue;
@@ -483,7 +483,7 @@ public final class SimulatedMember {
                 : "members that stopped because of their disk");
     if (reason.isRefusedByOthers() && disk().failures() == failuresAtStart) {
       if (directory.needsWitness() && rng.below(2) == 0) {
-        queue.after(WITNESS_DIES_WITHIN_NANOS, name + " loses a witness", this::loseWitnesses);
+        queue.after(WITNESS_DIES_AFTER_NANOS, name + " loses a witness", this::loseWitnesses);
       }
       directory.remembersRefusal(); // The member has recorded that it is refused.
     }

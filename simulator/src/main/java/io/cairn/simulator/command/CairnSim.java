@@ -178,10 +178,10 @@ public final class CairnSim {
       }
     }
     batch.report(processNanos() - process).forEach(out::println);
-    // Normally, a large batch fails if its runs never reached one of the tracked situations. This
-    // check applies only to Cairn's own consensus engine on the storage model. With other
-    // implementations some situations cannot occur, and real storage engines do not report lost
-    // commits.
+    // A batch of many runs must cover every tracked situation. This check is skipped for other
+    // consensus
+    // engines, in which some situations cannot occur. It is also skipped for real storage engines,
+    // which do not report lost commits.
     boolean enough = !parts.areOfCairn() || batch.runs() < 500 || batch.unreached().isEmpty();
     boolean decided = !batch.leavesTooMuchUndecided();
     return batch.failures().isEmpty() && enough && decided ? 0 : 1;

@@ -30,7 +30,7 @@ public sealed interface Fault {
   record Pause(long member, long millis) implements Fault {}
 
   /**
-   * The clocks or the speed of a member's machine change.
+   * Changes the clocks or the speed of a member's machine.
    *
    * @param clockPerMille the rate of its clock, 1000 if exact
    * @param wallOffsetMillis the error of its wall clock

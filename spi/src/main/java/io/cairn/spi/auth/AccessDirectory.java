@@ -24,10 +24,10 @@ public interface AccessDirectory extends AccessView {
   }
 
   /**
-   * Returns the cutoff for the tokens of {@code user}: a token issued at an earlier auth revision
-   * is invalid (A9). The cutoff is at least as recent as the user's creation, the user's last
-   * password change, and the last time access control was disabled. The result may differ between
-   * members, so it must not affect how an entry is applied.
+   * Returns the lowest auth revision that a valid token of {@code user} can have (A9). The value
+   * must be high enough to reject all tokens that were issued before the user was created, before
+   * the password was changed, or before access control was last disabled. The result may differ
+   * between members, so it must not affect how an entry is applied.
    */
   default long credentialsSince(String user) {
     return revision();

@@ -62,7 +62,7 @@ public abstract sealed class StorageException extends RuntimeException {
     }
   }
 
-  /** The engine, view or cursor is closed, or has failed before (S7, S11). */
+  /** The engine, view or cursor is closed, or an earlier failure has made it unusable (S7, S11). */
   public static final class Refused extends StorageException {
     private static final long serialVersionUID = 1L;
 

@@ -84,7 +84,10 @@ public record TransportOptions(
         measuresDurations);
   }
 
-  /** Returns a copy with the measurement of call durations enabled or disabled. */
+  /**
+   * Returns a modified copy. If {@code measured} is true, the transport measures the duration of
+   * each call.
+   */
   public TransportOptions withDurations(boolean measured) {
     return new TransportOptions(
         requestBytesMax,

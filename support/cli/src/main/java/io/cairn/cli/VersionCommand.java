@@ -15,8 +15,7 @@ final class VersionCommand implements Command {
   private VersionCommand() {}
 
   static CommandSpec specification() {
-    return new VersionCommand()
-        .describedAs("Prints the versions of etcdutl, the API and Cairn.");
+    return new VersionCommand().describedAs("Prints the versions of etcdutl, the API and Cairn.");
   }
 
   @Override

@@ -56,8 +56,8 @@ public final class JsonEventLog implements AdjustableLog {
   private long countedSecond;
 
   /**
-   * Creates a log that writes events of level {@code least} and above to all of {@code outputs}.
-   * The caller closes the outputs.
+   * Creates a log that writes each event to every output. The parameter {@code least} is the
+   * minimum level. The caller closes the outputs.
    */
   public JsonEventLog(List<OutputStream> outputs, Level least, Form form) {
     this.outputs = List.copyOf(outputs);

@@ -141,8 +141,7 @@ final class NameLookup {
     }
     List<Waiter> waiters = running.remove(host);
     if (waiters != null) {
-      // The list is copied, because a caller may start another look-up at once.
-      for (Waiter waiter : List.copyOf(waiters)) {
+      for (Waiter waiter : waiters) {
         waiter.timeout.cancel();
         waiter.found.accept(lastKnown(host));
       }

@@ -16,9 +16,9 @@ interface Programs {
   /**
    * Runs a program and waits for it to exit.
    *
-   * @param purpose the name of the run in error messages
+   * @param purpose a description of the task, for use in error messages
    * @return the lines of the program's output
-   * @throws IOException with the output, if the program fails or hangs
+   * @throws IOException if the program fails or hangs; the message includes the program's output
    */
   List<String> run(String purpose, ProcessBuilder program) throws IOException, InterruptedException;
 

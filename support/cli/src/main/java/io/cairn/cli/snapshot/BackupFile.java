@@ -40,8 +40,7 @@ final class BackupFile implements DatabaseBytes, AutoCloseable {
   }
 
   /**
-   * Sets the listener that receives the number of bytes after each read. It replaces any earlier
-   * listener.
+   * Replaces the progress listener. After each read, the listener receives the size of that read.
    */
   void onRead(LongConsumer listener) {
     reads = listener;

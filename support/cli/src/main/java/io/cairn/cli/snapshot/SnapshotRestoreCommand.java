@@ -57,8 +57,7 @@ public final class SnapshotRestoreCommand implements Command {
         .addPositional(SnapshotArguments.file())
         .addOption(
             flag(SKIP_HASH_CHECK, "Accept a file without SHA-256, such as a copied database."))
-        .addOption(
-            text(BUMP, "N", "Raise the revision by N, beyond those that clients have seen."))
+        .addOption(text(BUMP, "N", "Raise the revision by N, beyond those that clients have seen."))
         .addOption(
             flag(MARK_COMPACTED, "With --bump-revision: mark earlier revisions as compacted."))
         .addOption(SharedOptions.pluginsDir())
