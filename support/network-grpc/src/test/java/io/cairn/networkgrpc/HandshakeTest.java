@@ -57,7 +57,7 @@ final class HandshakeTest {
 
       one.events.await("refused 2 UNWELCOME");
       assertThat(one.events.count("refused 2")).isEqualTo(1);
-      assertThat(one.events.count("request sent was ignored")).isEqualTo(1);
+      assertThat(one.events.count("refused the connection")).isEqualTo(1);
       assertThat(two.events.count("rejected stream")).isEqualTo(1);
       assertThat(two.events.count("incarnation 101 is not the one that was bound")).isEqualTo(1);
     }
