@@ -273,7 +273,7 @@ public final class StatusMapping {
 
   /**
    * Returns the status for a watch response that cannot be finished: part of it has been sent, but
-   * the remaining events are no longer available in the store.
+   * the remaining events cannot be read from the store.
    */
   public static Status watchInterrupted() {
     return Status.UNAVAILABLE.withDescription(

@@ -28,8 +28,8 @@ public final class DeferredExchange implements Exchange {
   private @Nullable Exchange begun;
 
   /**
-   * Defers a request until the member has started. The supplier is called only if the request is
-   * still pending at that time.
+   * Defers a request until the member has started. If the request ends during the wait, the
+   * supplier is never called.
    */
   public DeferredExchange(Startup startup, HttpResponder response, Supplier<Exchange> begin) {
     this.response = response;

@@ -25,7 +25,7 @@ final class Snapshots {
   private static final int CHUNK_BYTES = 128 << 10;
 
   /**
-   * The chunk size to use when an upload falls behind the incoming writes. A chunk must be larger
+   * The chunk size to use when an upload is slower than the incoming writes. A chunk must be larger
    * than a batch of log entries. Otherwise the log would grow faster than the snapshot is uploaded.
    */
   private static final int HURRIED_CHUNK_BYTES = 4 << 20;

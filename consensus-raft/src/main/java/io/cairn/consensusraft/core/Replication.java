@@ -264,8 +264,8 @@ final class Replication {
   }
 
   /**
-   * Returns the highest index that every follower has acknowledged. Followers that have fallen
-   * behind the in-memory log are ignored, because the leader serves them from disk anyway.
+   * Returns the highest index that every follower has acknowledged. A follower is ignored if it
+   * needs entries older than the in-memory log, because the leader serves it from disk anyway.
    */
   long heldByAll() {
     long held = Long.MAX_VALUE;

@@ -30,8 +30,8 @@ final class BaseUpload implements AutoCloseable {
 
   /**
    * A base backup keeps growing while clients write, so a slow upload might never finish. Once the
-   * upload falls behind the writes, the backup may grow by at most this factor before the upload
-   * fails. The factor is sufficient if clients write at no more than 5/6 of the upload rate.
+   * upload starts to lag, the backup may grow by at most this factor before the upload fails. The
+   * factor is sufficient if clients write at no more than 5/6 of the upload rate.
    */
   private static final int GROWTH_MAX = 4;
 

@@ -46,6 +46,8 @@ public interface StorageEngine extends AutoCloseable {
    * Asks the running {@link #reclaim} call and all later ones to return early, because the member
    * is stopping. Commits and reads must continue to work. Any thread may call this method, and it
    * does not block. By default it does nothing, so the stop waits for the running call.
+   *
+   * @throws StorageException.Refused optionally, if the engine has failed or is closed
    */
   default void stopReclaiming() {}
 

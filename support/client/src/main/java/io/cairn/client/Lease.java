@@ -105,8 +105,7 @@ public final class Lease implements AutoCloseable {
    * Each call creates a new future, so use {@link #isAlive} for polling.
    */
   public CompletableFuture<Void> lost() {
-    // Each future completes on its own thread, so that a blocking action delays no other observer.
-    return lost.isDone() ? lost.copy() : lost.whenCompleteAsync((_, _) -> {}, Session.THREADS);
+    return Session.observe(lost);
   }
 
   /**

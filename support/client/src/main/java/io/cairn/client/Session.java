@@ -195,4 +195,12 @@ final class Session {
     var endings = resources.stream().map(Resource::abort).toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(endings).handle((_, _) -> true).join();
   }
+
+  /**
+   * Returns a copy of {@code event} that completes on its own thread, so that a blocking action
+   * delays no other observer.
+   */
+  static CompletableFuture<Void> observe(CompletableFuture<Void> event) {
+    return event.isDone() ? event.copy() : event.whenCompleteAsync((_, _) -> {}, THREADS);
+  }
 }

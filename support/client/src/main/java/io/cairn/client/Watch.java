@@ -131,8 +131,7 @@ public final class Watch implements AutoCloseable {
    * exceptionally if the watch has failed.
    */
   public CompletableFuture<Void> ended() {
-    // Each future completes on its own thread, so that a blocking action delays no other observer.
-    return ended.isDone() ? ended.copy() : ended.whenCompleteAsync((_, _) -> {}, Session.THREADS);
+    return Session.observe(ended);
   }
 
   /** Ends the watch. This waits for the listener to return, except when called from a listener. */
