@@ -51,6 +51,7 @@
     <module>support/packaging</module>
     <module>distribution</module>
     <module>testing/junit</module>
+    <module>support/client-tests</module>
     <module>testing/end-to-end</module>
     <module>examples</module>
     <module>benchmarks</module>

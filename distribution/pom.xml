@@ -18,9 +18,6 @@
 
   <properties>
     <java.module.name>io.cairn.distribution.standard</java.module.name>
-    <!-- Other modules wait for these tests, so they use two JVMs. -->
-    <unit.test.jvms>2</unit.test.jvms>
-    <test.annotation.processing>full</test.annotation.processing>
   </properties>
 
   <dependencies>

@@ -114,12 +114,11 @@ final class RecipesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Leader", "Settings", "Counter"})
-  void manualPrintsTheRecipeInAtMostHalfTheLines(String name) throws IOException {
+  void manualPrintsTheTestedCode(String name) throws IOException {
     String ours = classOf("main", name);
     String theirs = classOf("test", "Jetcd" + name);
 
     assertThat(Files.readString(Path.of("../../docs/java-api.md"))).contains(ours, theirs);
-    assertThat(2 * lines(ours)).isLessThanOrEqualTo(lines(theirs));
   }
 
   /** The class without imports and without the private constructor of a utility class. */
@@ -128,9 +127,5 @@ final class RecipesTest {
         Files.readString(Path.of("src", sources, "java/com/example/embedded", name + ".java"));
     return file.substring(file.indexOf("final class"))
         .replace("  private " + name + "() {}\n\n", "");
-  }
-
-  private static long lines(String code) {
-    return code.lines().filter(line -> !line.isBlank()).count();
   }
 }

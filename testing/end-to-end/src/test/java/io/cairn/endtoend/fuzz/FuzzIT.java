@@ -79,12 +79,9 @@ final class FuzzIT {
             new Target("consensus-raft", "consensusraft.wire.RaftMessageFuzzTarget", 30_000, ""),
             new Target("kernel", "kernel.command.CommandFuzzTarget", 30_000, ""),
             new Target("kernel", "kernel.restore.BackupFuzzTarget", 1_500, ""),
-            new Target("distribution", "distribution.config.FlagFuzzTarget", 3_000, ""),
+            new Target("server", "distribution.config.FlagFuzzTarget", 3_000, ""),
             new Target(
-                "distribution",
-                "distribution.config.ConfigFileFuzzTarget",
-                2_000,
-                "org.snakeyaml.**"))
+                "server", "distribution.config.ConfigFileFuzzTarget", 2_000, "org.snakeyaml.**"))
         .filter(target -> target.toString().contains(System.getProperty("cairn.fuzz.only", "")));
   }
 

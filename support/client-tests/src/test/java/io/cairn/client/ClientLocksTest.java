@@ -1,18 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.junit;
+package io.cairn.client;
 
 import static io.cairn.client.Keys.prefix;
 import static io.cairn.client.Op.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.client.CairnClient;
-import io.cairn.client.Election;
-import io.cairn.client.Leadership;
-import io.cairn.client.Lease;
-import io.cairn.client.Lock;
-import io.cairn.client.Transaction;
-import io.cairn.client.Watch;
+import io.cairn.junit.CairnStore;
+import io.cairn.junit.TestStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CancellationException;

@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.junit;
+package io.cairn.client;
 
 import static io.cairn.client.Keys.prefix;
 import static io.cairn.client.Op.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.client.CairnClient;
-import io.cairn.client.Change;
-import io.cairn.client.Entry;
-import io.cairn.client.Mirror;
-import io.cairn.client.Watch;
+import io.cairn.junit.CairnStore;
+import io.cairn.junit.TestStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

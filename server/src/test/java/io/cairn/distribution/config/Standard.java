@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import io.cairn.distribution.Distribution;
 import io.cairn.distribution.plugins.Plugins;
-import io.cairn.distribution.standard.StandardDistribution;
 
 /** The options of the default distribution. */
 final class Standard {
-  static final OptionTable TABLE =
-      new OptionTable(Plugins.of(new StandardDistribution().plugins()));
+  static final OptionTable TABLE = new OptionTable(Plugins.of(Distribution.installed().plugins()));
 
   private Standard() {}
 }

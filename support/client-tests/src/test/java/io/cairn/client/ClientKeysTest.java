@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.junit;
+package io.cairn.client;
 
 import static io.cairn.client.Keys.key;
 import static io.cairn.client.Keys.prefix;
@@ -9,14 +9,8 @@ import static io.cairn.client.Op.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.client.CairnClient;
-import io.cairn.client.CairnException;
-import io.cairn.client.Entry;
-import io.cairn.client.Keys;
-import io.cairn.client.Lease;
-import io.cairn.client.Listing;
-import io.cairn.client.Op;
-import io.cairn.client.Transaction;
+import io.cairn.junit.CairnStore;
+import io.cairn.junit.TestStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution.standard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.distribution.Distribution;
+import io.cairn.distribution.plugins.Plugins;
+import io.cairn.spi.plugin.Plugin;
+import java.util.Collection;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class StandardDistributionTest {
+  /** The tests of the server rely on this, because they find their plugins as services. */
+  @Test
+  void listsThePluginsThatItsJarsDeclareAsServices() {
+    Distribution installed = Distribution.installed();
+
+    assertThat(installed).isInstanceOf(StandardDistribution.class);
+    assertThat(classNames(installed.plugins()))
+        .isEqualTo(classNames(Plugins.find(getClass().getClassLoader())));
+  }
+
+  private static List<String> classNames(Collection<Plugin> plugins) {
+    return plugins.stream().map(plugin -> plugin.getClass().getName()).sorted().toList();
+  }
+}
