@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Real PostgreSQL servers for tests, and the tests of the journal on them. */
+/** Tests of members on real PostgreSQL servers. */
 @NullMarked
 package io.cairn.endtoend.postgres;
 

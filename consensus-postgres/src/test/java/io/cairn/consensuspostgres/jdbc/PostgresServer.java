@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.endtoend.postgres;
+package io.cairn.consensuspostgres.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.endtoend.Eventually;
-import io.cairn.endtoend.ServerProcess;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -20,8 +20,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A PostgreSQL server on loopback, in a temporary directory. Its database {@code store} belongs to
@@ -37,17 +42,12 @@ public final class PostgresServer implements AutoCloseable {
 
   private final Path folder = Files.createTempDirectory("cairn-postgres");
   private final Path data = folder.resolve("data");
-  private final int port = ServerProcess.freePort(InetAddress.getLoopbackAddress());
-  private final ServerProcess server;
-  private final List<ServerProcess> poolers = new ArrayList<>();
+  private final int port = freePort();
+  private final List<Process> companions = new ArrayList<>();
+  private @Nullable Process server;
 
   private PostgresServer() throws IOException {
     giveAway(folder);
-    server =
-        ServerProcess.prepare(
-            command(program("postgres"), "-D", data.toString(), "-p", Integer.toString(port)),
-            port,
-            folder.resolve("postgres.log"));
   }
 
   /** Creates and starts a primary. */
@@ -58,7 +58,7 @@ public final class PostgresServer implements AutoCloseable {
         created.data.resolve("postgresql.conf"),
         "listen_addresses = '127.0.0.1'\nunix_socket_directories = ''\nshared_buffers = 32MB\n",
         StandardOpenOption.APPEND);
-    created.authenticate("host store cairn 127.0.0.1/32 scram-sha-256");
+    created.authenticate("host all all 127.0.0.1/32 scram-sha-256");
     created.restart();
     created.execute("postgres", "CREATE ROLE cairn LOGIN PASSWORD '" + PASSWORD + "'");
     created.execute("postgres", "CREATE DATABASE store OWNER cairn");
@@ -88,7 +88,7 @@ public final class PostgresServer implements AutoCloseable {
 
   /** Starts PgBouncer in transaction mode in front of this server, and returns its address. */
   public String startPooler() throws Exception {
-    int poolerPort = ServerProcess.freePort(InetAddress.getLoopbackAddress());
+    int poolerPort = freePort();
     Path users = writeFile("users.txt", "\"cairn\" \"" + PASSWORD + "\"\n");
     String settings =
         """
@@ -104,15 +104,51 @@ public final class PostgresServer implements AutoCloseable {
         auth_file = %s
         """
             .formatted(port, poolerPort, users);
-    ServerProcess pooler =
-        ServerProcess.prepare(
-            command("/usr/sbin/pgbouncer", writeFile("pgbouncer.ini", settings).toString()),
-            poolerPort,
-            folder.resolve("pgbouncer.log"));
-    poolers.add(pooler);
-    pooler.launch();
-    Eventually.holds("PgBouncer", PATIENCE, () -> pooler.log().contains("listening on"));
+    Path log = folder.resolve("pgbouncer.log");
+    companions.add(
+        launch(
+            log, command("/usr/sbin/pgbouncer", writeFile("pgbouncer.ini", settings).toString())));
+    await(
+        "PgBouncer", () -> Files.readString(log).contains("listening on 127.0.0.1:" + poolerPort));
     return "127.0.0.1:" + poolerPort;
+  }
+
+  /** Streams the WAL into a directory, as a backup tool does, under the given application name. */
+  void startWalArchiver(String name) throws Exception {
+    Path wal = Files.createTempDirectory(folder, "wal");
+    giveAway(wal);
+    String url = "postgresql://admin@" + address() + "?application_name=" + name;
+    companions.add(
+        launch(
+            folder.resolve("archiver.log"),
+            command(program("pg_receivewal"), "--no-loop", "-D", wal.toString(), "-d", url)));
+    await(
+        "SELECT count(*) = 1 FROM pg_stat_replication WHERE state = 'streaming' AND application_name = '%s'"
+            .formatted(name));
+  }
+
+  /** Returns a dump of a schema of the database {@code store}, as an SQL script. */
+  String dump(String schema, String... options) throws Exception {
+    List<String> command =
+        command(
+            program("pg_dump"), "-n", schema, "-d", "postgresql://admin@" + address() + "/store");
+    command.addAll(List.of(options));
+    return run(command);
+  }
+
+  /** Runs a script with psql in the database {@code store}, under the role {@code cairn}. */
+  public void load(String script) throws Exception {
+    Path file = writeFile("script.sql", "SET ROLE cairn;\n" + script);
+    var _ =
+        run(
+            command(
+                program("psql"),
+                "-X",
+                "-v",
+                "ON_ERROR_STOP=1",
+                "-f",
+                file.toString(),
+                "postgresql://admin@" + address() + "/store"));
   }
 
   /** Returns the server's host and port. */
@@ -131,7 +167,7 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /** Writes a file that only the server's user can read. */
-  Path writeFile(String name, String content) throws IOException {
+  public Path writeFile(String name, String content) throws IOException {
     Path file = Files.writeString(folder.resolve(name), content);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     giveAway(file);
@@ -142,7 +178,7 @@ public final class PostgresServer implements AutoCloseable {
    * Replaces the authentication rule for the role {@code cairn}. The new rule applies from the next
    * start or {@link #set}.
    */
-  void authenticate(String rule) throws IOException {
+  public void authenticate(String rule) throws IOException {
     Files.writeString(
         data.resolve("pg_hba.conf"),
         "host all,replication admin 127.0.0.1/32 trust\n" + rule + "\n");
@@ -186,37 +222,62 @@ public final class PostgresServer implements AutoCloseable {
   }
 
   /** Repeats a query until it returns true. */
-  void await(String condition) throws Exception {
-    Eventually.holds(condition, PATIENCE, () -> query("postgres", condition).equals("t"));
+  public void await(String condition) throws Exception {
+    await(condition, () -> query("postgres", condition).equals("t"));
+  }
+
+  /**
+   * Polls until a condition holds. A failed query counts as false, because the server may be
+   * starting.
+   */
+  static void await(String what, Callable<Boolean> condition) throws Exception {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    SQLException last = null;
+    while (System.nanoTime() - deadline < 0) {
+      try {
+        if (condition.call()) {
+          return;
+        }
+      } catch (SQLException e) {
+        last = e;
+      }
+      var _ = new Semaphore(0).tryAcquire(20, TimeUnit.MILLISECONDS);
+    }
+    throw new AssertionError("timed out waiting for: " + what, last);
   }
 
   /** A superuser's connection. */
-  Connection connect(String database) throws SQLException {
+  public Connection connect(String database) throws SQLException {
     return DriverManager.getConnection(
         "jdbc:postgresql://" + address() + "/" + database + "?sslmode=disable", "admin", "");
   }
 
   /** Terminates all processes of the server without a checkpoint. */
   public void crash() throws Exception {
-    server.signal("QUIT");
-    var _ = server.awaitEnd(PATIENCE.toSeconds());
+    run("pg_ctl", "stop", "--no-wait", "--mode=immediate");
+    assertThat(Objects.requireNonNull(server).waitFor(PATIENCE))
+        .as("PostgreSQL has exited")
+        .isTrue();
   }
 
   /** Starts the server, and waits until it accepts connections. */
   public void restart() throws Exception {
-    server.launch();
+    server =
+        launch(
+            folder.resolve("postgres.log"),
+            command(program("postgres"), "-D", data.toString(), "-p", Integer.toString(port)));
     await("SELECT true");
   }
 
   @Override
   public void close() throws IOException {
-    poolers.forEach(ServerProcess::close);
+    companions.forEach(process -> process.destroyForcibly().onExit().join());
     try {
-      if (server.isRunning()) {
+      if (server != null && server.isAlive()) {
         crash();
       }
     } catch (Exception e) {
-      server.close();
+      Objects.requireNonNull(server).destroyForcibly();
       throw new IOException("PostgreSQL did not stop", e);
     }
     try (Stream<Path> files = Files.walk(folder)) {
@@ -229,8 +290,39 @@ public final class PostgresServer implements AutoCloseable {
   private void run(String tool, String... arguments) throws Exception {
     List<String> command = command(program(tool), "-D", data.toString());
     command.addAll(List.of(arguments));
-    ServerProcess.Ended ended = ServerProcess.run(folder, Map.of(), command);
-    assertThat(ended.exitCode()).as("%s: %s", tool, ended.lines()).isZero();
+    var _ = run(command);
+  }
+
+  private String run(List<String> command) throws Exception {
+    Path output = Files.createTempFile(folder, "output", ".txt");
+    int status = launch(output, command).waitFor();
+    String text = Files.readString(output);
+    assertThat(status).as("%s: %s", command, text).isZero();
+    return text;
+  }
+
+  private Process launch(Path log, List<String> command) throws IOException {
+    Process process =
+        new ProcessBuilder(command)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+            .start();
+    // A test that times out does not close its server.
+    Runtime.getRuntime().addShutdownHook(new Thread(process::destroy));
+    return process;
+  }
+
+  /** The range lies below the ephemeral ports and below the ports that tests give to members. */
+  private static int freePort() throws IOException {
+    while (true) {
+      int port = ThreadLocalRandom.current().nextInt(10_000, 16_000);
+      try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+        return port;
+      } catch (BindException _) {
+        // The port is in use, so the loop tries another one.
+      }
+    }
   }
 
   private static List<String> command(String... words) {

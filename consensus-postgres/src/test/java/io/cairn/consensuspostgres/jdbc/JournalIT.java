@@ -1,0 +1,226 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.consensuspostgres.jdbc;
+
+import static io.cairn.consensuspostgres.journal.Client.CLUSTER;
+import static io.cairn.consensuspostgres.journal.Client.append;
+import static io.cairn.consensuspostgres.journal.Client.createIn;
+import static io.cairn.consensuspostgres.journal.Client.failure;
+import static io.cairn.consensuspostgres.journal.Client.get;
+import static io.cairn.consensuspostgres.journal.Client.texts;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.consensuspostgres.journal.Client;
+import io.cairn.consensuspostgres.journal.Head;
+import io.cairn.consensuspostgres.journal.Journal;
+import io.cairn.consensuspostgres.journal.JournalContract;
+import io.cairn.consensuspostgres.journal.Request;
+import io.cairn.consensuspostgres.journal.Response;
+import io.cairn.consensuspostgres.journal.Response.Verdict;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.Statement;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The journal on real servers. Each test has its own schema. */
+final class JournalIT extends JournalContract {
+  @AutoClose private static PostgresServer server;
+
+  @AutoClose private final Journals journals = new Journals();
+  private final String schema = journals.schema;
+
+  @BeforeAll
+  static void startServer() throws Exception {
+    server = PostgresServer.start();
+  }
+
+  @Override
+  protected Journal connect() {
+    return open(PostgresServer.url(server.address()));
+  }
+
+  /** A direct connection prepares its statements. The pooler would mix up two such clients. */
+  @Test
+  void largeBatchesAreStoredCompressedAndReadWithOrWithoutAPooler() throws Exception {
+    String pooler = PostgresServer.url(server.startPooler());
+    List<Client> clients =
+        List.of(client(1), new Client(open(pooler), 2), new Client(open(pooler), 3));
+    String batch = "value ".repeat(10_000);
+
+    clients.forEach(client -> get(client.send(append(batch))));
+
+    for (Client client : clients) {
+      assertThat(texts(client.read())).containsExactly(batch, batch, batch);
+    }
+    assertThat(server.query("SELECT max(pg_column_size(data)) FROM " + schema + ".log"))
+        .asInt()
+        .isLessThan(batch.length() / 10);
+  }
+
+  @Test
+  void trimmingFreesTheFilesOfTheLog() throws Exception {
+    Client client = client(1);
+    Head head = client.write("old");
+    get(client.journal.rotate());
+    client.storeSnapshot(5, head, "state");
+
+    get(client.journal.trim());
+
+    assertThat(server.query("SELECT pg_relation_size('" + schema + ".log_0')")).isEqualTo("0");
+  }
+
+  @Test
+  void exchangeReadsFewPagesAgainAfterALongTransaction() throws Exception {
+    get(client(1).send(append("first")));
+    server.execute(
+        """
+        DO $$ BEGIN FOR i IN 1..2500 LOOP
+          UPDATE %1$s.head SET term = term; UPDATE %1$s.members SET held = held;
+        END LOOP; END $$
+        """
+            .formatted(schema));
+    server.execute("VACUUM %1$s.head, %1$s.members".formatted(schema));
+
+    try (Connection connection = server.connect("store");
+        Statement statement = connection.createStatement()) {
+      connection.setAutoCommit(false);
+      statement.execute(
+          "SELECT %s.exchange(%d, 1, 2, 1, 1, 0, 0, 1, 1, 1, false, 0, 0, 'x')"
+              .formatted(schema, CLUSTER));
+      for (String table : List.of(schema + ".head", schema + ".members")) {
+        try (ResultSet pages =
+            statement.executeQuery(
+                "SELECT pg_relation_size('%1$s') / 8192, pg_stat_get_xact_blocks_fetched('%1$s'::regclass)"
+                    .formatted(table))) {
+          assertThat(pages.next()).isTrue();
+          assertThat(pages.getLong(1)).as("pages of %s", table).isGreaterThan(30);
+          assertThat(pages.getLong(2)).as("pages read from %s", table).isBetween(1L, 15L);
+        }
+      }
+    }
+  }
+
+  @Test
+  void sessionThatStallsWithTheHeadLockedIsEnded() throws Exception {
+    Client client = client(1);
+    try (Connection stalled =
+            DriverManager.getConnection(
+                "jdbc:postgresql://" + server.address() + "/store",
+                "cairn",
+                PostgresServer.PASSWORD);
+        Statement statement = stalled.createStatement()) {
+      statement.execute("BEGIN; UPDATE " + schema + ".head SET term = term");
+
+      failure(client.send(append("blocked"))).hasMessageContaining("holds a lock");
+
+      assertThat(get(client.send(append("free"))).head().index()).isEqualTo(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cairn", "pg_dump"})
+  void stalledReaderIsEndedOnlyIfItIsAMember(String application) throws Exception {
+    Journal journal = client(1).journal;
+    String url = "jdbc:postgresql://" + server.address() + "/store?ApplicationName=" + application;
+    try (Connection stalled = DriverManager.getConnection(url, "cairn", PostgresServer.PASSWORD);
+        Statement statement = stalled.createStatement()) {
+      statement.execute("BEGIN; SELECT FROM " + schema + ".snapshots");
+
+      failure(journal.beginSnapshot(1)).hasMessageContaining("holds a lock");
+
+      if (application.equals("cairn")) {
+        get(journal.beginSnapshot(2));
+      } else {
+        failure(journal.beginSnapshot(2)).hasMessageContaining("holds a lock");
+      }
+    }
+  }
+
+  @Test
+  void mistakesAreExplainedWithoutThePassword() throws Exception {
+    String url = PostgresServer.url(server.address());
+    var _ = client(1);
+
+    failure(createIn(journals.open(url, schema, "wrong-password")))
+        .hasMessageContaining("password authentication failed")
+        .hasMessageNotContaining("wrong-password");
+
+    server.execute(
+        "CREATE OR REPLACE FUNCTION "
+            + schema
+            + ".cairn_schema_version() RETURNS integer LANGUAGE sql AS 'SELECT 2'");
+    failure(createIn(open(url))).hasMessageContaining("start a newer release");
+
+    server.execute("DROP SCHEMA " + schema + " CASCADE");
+    failure(new Client(open(url), 1).send(null)).hasMessageContaining("no journal in that schema");
+    server.execute("CREATE SCHEMA " + schema + " AUTHORIZATION cairn CREATE TABLE orders ()");
+    failure(createIn(open(url))).hasMessageContaining("another application");
+  }
+
+  @Test
+  void commitWithoutTheStandbyIsNotConfirmedWhateverTheSessionSays() throws Exception {
+    String careless = "?options=-c%20synchronous_commit=off%20-c%20client_min_messages=error";
+    Client client = new Client(open(PostgresServer.url(server.address()) + careless), 1);
+    get(createIn(client.journal));
+    server.set("synchronous_standby_names", "absent");
+    try {
+      // The setting takes effect when the checkpointer publishes it, shortly after sessions see the
+      // new value.
+      PostgresServer.await("a commit that waits", () -> failsWhenItsWaitIsCancelled(client));
+    } finally {
+      server.set("synchronous_standby_names", "");
+    }
+  }
+
+  private boolean failsWhenItsWaitIsCancelled(Client client) throws Exception {
+    CompletableFuture<Response> read = client.send(null).toCompletableFuture();
+    String cancel =
+        "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
+    while (!read.isDone()) {
+      if (server.query(cancel).equals("t")) {
+        failure(read).hasMessageContaining("canceling wait for synchronous replication");
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Test
+  void failOverThatLosesCommitsIsDetectedAfterTheLogHasGrownAgain() throws Exception {
+    Client first = client(1);
+    get(first.send(append("replicated")));
+    try (PostgresServer standby = server.startStandby(false)) {
+      failure(createIn(open(PostgresServer.url(server.address()))))
+          .hasMessageContaining("asynchronous standbys (replica)");
+      failure(createIn(open(PostgresServer.url(standby.address()))))
+          .hasMessageContaining("is a standby");
+      standby.promote();
+      Head lost = get(first.send(append("lost"))).head();
+      Client second = new Client(open(PostgresServer.url(standby.address())), 2);
+      get(second.send(append("other")));
+      get(second.send(append("history")));
+
+      Response ahead =
+          get(
+              second.journal.exchange(
+                  new Request(first.sender, 10, lost.epoch(), 2, 2, 1, append("x"))));
+      Response behind =
+          get(
+              second.journal.exchange(
+                  new Request(first.sender, 11, lost.epoch(), 1, 1, 999, null)));
+
+      assertThat(ahead.verdict()).isEqualTo(Verdict.LOST);
+      assertThat(texts(behind)).containsExactly("other", "history");
+    }
+  }
+
+  private Journal open(String url) {
+    return journals.open(url);
+  }
+}
