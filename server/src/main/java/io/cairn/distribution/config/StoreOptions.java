@@ -210,6 +210,11 @@ final class StoreOptions {
             BOOL,
             "false",
             "Continue as a one-member cluster, removing all others.")
+        .add(
+            "accept-data-loss",
+            BOOL,
+            "false",
+            "Continue a recovery that was refused because it may lose acknowledged writes.")
         .add("unsafe-no-fsync", BOOL, "false", "Disable fsync; a power cut loses data.");
   }
 }
