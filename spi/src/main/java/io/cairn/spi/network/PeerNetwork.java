@@ -84,6 +84,17 @@ public interface PeerNetwork {
      * succeed: this member has been removed from the cluster and should stop.
      */
     void refused(long member, Refusal refusal);
+
+    /**
+     * Reports a refusal with its explanation. A network that transmits explanations calls this
+     * method instead of {@link #refused(long, Refusal)}.
+     *
+     * @param reason for {@link Refusal#UNWELCOME}, a string that contains the result of the other
+     *     member's {@link Gate}
+     */
+    default void refused(long member, Refusal refusal, String reason) {
+      refused(member, refusal);
+    }
   }
 
   /** The reason why a member refuses a connection from a peer. */

@@ -39,6 +39,14 @@ final class HandshakeValidator {
     if (table.isForgotten(handshake.from())) {
       return removed(handshake.from());
     }
+    // The gate must not see a rival, because it would then take the original for an older copy.
+    Peer peer = table.find(handshake.from());
+    if (peer != null && !table.isUnknown(peer)) {
+      Rejection ofRival = peer.rejectionOfRival(MemberIncarnation.of(handshake));
+      if (ofRival != null) {
+        return ofRival;
+      }
+    }
     String reason =
         callbacks.gate.refuses(
             handshake.from(), handshake.incarnation(), handshake.boot(), handshake.evidence());

@@ -6,6 +6,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.network.PeerNetwork.Channel;
+import io.cairn.spi.network.PeerNetwork.Refusal;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -32,6 +33,11 @@ final class Peer {
   private final Consumer<Peer> whenUnheard;
   private final PeerMetrics metrics = new PeerMetrics();
   private @Nullable MemberIncarnation memberIncarnation;
+
+  /** A later start of the member that has called while the current process was connected. */
+  private @Nullable MemberIncarnation rival;
+
+  private long pongsSinceRival;
 
   /** Whether the watcher has been notified that there is no connection. */
   private boolean isLost;
@@ -158,6 +164,38 @@ final class Peer {
         .callbacks()
         .gate
         .refuses(id, handshake.incarnation(), handshake.boot(), handshake.evidence());
+  }
+
+  /**
+   * Rejects a later start of the member while its current process is connected. After a restart,
+   * the old connection soon fails, and the caller's next attempt succeeds. If the old process keeps
+   * responding, the caller runs on a copy of the data directory.
+   */
+  @Nullable Rejection rejectionOfRival(MemberIncarnation caller) {
+    MemberIncarnation current = memberIncarnation;
+    if (connectedSince == null
+        || current == null
+        || caller.incarnation() != current.incarnation()
+        || caller.boot() <= current.boot()) {
+      return null;
+    }
+    if (!caller.equals(rival)) {
+      rival = caller;
+      pongsSinceRival = 0;
+    }
+    // The first pong may have been sent before the caller started.
+    return pongsSinceRival < 2
+        ? new Rejection(
+            Refusal.OTHER_MEMBER,
+            "an earlier process of member %x is still connected".formatted(id))
+        : new Rejection(
+            Refusal.UNWELCOME,
+            "member %x is running elsewhere, so this data directory is a copy".formatted(id));
+  }
+
+  /** Called when the member has responded to a ping. */
+  void onPong() {
+    pongsSinceRival++;
   }
 
   /** Called when a stream that the member opened has been accepted. */
@@ -303,9 +341,7 @@ final class Peer {
             "the remote peer refused the connection",
             environment.between(
                 id, field("refusal", why.refusal().name()), field("error", why.text())));
-    if (before == null || before.refusal() != why.refusal()) {
-      environment.callbacks().watcher.refused(id, why.refusal());
-    }
+    environment.callbacks().watcher.refused(id, why.refusal(), why.text());
   }
 
   /** Closes all links to a member that does not respond. */

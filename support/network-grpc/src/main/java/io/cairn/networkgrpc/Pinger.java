@@ -48,6 +48,7 @@ final class Pinger {
 
   /** Records the response to the last ping. */
   void onResponse() {
+    peer.onPong();
     pingTicks = -1;
     peer.metrics().roundTrips.record(environment.time().nanos() - pingNanos);
   }

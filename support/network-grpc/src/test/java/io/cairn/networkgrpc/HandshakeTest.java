@@ -130,6 +130,27 @@ final class HandshakeTest {
   }
 
   @Test
+  void copyOfARunningMemberIsRefusedBeforeTheGateSeesIt() throws Exception {
+    try (TestMember one = new TestMember(1, 1);
+        TestMember original = new TestMember(2, 1).start();
+        TestMember copy = new TestMember(2, 2).start()) {
+      one.network.admit((_, _, boot) -> {
+        one.events.add("gate saw start " + boot);
+        return null;
+      });
+      TestMember.connect(one.start(), original);
+
+      copy.reach(one);
+
+      copy.events.await("refused 1 UNWELCOME");
+      assertThat(copy.events.startingWith("refused 1")).startsWith("refused 1 OTHER_MEMBER");
+      assertThat(one.events.count("gate saw start 2")).isZero();
+      one.send(original, Channel.CONSENSUS, "still here");
+      original.events.await("CONSENSUS 1 still here");
+    }
+  }
+
+  @Test
   void removedMemberIsToldByAnyMember() throws Exception {
     try (TestMember one = new TestMember(1, 1).start();
         TestMember two = new TestMember(2, 1).start()) {

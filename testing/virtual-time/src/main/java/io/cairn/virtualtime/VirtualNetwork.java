@@ -142,9 +142,12 @@ public final class VirtualNetwork {
         return;
       }
       if (to.forgotten.contains(self)) {
-        refuse(to.self, Refusal.REMOVED);
-      } else if (to.gate.refuses(self, incarnation, boot, evidence.get()) != null) {
-        refuse(to.self, Refusal.UNWELCOME);
+        refuse(to.self, Refusal.REMOVED, "");
+        return;
+      }
+      String reason = to.gate.refuses(self, incarnation, boot, evidence.get());
+      if (reason != null) {
+        refuse(to.self, Refusal.UNWELCOME, reason);
       } else if (gate.refuses(to.self, to.incarnation, to.boot, to.evidence.get()) == null
           && connected.add(to.self)
           && watcher != null) {
@@ -152,9 +155,9 @@ public final class VirtualNetwork {
       }
     }
 
-    private void refuse(long by, Refusal refusal) {
+    private void refuse(long by, Refusal refusal, String reason) {
       if (watcher != null) {
-        watcher.refused(by, refusal);
+        watcher.refused(by, refusal, reason);
       }
     }
 
