@@ -309,6 +309,11 @@ public final class Server {
             .toCompletableFuture();
     home.recordFirstStart();
     recovered.run();
+    if (config.cluster().forceNew() && !(consensus instanceof SharedLogPlugin)) {
+      // The directory may be a copy from a cluster that still runs. Apply the removal of the other
+      // members first, so that they are never contacted.
+      var _ = awaitAnnounced(announced, stopRequested);
+    }
     network.start(self.clusterId(), self.memberId(), self.incarnation(), self.boot());
     for (Extension extension : parts.all(Extension.class)) {
       extension.start(kernel);

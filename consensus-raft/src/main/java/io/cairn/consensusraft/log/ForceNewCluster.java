@@ -44,12 +44,12 @@ public final class ForceNewCluster {
   static Result removeOthers(
       Wal wal, RecoveredLog log, ConsensusOptions options, AppliedPoint applied, EventLog events)
       throws IOException {
-    Set<Long> members = members(log, applied);
+    Set<Long> members = possibleMembers(log, applied, options.memberId());
     if (!members.remove(options.memberId())) {
       throw new ConsensusException(
           ConsensusException.Kind.LOG,
           "this member is not part of the configuration in its log, so --force-new-cluster"
-              + " cannot be used; restore a backup into a new cluster");
+              + " cannot be used; use the option on another member, or restore a backup");
     }
     if (members.isEmpty()) {
       return new Result(log.hardState(), log.entries());
@@ -71,6 +71,10 @@ public final class ForceNewCluster {
         field("wal-commit-index", log.hardState().commit()),
         field("commit-index", state.commit()),
         field("removed-members", members.stream().map(Long::toHexString).toList()));
+    events.warn(
+        "writes that only the removed members had stored are lost, and their revisions will be"
+            + " used again; restart clients that watch or cache",
+        field("last-kept-index", log.lastIndex()));
     List<Entry> all = new ArrayList<>(log.entries());
     all.addAll(added);
     return new Result(state, all);
@@ -82,10 +86,12 @@ public final class ForceNewCluster {
   record Result(HardState hardState, List<Entry> entries) {}
 
   /**
-   * Returns the IDs of the cluster's members, assuming that every membership change in the log
-   * takes effect.
+   * Returns the IDs that may be members once the log has been applied. The state machine can refuse
+   * any change, so another member counts even if an entry removes it. A second removal is harmless.
+   * A removal of {@code self} is known to fail only if there can be no other voter.
    */
-  private static Set<Long> members(RecoveredLog log, AppliedPoint applied) {
+  private static Set<Long> possibleMembers(RecoveredLog log, AppliedPoint applied, long self) {
+    Set<Long> voters = new TreeSet<>(applied.configuration().voters());
     Set<Long> members = new TreeSet<>(Long::compareUnsigned);
     members.addAll(applied.configuration().voters());
     members.addAll(applied.configuration().learners());
@@ -93,8 +99,16 @@ public final class ForceNewCluster {
       if (entry.kind() == EntryKind.CONFIGURATION) {
         ConfigurationChange change = ChangeFormat.decode(entry.payload());
         switch (change.kind()) {
-          case ADD_VOTER, ADD_LEARNER, PROMOTE -> members.add(change.member());
-          case REMOVE -> members.remove(change.member());
+          case ADD_LEARNER -> members.add(change.member());
+          case ADD_VOTER, PROMOTE -> {
+            members.add(change.member());
+            voters.add(change.member());
+          }
+          case REMOVE -> {
+            if (change.member() == self && !voters.equals(Set.of(self))) {
+              members.remove(self);
+            }
+          }
           case UPDATE -> {}
         }
       }

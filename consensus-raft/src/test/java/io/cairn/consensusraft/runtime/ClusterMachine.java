@@ -123,7 +123,9 @@ final class ClusterMachine implements StateMachine {
           case ADD_VOTER -> !voters.contains(change.member()) && voters.add(change.member());
           case ADD_LEARNER -> !learners.contains(change.member()) && learners.add(change.member());
           case PROMOTE -> learners.remove(change.member()) && voters.add(change.member());
-          case REMOVE -> learners.remove(change.member()) || voters.remove(change.member());
+          case REMOVE ->
+              learners.remove(change.member())
+                  || (voters.size() > 1 && voters.remove(change.member()));
           case UPDATE -> true;
         };
     take(entry, new Configuration(voters, learners), change.kind() + " " + change.member());

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.consensus.ConfigurationChange.Kind;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** etcd's {@code --force-new-cluster}: the last of three members continues alone. */
 final class ForceNewClusterTest {
@@ -57,5 +59,29 @@ final class ForceNewClusterTest {
     var _ = alone.world.runUntil(() -> only.consensus().status().leadership().self(), 20_000);
 
     assertThat(only.log.messages()).noneMatch(line -> line.contains("forcing restart member"));
+  }
+
+  /** The state machine refuses to remove the last voter. */
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2})
+  void refusedRemovalInTheLogDoesNotCount(long survivorId) {
+    RaftCluster pair = new RaftCluster(13, 1);
+    pair.join(2);
+    pair.world.passMillis(2000);
+    pair.leader().change(Kind.ADD_LEARNER, 2);
+    pair.world.passMillis(2000);
+    var removal = pair.leader().change(Kind.REMOVE, 1);
+    pair.world.passMillis(2000);
+    assertThat(removal.appliedAt).isPositive();
+    pair.members.values().forEach(RaftCluster.Member::kill);
+
+    RaftCluster.Member survivor = pair.member(survivorId);
+    survivor.forcesNewCluster = true;
+    survivor.start();
+
+    pair.world.passMillis(5000);
+    var status = survivor.consensus().status();
+    assertThat(status.configuration().voters()).as("%s", status).containsExactly(survivorId);
+    assertThat(status.leadership().self()).as("%s", status).isTrue();
   }
 }
