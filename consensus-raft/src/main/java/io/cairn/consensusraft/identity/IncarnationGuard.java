@@ -32,9 +32,10 @@ public final class IncarnationGuard {
    */
   public static String refused(long self) {
     return ("this data directory cannot be used, because the cluster has seen this member run"
-            + " with another data directory or with newer data; remove the member with 'etcdctl"
-            + " member remove %1$x', then add it again, and start it with an empty directory and"
-            + " --initial-cluster-state existing; --auto-rejoin does all of this")
+            + " with another data directory or with newer data; unless the member runs elsewhere,"
+            + " remove it with 'etcdctl member remove %1$x', then add it again, and start it with"
+            + " an empty directory and --initial-cluster-state existing; --auto-rejoin does all of"
+            + " this")
         .formatted(self);
   }
 
@@ -163,7 +164,8 @@ public final class IncarnationGuard {
    * cluster, a refusal by any member is enough. This covers an initial member whose directory was
    * emptied: it knows only the other initial members, and they may all have been replaced. Once the
    * cluster is found, it takes more than n/2 unknown members to stop this member, where n is the
-   * number of known peers. A stray member of a former cluster therefore cannot stop this member.
+   * number of known peers. A refusal that {@linkplain PeerIncarnations#provesOtherCluster comes
+   * from another cluster} does not reach this method.
    */
   public void refusedBy(long member, PeerNetwork.Refusal refusal) {
     if (refusal == PeerNetwork.Refusal.UNWELCOME) {

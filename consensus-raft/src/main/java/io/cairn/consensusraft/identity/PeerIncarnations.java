@@ -5,6 +5,9 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.consensusraft.core.Configuration;
 import io.cairn.consensusraft.core.CoreObserver;
+import io.cairn.consensusraft.core.Entry;
+import io.cairn.consensusraft.wal.RecoveredLog;
+import io.cairn.consensusraft.wire.Binding;
 import io.cairn.consensusraft.wire.FrameCodec.Sender;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
@@ -14,6 +17,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -63,12 +67,19 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   /** A restart count that is higher than any real count. It marks a directory as refused. */
   private static final long DISOWNED = Long.MAX_VALUE;
 
+  /** Part of the protocol: the refused member recognizes this reason by its words. */
+  private static final String OTHER_DIRECTORY =
+      "differs from the one that the cluster has recorded";
+
   private final PeerIncarnationsFile file;
   private final EventLog events;
   private final @Nullable CoreObserver observer;
 
   // Written by the raft lane, read by any thread.
   private volatile Configuration members = Configuration.EMPTY;
+
+  // Written once at the start, read by any thread.
+  private volatile Configuration logged = Configuration.EMPTY;
 
   // Maps each member ID to that member's last known state. The number of unknown members in the map
   // is limited, because any process can claim to be a member. This object's lock guards this field
@@ -171,6 +182,31 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     members = configuration;
   }
 
+  /**
+   * Takes the committed bindings from the log. After a crash they are ahead of the applied
+   * configuration until the log has been replayed, and peers connect earlier than that.
+   */
+  public void knowBindings(RecoveredLog log) {
+    Configuration known = Objects.requireNonNullElse(log.configuration(), Configuration.EMPTY);
+    for (Entry entry : log.bindings()) {
+      Binding binding = Binding.decode(entry.payload());
+      if (entry.index() <= log.hardState().commit() && boundIn(known, binding.member()) == 0) {
+        known =
+            known.with(new Configuration.Member(binding.member(), false, binding.incarnation()));
+      }
+    }
+    logged = known;
+  }
+
+  /**
+   * Whether a peer's reason for refusing this member shows that the peer has the log of another
+   * cluster. A cluster binds each member once. So if this member's cluster has bound it to its
+   * present directory, no member of that cluster can have recorded a different directory.
+   */
+  public boolean provesOtherCluster(String reason, long self, long incarnation) {
+    return reason.contains(OTHER_DIRECTORY) && boundTo(self) == incarnation;
+  }
+
   @Override
   public @Nullable String refuses(long member, long incarnation, long boot) {
     return refusalOf(member, incarnation, boot, DirectoryEvidence.NONE);
@@ -196,7 +232,7 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
     long bound = boundTo(member);
     String found = null;
     if (bound != 0 && bound != incarnation) {
-      found = "differs from the one that the cluster has recorded";
+      found = OTHER_DIRECTORY;
     } else {
       synchronized (this) {
         Seen known = seen.get(member);
@@ -383,7 +419,12 @@ public final class PeerIncarnations implements PeerNetwork.Gate {
   }
 
   private long boundTo(long member) {
-    Configuration.Member known = members.find(member);
+    long applied = boundIn(members, member);
+    return applied != 0 ? applied : boundIn(logged, member);
+  }
+
+  private static long boundIn(Configuration configuration, long member) {
+    Configuration.Member known = configuration.find(member);
     return known == null ? 0 : known.incarnation();
   }
 

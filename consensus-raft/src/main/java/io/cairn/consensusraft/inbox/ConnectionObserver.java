@@ -31,4 +31,11 @@ public final class ConnectionObserver implements PeerNetwork.Watcher {
   public void refused(long member, PeerNetwork.Refusal refusal) {
     inbox.report(new RaftRequests.Judged(member, refusal));
   }
+
+  @Override
+  public void refused(long member, PeerNetwork.Refusal refusal, String reason) {
+    if (peerMessageReceiver.believes(member, reason)) {
+      refused(member, refusal);
+    }
+  }
 }

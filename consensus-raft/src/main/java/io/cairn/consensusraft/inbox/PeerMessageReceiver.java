@@ -30,6 +30,7 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
   private static final int FRAME_OVERHEAD = 512;
 
   private final long self;
+  private final long incarnation;
   private final Inbox inbox;
 
   // This field is set once, when the member starts. Until then, all messages are dropped.
@@ -42,8 +43,9 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
   // network accepts connections only from members.
   private final ConcurrentHashMap<Long, AtomicLong> waitingBytes = new ConcurrentHashMap<>();
 
-  public PeerMessageReceiver(long self, Inbox inbox, EventLog events) {
+  public PeerMessageReceiver(long self, long incarnation, Inbox inbox, EventLog events) {
     this.self = self;
+    this.incarnation = incarnation;
     this.inbox = inbox;
     this.events = events;
   }
@@ -78,6 +80,21 @@ public final class PeerMessageReceiver implements PeerNetwork.Receiver, PeerNetw
     if (known != null) {
       known.met(member, incarnation, boot);
     }
+  }
+
+  /** Whether a refusal by {@code member} counts. A refusal from another cluster is only logged. */
+  boolean believes(long member, String reason) {
+    PeerIncarnations known = records;
+    if (known == null || !known.provesOtherCluster(reason, self, incarnation)) {
+      return true;
+    }
+    events.error(
+        "this member and a peer have data directories of different clusters that were created with"
+            + " the same URLs and token, so they ignore each other. Stop the member that has the"
+            + " wrong directory, and mount its own. If that is lost, remove the member, add it"
+            + " again, and start it with an empty directory",
+        field("remote-peer-id", Long.toHexString(member)));
+    return false;
   }
 
   @Override

@@ -16,7 +16,7 @@ import io.cairn.spi.network.PeerNetwork;
 import java.util.List;
 
 /**
- * Passes messages and connection events from other members to the Raft core. All input is ignored
+ * Passes messages and connection events from other members to the Raft core. Messages are ignored
  * once this member is stopping or has been refused by its peers.
  */
 @OnLane("raft")
@@ -69,7 +69,8 @@ final class PeerMessageHandler {
         PeerNetwork.Refusal refusal = judged.refusal();
         if (refusal == null) {
           incarnationGuard.acceptedBy(judged.member());
-        } else if (!closed) {
+        } else {
+          // A stopping member records a refusal too. The witness may be gone at its next start.
           incarnationGuard.refusedBy(judged.member(), refusal);
         }
       }

@@ -145,7 +145,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
             () -> started().drain(),
             options.waitingBytesMax(),
             options.waitingProposalsMax());
-    this.peerMessageReceiver = new PeerMessageReceiver(options.memberId(), inbox, events);
+    this.peerMessageReceiver =
+        new PeerMessageReceiver(options.memberId(), options.incarnation(), inbox, events);
     network.receive(PeerNetwork.Channel.CONSENSUS, peerMessageReceiver);
     network.receive(
         PeerNetwork.Channel.SNAPSHOT,
@@ -215,6 +216,11 @@ public final class RaftConsensus implements Consensus, MetricSource {
             machine.appliedPoint(),
             records.committed(),
             settings().backlogBytesMax());
+    records.knowBindings(opened.wal().recovered());
+    if (options.forceNewCluster()) {
+      // A refusal is forgotten only after the log has recorded the new cluster.
+      records.own(options.memberId());
+    }
     recordRun(
         records, lastIndexOf(opened), opened.recovered().hardState().commit(), opened.wal()::close);
     CoreObserver looksOn = observer;
@@ -308,6 +314,7 @@ public final class RaftConsensus implements Consensus, MetricSource {
     // The configuration identifies each member's data directory. Take the configuration from the
     // log, because the state machine may have lost its own copy.
     records.know(Objects.requireNonNullElse(opened.found().configuration(), Configuration.EMPTY));
+    records.knowBindings(opened.found());
     SnapshotFetch fetch =
         new SnapshotFetch(
             options,
@@ -451,10 +458,8 @@ public final class RaftConsensus implements Consensus, MetricSource {
   /** Fails if other members have refused this data directory before. */
   private void checkOwnDirectory(PeerIncarnations records) {
     long self = options.memberId();
-    if (options.forceNewCluster()) {
-      records.own(self);
-      records.save();
-    } else if (records.refuses(self, options.incarnation(), options.boot()) != null) {
+    if (!options.forceNewCluster()
+        && records.refuses(self, options.incarnation(), options.boot()) != null) {
       throw reportLoss(new IncarnationGuard.Refused("refused at an earlier start"));
     }
   }

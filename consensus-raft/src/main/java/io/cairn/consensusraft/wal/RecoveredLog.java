@@ -41,7 +41,7 @@ public record RecoveredLog(
         lastIndex,
         configuration,
         List.of(),
-        List.of(),
+        bindings,
         tornBytes);
   }
 }

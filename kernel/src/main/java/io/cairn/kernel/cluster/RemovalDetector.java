@@ -111,10 +111,25 @@ public final class RemovalDetector implements MemberRegistry.Listener {
     if (stopped || departed.isDone()) {
       return;
     }
-    if (memberStatus.leadership().leader() == 0) {
+    if (memberStatus.leadership().leader() == 0 && !isAcceptedByMajority()) {
       askOthers();
     }
     checkLater();
+  }
+
+  /**
+   * Whether this member and the voters that accept its connections are a majority. Their election
+   * then decides. A single peer may run on the directory of a former cluster with the same ID.
+   */
+  private boolean isAcceptedByMajority() {
+    List<Member> voters = members.membership().voters();
+    long accepting =
+        voters.stream()
+            .map(Member::id)
+            .filter(id ->
+                id == options.memberId() || network.connectedNanos(id) != PeerNetwork.DISCONNECTED)
+            .count();
+    return accepting > voters.size() / 2;
   }
 
   private void askOthers() {

@@ -363,7 +363,15 @@ final class ClusterFacadeTest {
     assertThat(world.kernel().departed().toCompletableFuture())
         .as("while there is a leader")
         .isNotDone();
+
+    world.network.connected.put(other, 1L);
     world.consensus().leads(false);
+    world.time.passMillis(20_000);
+    assertThat(world.kernel().departed().toCompletableFuture())
+        .as("while a majority accepts it")
+        .isNotDone();
+
+    world.network.connected.remove(other);
     world.time.passMillis(1_000);
 
     assertThat(world.kernel().departed().toCompletableFuture()).isDone();
