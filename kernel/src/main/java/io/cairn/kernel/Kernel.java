@@ -185,7 +185,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
                 options.requestTimeoutMillis()),
             environment.time(),
             requests,
-            replica.traces);
+            replica.traces,
+            feature -> replica.members.membership().uses(feature));
     ReadBarrier barrier = new ReadBarrier(consensus, statePublisher);
     PeerHealth health = new NetworkHealth(parts.network(), consensus);
     PeerCalls calls = new PeerCalls(parts.network());

@@ -2,9 +2,9 @@
 package io.cairn.authrbac.login;
 
 import io.cairn.authrbac.login.TokenRefusal.Why;
-import io.cairn.authrbac.state.AccountLogin;
 import io.cairn.authrbac.state.IssuedTokens;
 import io.cairn.spi.auth.AccessDirectory;
+import io.cairn.spi.auth.AccountLogin;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator.Login;
 import io.cairn.spi.auth.PasswordCheck.Account;
@@ -141,7 +141,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   public Login issue(Account account, AccessDirectory users) {
     String secret = newSecret();
     return new Login.Command(
-        secret + ".", new AccountLogin(fingerprint(secret), account).command());
+        secret + ".", new AccountLogin(fingerprint(secret), account).request());
   }
 
   private String newSecret() {

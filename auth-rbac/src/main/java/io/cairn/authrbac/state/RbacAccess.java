@@ -4,6 +4,7 @@ package io.cairn.authrbac.state;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessDirectory;
 import io.cairn.spi.auth.AccessTable;
+import io.cairn.spi.auth.AccountLogin;
 import io.cairn.spi.auth.PasswordCheck;
 import io.cairn.spi.auth.RoleRecord;
 import io.cairn.spi.auth.UserRecord;
@@ -123,8 +124,7 @@ public final class RbacAccess implements AccessControl {
     return switch (command) {
       case AuthRequest.Enable _ -> enable(batch);
       case AuthRequest.Disable _ -> disable(batch);
-      case AuthRequest.Authenticate(String name, String fingerprint) ->
-          authenticate(index, name, fingerprint);
+      case AuthRequest.Authenticate login -> authenticate(index, login);
       case AuthRequest.UserAdd add -> addUser(add, batch);
       case AuthRequest.UserDelete(String name) -> {
         refuseIf(state.enabled() && name.equals(User.ROOT), new Reason.InvalidAuthManagement());
@@ -185,10 +185,10 @@ public final class RbacAccess implements AccessControl {
     return DONE;
   }
 
-  private AuthResult authenticate(long index, String name, String fingerprint) {
+  private AuthResult authenticate(long index, AuthRequest.Authenticate request) {
     refuseIf(!state.enabled(), new Reason.AuthNotEnabled());
-    AccountLogin login = AccountLogin.of(name, fingerprint);
-    UserRecord user = state.findUser(name);
+    AccountLogin login = AccountLogin.findIn(request).orElse(null);
+    UserRecord user = state.findUser(request.name());
     if (login != null) {
       PasswordCheck.Account account = login.account();
       tokens.issued(
@@ -196,7 +196,7 @@ public final class RbacAccess implements AccessControl {
           index,
           new UserRecord(account.user(), Bytes.EMPTY, account.roles(), true));
     } else if (user != null && !user.noPassword()) {
-      tokens.issued(fingerprint, index, user);
+      tokens.issued(request.password(), index, user);
     } else {
       throw new StoreException(new Reason.AuthenticationFailed());
     }

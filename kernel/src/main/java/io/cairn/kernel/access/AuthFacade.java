@@ -9,6 +9,7 @@ import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.AccessDirectory;
+import io.cairn.spi.auth.AccountLogin;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.LoginAuthenticator;
@@ -345,12 +346,18 @@ public final class AuthFacade implements AuthService {
               loginQueue.run(
                   caller,
                   2L * (request.name().length() + request.password().length()),
-                  () -> context.proposer().propose(new Command.Auth(command))),
+                  () -> context.proposer().propose(loginCommand(command))),
               result ->
                   result instanceof AuthResult.Token issued
                       ? CompletableFuture.completedFuture(secret + issued.token())
                       : StoreFutures.refused(new Reason.Internal("the login produced no token")));
     };
+  }
+
+  private static Command<AuthResult> loginCommand(AuthRequest.Authenticate request) {
+    return AccountLogin.findIn(request)
+        .<Command<AuthResult>>map(Command.PluginLogin::new)
+        .orElseGet(() -> new Command.Auth(request));
   }
 
   private AccessDirectory users() {

@@ -146,6 +146,8 @@ final class CommandExecution {
         AuthResult result = registries.access().apply(entry.index(), request, mutations);
         yield result.withHeader(header(keys.revision()));
       }
+      case Command.PluginLogin(var login) ->
+          execute(new Auth(login.request()), identity, entry, mutations);
       case MemberAttributes attributes -> {
         if (!registries.members().publish(attributes, mutations)) {
           throw new StoreException(new Reason.MemberNotFound());

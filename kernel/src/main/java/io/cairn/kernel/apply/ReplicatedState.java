@@ -461,7 +461,9 @@ public final class ReplicatedState implements StateMachine {
       return CommandCodec.decode(entry.payload());
     } catch (IllegalArgumentException malformed) {
       throw new IllegalStateException(
-          "entry " + entry.index() + " cannot be applied by this version", malformed);
+          "entry %d cannot be applied by this version; start the release that the other members run"
+              .formatted(entry.index()),
+          malformed);
     }
   }
 }

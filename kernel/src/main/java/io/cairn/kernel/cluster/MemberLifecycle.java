@@ -2,7 +2,7 @@
 package io.cairn.kernel.cluster;
 
 import io.cairn.kernel.command.Command;
-import io.cairn.kernel.command.FeatureLevel;
+import io.cairn.kernel.command.Feature;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.environment.ThreadSafe;
@@ -52,7 +52,7 @@ public final class MemberLifecycle {
                 options.memberId(),
                 options.cluster().name(),
                 options.cluster().clientUrls(),
-                ApiVersion.SERVER,
+                Feature.announce(ApiVersion.SERVER, List.of(Feature.values())),
                 members.newestLevel()),
             context.proposer(),
             context.scheduler(),
@@ -63,7 +63,6 @@ public final class MemberLifecycle {
     this.agreement =
         new VersionAgreement(
             members,
-            FeatureLevel.UNASKED,
             context.memberStatus(),
             context.proposer(),
             context.scheduler(),

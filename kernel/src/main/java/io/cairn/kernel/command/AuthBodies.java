@@ -3,13 +3,18 @@ package io.cairn.kernel.command;
 
 import static io.cairn.kernel.command.MessageWriter.bytesSize;
 import static io.cairn.kernel.command.MessageWriter.numberSize;
+import static io.cairn.kernel.command.MessageWriter.textSize;
 
+import io.cairn.spi.auth.AccountLogin;
+import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.AuthRequest.Permission.Kind;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.WireCursor;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +79,20 @@ final class AuthBodies {
           Math.addExact(size, field == null ? 0 : MessageWriter.messageSize(i + 1, field.length()));
     }
     return size;
+  }
+
+  static int size(AccountLogin login) {
+    int size = textSize(1, login.fingerprint()) + textSize(2, login.account().user());
+    for (String role : login.account().roles()) {
+      size += MessageWriter.messageSize(3, Bytes.utf8(role).length());
+    }
+    return size;
+  }
+
+  static void write(MessageWriter out, AccountLogin login) {
+    out.text(1, login.fingerprint());
+    out.text(2, login.account().user());
+    login.account().roles().forEach(role -> out.presentBytes(3, Bytes.utf8(role)));
   }
 
   static void write(MessageWriter out, AuthRequest request) {
@@ -175,6 +194,22 @@ final class AuthBodies {
               first, new KeyRange(bytes(fields[2]), bytes(fields[3])));
       default -> throw in.malformed("this member does not support command type '" + number + "'");
     };
+  }
+
+  static AccountLogin readLogin(WireCursor in) {
+    String fingerprint = "";
+    String user = "";
+    List<String> roles = new ArrayList<>();
+    while (in.hasMore()) {
+      int tag = in.tag();
+      switch (tag) {
+        case 0x0a -> fingerprint = in.bytes().toUtf8();
+        case 0x12 -> user = in.bytes().toUtf8();
+        case 0x1a -> roles.add(in.bytes().toUtf8());
+        default -> throw CommandCodec.unexpected(in, tag);
+      }
+    }
+    return new AccountLogin(fingerprint, new Account(user, roles));
   }
 
   private static Permission permission(WireCursor in) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.command;
 
+import io.cairn.spi.auth.AccountLogin;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthResult;
@@ -15,6 +16,7 @@ import io.cairn.spi.store.PutResult;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A replicated command, which every member applies. The proposer has already decided everything
@@ -24,6 +26,10 @@ import java.util.List;
  * @param <R> the type of the result
  */
 public sealed interface Command<R> {
+  /** The feature that a member needs to apply this command; null if it needs none. */
+  default @Nullable Feature feature() {
+    return null;
+  }
 
   /** Sets a key. */
   record Put(PutRequest request) implements Command<PutResult> {}
@@ -74,8 +80,11 @@ public sealed interface Command<R> {
    */
   record LeaseCheckpoint(List<Remaining> leases, long decidedInTerm, long newestGrant)
       implements Command<HeaderResult> {
-    /** Copies the list. */
+    /** Copies the list, and checks that the checkpoint has both conditions or none. */
     public LeaseCheckpoint {
+      if (decidedInTerm == 0 && newestGrant != 0) {
+        throw new IllegalArgumentException("a checkpoint with conditions needs a term");
+      }
       leases = List.copyOf(leases);
     }
 
@@ -92,16 +101,22 @@ public sealed interface Command<R> {
       return decidedInTerm == 0 || (decidedInTerm == term && grantIndex <= newestGrant);
     }
 
+    @Override
+    public @Nullable Feature feature() {
+      return decidedInTerm == 0 ? null : Feature.CONDITIONAL_CHECKPOINT;
+    }
+
     /** The remaining TTL of one lease. */
     public record Remaining(long id, long ttlSeconds) {}
   }
 
-  /**
-   * Sets the id of the cluster's timeline in an archive. For compatibility, the command is encoded
-   * as a lease checkpoint with lease ID 0. No lease has that ID, so members that run an older
-   * release ignore the command.
-   */
-  record ArchiveTimeline(long id) implements Command<HeaderResult> {}
+  /** Sets the id of the cluster's timeline in an archive. */
+  record ArchiveTimeline(long id) implements Command<HeaderResult> {
+    @Override
+    public Feature feature() {
+      return Feature.ARCHIVE_TIMELINE;
+    }
+  }
 
   /** Lists, raises or clears alarms. */
   record AlarmCommand(Alarm.Action action, Alarm alarm)
@@ -110,7 +125,8 @@ public sealed interface Command<R> {
   /**
    * Publishes the name, the client URLs and the version of a started member.
    *
-   * @param version the version of etcd's API that the member's release implements
+   * @param version the version of etcd's API that the member's release implements, with the
+   *     {@linkplain Feature#announce features} of the member
    * @param featureLevel the newest {@link FeatureLevel} that the member supports
    */
   record MemberAttributes(
@@ -131,6 +147,14 @@ public sealed interface Command<R> {
    * @param request the request, with a hash or fingerprint in place of a password
    */
   record Auth(AuthRequest request) implements Command<AuthResult> {}
+
+  /** Issues a token for an account that is kept outside the store. */
+  record PluginLogin(AccountLogin login) implements Command<AuthResult> {
+    @Override
+    public Feature feature() {
+      return Feature.PLUGIN_LOGIN;
+    }
+  }
 
   /** Records the version that the cluster has agreed on. */
   record ClusterVersion(String version) implements Command<HeaderResult> {}

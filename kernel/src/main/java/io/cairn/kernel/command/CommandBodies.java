@@ -16,6 +16,7 @@ import io.cairn.kernel.command.Command.LeaseCheckpoint;
 import io.cairn.kernel.command.Command.LeaseGrant;
 import io.cairn.kernel.command.Command.LeaseRevoke;
 import io.cairn.kernel.command.Command.MemberAttributes;
+import io.cairn.kernel.command.Command.PluginLogin;
 import io.cairn.kernel.command.Command.Put;
 import io.cairn.kernel.command.Command.RaiseLevel;
 import io.cairn.kernel.command.Command.Txn;
@@ -43,6 +44,10 @@ final class CommandBodies {
   /** Field numbers from here on are Cairn's own, not etcd's. */
   private static final int RAISE_LEVEL = 3000;
 
+  private static final int ARCHIVE_TIMELINE = 3001;
+  private static final int CONDITIONAL_CHECKPOINT = 3002;
+  private static final int PLUGIN_LOGIN = 3003;
+
   private CommandBodies() {}
 
   /** The field number of the command within an envelope. */
@@ -54,7 +59,10 @@ final class CommandBodies {
       case Compaction _ -> COMPACTION;
       case LeaseGrant _ -> LEASE_GRANT;
       case LeaseRevoke _ -> LEASE_REVOKE;
-      case LeaseCheckpoint _, ArchiveTimeline _ -> LEASE_CHECKPOINT;
+      case LeaseCheckpoint checkpoint ->
+          checkpoint.decidedInTerm() == 0 ? LEASE_CHECKPOINT : CONDITIONAL_CHECKPOINT;
+      case ArchiveTimeline _ -> ARCHIVE_TIMELINE;
+      case PluginLogin _ -> PLUGIN_LOGIN;
       case AlarmCommand _ -> ALARM;
       case MemberAttributes _ -> MEMBER_ATTRIBUTES;
       case ClusterVersion _ -> CLUSTER_VERSION;
@@ -78,8 +86,9 @@ final class CommandBodies {
               + numberSize(2, revoke.decidedInTerm())
               + numberSize(3, revoke.grantIndex());
       case LeaseCheckpoint checkpoint -> {
-        int size = 0;
-        for (LeaseCheckpoint.Remaining lease : rowsOf(checkpoint)) {
+        int size =
+            numberSize(2, checkpoint.decidedInTerm()) + numberSize(3, checkpoint.newestGrant());
+        for (LeaseCheckpoint.Remaining lease : checkpoint.leases()) {
           size = Math.addExact(size, messageSize(1, remainingSize(lease)));
         }
         yield size;
@@ -96,42 +105,11 @@ final class CommandBodies {
       case ClusterVersion version -> textSize(1, version.version());
       case DowngradeInfo(String target) ->
           MessageWriter.flagSize(1, !target.isEmpty()) + textSize(2, target);
-      case ArchiveTimeline timeline -> size(checkpointOf(timeline));
+      case ArchiveTimeline(long id) -> numberSize(1, id);
+      case PluginLogin(var login) -> AuthBodies.size(login);
       case RaiseLevel(int level) -> numberSize(1, level);
       case Auth(var request) -> AuthBodies.size(request);
     };
-  }
-
-  private static LeaseCheckpoint checkpointOf(ArchiveTimeline timeline) {
-    return new LeaseCheckpoint(List.of(new LeaseCheckpoint.Remaining(0, timeline.id())));
-  }
-
-  /**
-   * Returns the checkpoint's rows. A conditional checkpoint starts with two extra rows, both with
-   * lease ID 0. They hold {@code decidedInTerm} and {@code newestGrant}. Older releases ignore
-   * those rows (decision 027).
-   */
-  private static List<LeaseCheckpoint.Remaining> rowsOf(LeaseCheckpoint checkpoint) {
-    List<LeaseCheckpoint.Remaining> rows = new ArrayList<>();
-    if (checkpoint.decidedInTerm() != 0) {
-      rows.add(new LeaseCheckpoint.Remaining(0, checkpoint.decidedInTerm()));
-      rows.add(new LeaseCheckpoint.Remaining(0, checkpoint.newestGrant()));
-    }
-    rows.addAll(checkpoint.leases());
-    return rows;
-  }
-
-  private static Command<?> fromRows(List<LeaseCheckpoint.Remaining> rows) {
-    if (rows.isEmpty() || rows.getFirst().id() != 0) {
-      return new LeaseCheckpoint(rows);
-    }
-    long first = rows.getFirst().ttlSeconds();
-    if (rows.size() == 1) {
-      return new ArchiveTimeline(first);
-    }
-    return first == 0
-        ? new LeaseCheckpoint(rows)
-        : new LeaseCheckpoint(rows.subList(2, rows.size()), first, rows.get(1).ttlSeconds());
   }
 
   private static int remainingSize(LeaseCheckpoint.Remaining lease) {
@@ -166,11 +144,13 @@ final class CommandBodies {
         out.number(3, revoke.grantIndex());
       }
       case LeaseCheckpoint checkpoint -> {
-        for (LeaseCheckpoint.Remaining lease : rowsOf(checkpoint)) {
+        for (LeaseCheckpoint.Remaining lease : checkpoint.leases()) {
           out.open(1, remainingSize(lease));
           out.number(1, lease.id());
           out.number(2, lease.ttlSeconds());
         }
+        out.number(2, checkpoint.decidedInTerm());
+        out.number(3, checkpoint.newestGrant());
       }
       case AlarmCommand alarm -> {
         out.number(1, number(alarm.action()));
@@ -187,7 +167,8 @@ final class CommandBodies {
         out.text(3, member.version());
         out.number(4, member.featureLevel());
       }
-      case ArchiveTimeline timeline -> write(out, checkpointOf(timeline));
+      case ArchiveTimeline(long id) -> out.number(1, id);
+      case PluginLogin(var login) -> AuthBodies.write(out, login);
       case RaiseLevel(int level) -> out.number(1, level);
       case Auth(var request) -> AuthBodies.write(out, request);
       case ClusterVersion version -> out.text(1, version.version());
@@ -219,18 +200,10 @@ final class CommandBodies {
         long[] numbers = numbers(in, 3);
         yield new LeaseRevoke(numbers[1], numbers[2], numbers[3]);
       }
-      case LEASE_CHECKPOINT -> {
-        List<LeaseCheckpoint.Remaining> leases = new ArrayList<>();
-        while (in.hasMore()) {
-          int tag = in.tag();
-          if (tag != 0x0a) {
-            throw CommandCodec.unexpected(in, tag);
-          }
-          long[] numbers = numbers(new WireCursor(in.bytes()), 2);
-          leases.add(new LeaseCheckpoint.Remaining(numbers[1], numbers[2]));
-        }
-        yield fromRows(leases);
-      }
+      case LEASE_CHECKPOINT -> OlderForms.ofCheckpoint(readCheckpoint(in, false).leases());
+      case CONDITIONAL_CHECKPOINT -> readCheckpoint(in, true);
+      case ARCHIVE_TIMELINE -> new ArchiveTimeline(numbers(in, 1)[1]);
+      case PLUGIN_LOGIN -> new PluginLogin(AuthBodies.readLogin(in));
       case ALARM -> {
         long[] numbers = numbers(in, 3);
         yield new AlarmCommand(action(numbers[1]), new Alarm(numbers[2], kind(numbers[3])));
@@ -285,6 +258,28 @@ final class CommandBodies {
       numbers[field] = in.varint();
     }
     return numbers;
+  }
+
+  private static LeaseCheckpoint readCheckpoint(WireCursor in, boolean conditional) {
+    List<LeaseCheckpoint.Remaining> leases = new ArrayList<>();
+    long term = 0;
+    long grant = 0;
+    while (in.hasMore()) {
+      int tag = in.tag();
+      switch (tag) {
+        case 0x0a -> {
+          long[] numbers = numbers(new WireCursor(in.bytes()), 2);
+          leases.add(new LeaseCheckpoint.Remaining(numbers[1], numbers[2]));
+        }
+        case 0x10 -> term = in.varint();
+        case 0x18 -> grant = in.varint();
+        default -> throw CommandCodec.unexpected(in, tag);
+      }
+    }
+    if (conditional != (term != 0)) {
+      throw in.malformed("the conditions of a checkpoint do not match its command type");
+    }
+    return new LeaseCheckpoint(leases, term, grant);
   }
 
   private static MemberAttributes readAttributes(WireCursor in) {

@@ -2,11 +2,11 @@
 package io.cairn.kernel.command;
 
 /**
- * The version of the state machine's behaviour. The result of applying an entry depends only on the
- * entry, the state and this level, never on the release that a member runs. A release that changes
- * the behaviour adds a level. The cluster switches to the new level through a log entry, once every
- * member has announced that it knows the level. The level is never lowered. Decision 027 describes
- * the only change of behaviour that did not add a level.
+ * The stages of access control that a cluster has reached. The cluster switches to a level through
+ * a log entry, once every member has announced that it knows the level. The level is never lowered.
+ *
+ * <p>Levels are cumulative, and a distribution without access control stays at the first. Any other
+ * addition is therefore a {@link Feature}.
  */
 public final class FeatureLevel {
   /** The feature level of a new cluster. */
@@ -26,9 +26,6 @@ public final class FeatureLevel {
 
   /** The newest level that this release knows. */
   public static final int NEWEST = CREDENTIAL_ROLES;
-
-  /** The newest level to which clusters switch automatically. */
-  public static final int UNASKED = 1;
 
   private FeatureLevel() {}
 }

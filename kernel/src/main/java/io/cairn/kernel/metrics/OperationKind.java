@@ -20,6 +20,7 @@ public enum OperationKind {
   CLUSTER_VERSION("ClusterVersionSet"),
   DOWNGRADE_INFO("DowngradeInfoSet"),
   FEATURE_LEVEL("FeatureLevelSet"),
+  ARCHIVE_TIMELINE("ArchiveTimelineSet"),
   AUTHENTICATE("Authenticate"),
   AUTH_ENABLE("AuthEnable"),
   AUTH_DISABLE("AuthDisable"),
@@ -53,7 +54,9 @@ public enum OperationKind {
       case Command.Compaction _ -> COMPACTION;
       case Command.LeaseGrant _ -> LEASE_GRANT;
       case Command.LeaseRevoke _ -> LEASE_REVOKE;
-      case Command.LeaseCheckpoint _, Command.ArchiveTimeline _ -> LEASE_CHECKPOINT;
+      case Command.LeaseCheckpoint _ -> LEASE_CHECKPOINT;
+      case Command.ArchiveTimeline _ -> ARCHIVE_TIMELINE;
+      case Command.PluginLogin _ -> AUTHENTICATE;
       case Command.AlarmCommand _ -> ALARM;
       case Command.MemberAttributes _ -> MEMBER_ATTRIBUTES;
       case Command.ClusterVersion _ -> CLUSTER_VERSION;

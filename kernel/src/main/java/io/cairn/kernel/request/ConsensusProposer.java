@@ -3,6 +3,8 @@ package io.cairn.kernel.request;
 
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
+import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.command.OlderForms;
 import io.cairn.kernel.metrics.RequestMetrics;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.state.StatePublisher;
@@ -17,6 +19,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /** Proposes commands to a consensus engine. */
 @ThreadSafe
@@ -35,10 +38,15 @@ public final class ConsensusProposer implements Proposer {
   private final TimeoutClassifier timeoutClassifier;
   private final RequestMetrics metrics;
   private final ProposalObserver observer;
+  private final Predicate<Feature> inUse;
   private final int maxRequestBytes;
   private final AtomicLong requestIds;
 
-  /** Creates a proposer for the member that {@code options} describes. */
+  /**
+   * Creates a proposer for the member that {@code options} describes.
+   *
+   * @param inUse whether the cluster uses a feature at the moment
+   */
   public ConsensusProposer(
       KernelOptions options,
       Consensus consensus,
@@ -46,7 +54,9 @@ public final class ConsensusProposer implements Proposer {
       TimeoutClassifier timeoutClassifier,
       TimeSource time,
       RequestMetrics metrics,
-      ProposalObserver observer) {
+      ProposalObserver observer,
+      Predicate<Feature> inUse) {
+    this.inUse = inUse;
     this.observer = observer;
     this.consensus = consensus;
     this.statePublisher = statePublisher;
@@ -76,8 +86,16 @@ public final class ConsensusProposer implements Proposer {
         > statePublisher.state().appliedIndex() + APPLY_LAG_MAX) {
       return StoreFutures.refused(new Reason.TooManyRequests());
     }
+    Command<?> logged = OlderForms.forCluster(command, inUse);
+    if (logged == null) {
+      return StoreFutures.refused(
+          new Reason.Internal("the cluster does not use the feature " + command.feature()));
+    }
+    // The attributes grow with each feature. A small limit must not prevent a member's start.
+    int bytesMax =
+        command instanceof Command.MemberAttributes ? Integer.MAX_VALUE : maxRequestBytes;
     long requestId = requestIds.incrementAndGet();
-    Bytes payload = CommandCodec.encode(requestId, identity, command, maxRequestBytes);
+    Bytes payload = CommandCodec.encode(requestId, identity, logged, bytesMax);
     if (payload == null) {
       return StoreFutures.refused(new Reason.RequestTooLarge());
     }
@@ -99,7 +117,7 @@ public final class ConsensusProposer implements Proposer {
    * Decodes a copy of the command from its encoded payload. The copy holds no reference to the
    * client's original message, so that message can be freed.
    */
-  @SuppressWarnings("unchecked") // The cast is safe: decoding returns the encoded type.
+  @SuppressWarnings("unchecked") // All forms of a command have the same type of result.
   private static <R> Command<R> decoded(Bytes payload) {
     return (Command<R>) CommandCodec.decode(payload).command();
   }

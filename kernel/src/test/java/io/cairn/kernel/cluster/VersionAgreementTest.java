@@ -33,10 +33,10 @@ final class VersionAgreementTest implements Proposer {
   private boolean refuses;
 
   private final VersionAgreement agreement =
-      new VersionAgreement(members, 3, memberStatus, this, time, time.lane("background"), silent());
+      new VersionAgreement(members, memberStatus, this, time, time.lane("background"), silent());
 
   @BeforeEach
-  void threeMembersOfWhichTheFirstLeads() {
+  void threeMembers() {
     for (long id = 1; id <= 3; id++) {
       var _ =
           members.apply(
@@ -45,35 +45,41 @@ final class VersionAgreementTest implements Proposer {
               mutations);
     }
     agreement.start();
-    memberStatus.leadership(new Leadership(2, 1, true));
     time.run();
   }
 
   @Test
-  void clusterBeginsAtTheFirstLevelWithTheVersionOfItsLeader() {
+  void onlyTheLeaderProposesTheVersion() {
+    assertThat(proposed).isEmpty();
+
+    lead();
+
     assertThat(proposed).containsExactly(new Command.ClusterVersion("3.7.0"));
-    assertThat(members.membership().level()).isEqualTo(1);
   }
 
   @Test
-  void levelRisesToWhatAllMembersKnowAndNotBefore() {
+  void refusedProposalIsRepeated() {
+    refuses = true;
+    lead();
+    assertThat(members.membership().clusterVersion()).isEmpty();
+
+    refuses = false;
+    time.passMillis(500);
+
+    assertThat(members.membership().clusterVersion()).isEqualTo("3.7.0");
+  }
+
+  @Test
+  void levelRisesOnRequestOnceAllMembersKnowIt() {
+    FeatureGate gate = new FeatureGate(members, this);
     announce(1, 3);
     announce(2, 3);
+    assertThat(gate.require(2)).isCompletedExceptionally();
+    announce(3, 2);
+    assertThat(gate.require(3)).isCompletedExceptionally();
     assertThat(members.membership().level()).isEqualTo(1);
 
-    announce(3, 2);
-
-    assertThat(members.membership().level()).isEqualTo(2);
-    announce(3, 3);
-    assertThat(members.membership().level()).isEqualTo(3);
-  }
-
-  @Test
-  void levelRisesAfterRemovalOfOldestRelease() {
-    announce(1, 2);
-    announce(2, 2);
-
-    var _ = members.apply(MemberChange.remove(3).encode(), mutations);
+    var _ = gate.require(2);
     time.run();
 
     assertThat(members.membership().level()).isEqualTo(2);
@@ -81,40 +87,12 @@ final class VersionAgreementTest implements Proposer {
 
   @Test
   void levelNeverFalls() {
-    announce(1, 2);
-    announce(2, 2);
-    announce(3, 2);
+    members.raiseLevel(3, mutations);
+
+    members.raiseLevel(2, mutations);
     announce(3, 1);
 
-    assertThat(members.membership().level()).isEqualTo(2);
-  }
-
-  @Test
-  void onlyTheLeaderProposesVersions() {
-    memberStatus.leadership(new Leadership(3, 2, false));
-    announce(1, 2);
-    announce(2, 2);
-    announce(3, 2);
-    assertThat(members.membership().level()).isEqualTo(1);
-
-    memberStatus.leadership(new Leadership(4, 1, true));
-    time.run();
-
-    assertThat(members.membership().level()).isEqualTo(2);
-  }
-
-  @Test
-  void refusedProposalIsRepeated() {
-    refuses = true;
-    announce(1, 2);
-    announce(2, 2);
-    announce(3, 2);
-    assertThat(members.membership().level()).isEqualTo(1);
-
-    refuses = false;
-    time.passMillis(500);
-
-    assertThat(members.membership().level()).isEqualTo(2);
+    assertThat(members.membership().level()).isEqualTo(3);
   }
 
   @Test
@@ -123,6 +101,11 @@ final class VersionAgreementTest implements Proposer {
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("feature level 4")
         .hasMessageContaining("up to 3");
+  }
+
+  private void lead() {
+    memberStatus.leadership(new Leadership(2, 1, true));
+    time.run();
   }
 
   private void announce(long id, int level) {

@@ -14,6 +14,8 @@ import io.cairn.kernel.command.Command.MemberAttributes;
 import io.cairn.kernel.command.Command.Put;
 import io.cairn.kernel.command.Command.RaiseLevel;
 import io.cairn.kernel.command.Command.Txn;
+import io.cairn.spi.auth.AccountLogin;
+import io.cairn.spi.auth.PasswordCheck.Account;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
@@ -39,7 +41,7 @@ final class RandomCommands {
   }
 
   Command<?> next() {
-    return switch (random.nextInt(14)) {
+    return switch (random.nextInt(16)) {
       case 0 -> new Put(put());
       case 1 -> new DeleteRange(delete());
       case 2 -> new Txn(txn(0));
@@ -52,6 +54,12 @@ final class RandomCommands {
               number() | 1,
               number());
       case 13 -> new Command.ArchiveTimeline(number());
+      case 14 ->
+          new LeaseCheckpoint(list(5, () -> new LeaseCheckpoint.Remaining(number() | 1, number())));
+      case 15 -> {
+        Account account = new Account("u" + number(), list(3, () -> "é".repeat(random.nextInt(3))));
+        yield new Command.PluginLogin(new AccountLogin(text(), account));
+      }
       case 7 ->
           new AlarmCommand(
               pick(Alarm.Action.values()), new Alarm(number(), pick(Alarm.Kind.values())));

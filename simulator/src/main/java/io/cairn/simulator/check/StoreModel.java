@@ -182,6 +182,7 @@ public final class StoreModel {
           Command.ClusterVersion _,
           Command.DowngradeInfo _,
           Command.ArchiveTimeline _,
+          Command.PluginLogin _,
           Command.RaiseLevel _ ->
           null;
     };
@@ -279,6 +280,8 @@ public final class StoreModel {
           Command.ArchiveTimeline _,
           Command.RaiseLevel _ ->
           new HeaderResult(header(revision));
+      case Command.PluginLogin(var login) ->
+          execute(new Command.Auth(login.request()), index, term);
       case Command.Auth(AuthRequest request) -> {
         try {
           List<Mutation> rows = new ArrayList<>();

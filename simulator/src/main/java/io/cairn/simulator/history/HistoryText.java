@@ -218,6 +218,7 @@ public final class HistoryText {
           Command.ClusterVersion _,
           Command.DowngradeInfo _,
           Command.ArchiveTimeline _,
+          Command.PluginLogin _,
           Command.RaiseLevel _ ->
           "nothing";
       case Command.Auth(AuthRequest change) -> "auth " + AuthText.format(change);

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.command;
+
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.stream.Collectors;
+
+/**
+ * An ability that members of older releases lack, usually a command. Features are independent of
+ * each other. A cluster uses a feature only while every member announces it (decision 032).
+ *
+ * <p>A member announces its features as the build metadata of its semantic version, for example
+ * {@code 3.7.1+archive-timeline.plugin-login}. Every release stores that string unchanged, whether
+ * or not it knows the features.
+ */
+public enum Feature {
+  /** {@link Command.ArchiveTimeline}. */
+  ARCHIVE_TIMELINE("archive-timeline"),
+
+  /** {@link Command.LeaseCheckpoint} with conditions. */
+  CONDITIONAL_CHECKPOINT("conditional-checkpoint"),
+
+  /** {@link Command.PluginLogin}. */
+  PLUGIN_LOGIN("plugin-login");
+
+  private final String label;
+
+  Feature(String label) {
+    this.label = label;
+  }
+
+  /** Returns the version that a member with these features publishes. */
+  public static String announce(String version, Collection<Feature> features) {
+    return features.stream()
+        .map(Feature::label)
+        .collect(Collectors.joining(".", version + "+", ""));
+  }
+
+  /** The name in announcements and metrics. It has only letters and hyphens, and never changes. */
+  public String label() {
+    return label;
+  }
+
+  /** Whether the member that has published {@code version} has this feature. */
+  public boolean isAnnouncedIn(String version) {
+    return Arrays.asList(version.split("[+.]", -1)).contains(label);
+  }
+}
