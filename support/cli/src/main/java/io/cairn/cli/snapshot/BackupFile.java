@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /** A backup file on a local disk, opened for reading. */
@@ -29,6 +31,14 @@ final class BackupFile implements DatabaseBytes, AutoCloseable {
       throw new ToolException("open " + file + ": is a directory; specify a backup file");
     }
     try {
+      if (Files.readAttributes(path, BasicFileAttributes.class).isOther()) {
+        throw new ToolException(
+            "open " + file + ": is a pipe or device; save the backup to a file first");
+      }
+      Optional<Wrapping> wrapping = Wrapping.of(path);
+      if (wrapping.isPresent()) {
+        throw new ToolException("open " + file + ": " + wrapping.get().advice());
+      }
       return new BackupFile(FileChannel.open(path, StandardOpenOption.READ));
     } catch (NoSuchFileException e) {
       throw new ToolException("open " + file + ": no such file or directory", e);
