@@ -9,18 +9,31 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Migrates a three-member cluster from etcd to Cairn, with the manual's commands. */
+/** Migrates a three-member cluster with users from etcd to Cairn, with the manual's commands. */
 final class MigrationIT {
   @TempDir Path folder;
 
   @Test
   void clusterOfEtcdGoesOnAsClusterOfCairn() throws Exception {
     Machines machines = new Machines();
-    machines.add("start_etcds\nETCDCTL_ENDPOINTS=10.0.0.2:2379 etcdctl put greeting hello");
+    machines.add(
+        """
+        start_etcds
+        password='a "quoted" pass:word'
+        export ETCDCTL_ENDPOINTS=10.0.0.2:2379
+        etcdctl put greeting hello
+        echo first | etcdctl user add root --interactive=false
+        jq -n --arg password "$password" '{name: "root", $password}' |
+          curl -fsS 10.0.0.2:2379/v3/auth/user/changepw -d @-
+        etcdctl auth enable\
+        """);
     for (Block block : ManualPage.read("migrate.md").under("Three members")) {
       machines.addBlock(block.commands());
+      if (block.commands().contains("snapshot save")) {
+        machines.add("if etcdctl put greeting 'not in the backup'; then exit 1; fi");
+      }
     }
-    machines.add("etcdctl get greeting");
+    machines.add("etcdctl put later write\netcdctl get greeting");
 
     List<String> printed = new Sandbox(folder).run(Machines.PRELUDE, machines.script());
 
