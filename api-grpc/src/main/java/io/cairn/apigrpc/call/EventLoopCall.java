@@ -403,9 +403,10 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
     return account();
   }
 
-  /** Whether a memory reservation has been opened for the response. */
-  public final boolean hasAccount() {
-    return account != null;
+  /** Whether memory is reserved for the response. */
+  public final boolean hasReservation() {
+    ResponseMemoryLimiter.Account opened = account;
+    return opened != null && !opened.isEmpty();
   }
 
   /** Returns the response's memory reservation, opening the reservation on first use. */

@@ -253,8 +253,11 @@ public final class ResponseMemoryLimiter {
       }
     }
 
-    private void giveBackAll() {
-      giveBack(Long.MAX_VALUE / 2);
+    /** Whether this call has reserved no memory. */
+    public boolean isEmpty() {
+      synchronized (ResponseMemoryLimiter.this) {
+        return taken == 0;
+      }
     }
 
     /** Releases the reservation, because the call and its response have ended. */

@@ -141,13 +141,13 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
         part = null;
         asked = false;
         Reply reply = parts.encode(next);
-        if (reply.size() > ResponseMemoryLimiter.SMALL_BYTES && !hasAccount()) {
+        if (reply.size() > ResponseMemoryLimiter.SMALL_BYTES && !hasReservation()) {
           require(partCharge, reply.size());
         }
         if (send(reply) && parts.isLast(next)) {
           closeOk();
         }
-        if (call instanceof ResponseClient client && hasAccount()) {
+        if (call instanceof ResponseClient client && hasReservation()) {
           checkThatTakes(client);
         }
       } else if (asked || !call.isReady()) {

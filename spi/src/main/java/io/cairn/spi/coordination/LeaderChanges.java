@@ -41,6 +41,8 @@ public final class LeaderChanges implements AutoCloseable {
    * Waits for the next leader or the next proclaimed value. Only one call may be pending at a time.
    */
   public CompletionStage<Leader> next() {
+    // A request for another value means that the previous one was sent.
+    caller.call().room().giveBackAll();
     KeyChanges present = changes;
     return present == null ? search() : following(present);
   }

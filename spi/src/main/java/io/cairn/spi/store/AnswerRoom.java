@@ -70,8 +70,13 @@ public interface AnswerRoom {
    */
   boolean takeInLine(long bytes);
 
-  /** Releases {@code bytes} of the reservation before the call ends. */
+  /** Releases up to {@code bytes} of the reservation before the call ends. */
   void giveBack(long bytes);
+
+  /** Releases the whole reservation before the call ends. */
+  default void giveBackAll() {
+    giveBack(Long.MAX_VALUE / 2);
+  }
 
   /**
    * Releases the whole reservation, and waits until at least {@code bytesMin} bytes are available

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseRevokeRequest;
+import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.v3electionpb.CampaignRequest;
 import io.cairn.apiprotos.v3electionpb.LeaderKey;
@@ -164,6 +165,32 @@ final class LocksAndElectionsTest {
         .hasMessage("UNKNOWN: election: not leader");
     assertThatThrownBy(() -> client.election().resign(ResignRequest.getDefaultInstance()))
         .hasMessage("UNKNOWN: \"leader\" field must be provided");
+  }
+
+  /** The server is a process, so that its memory for responses is less than the values need. */
+  @Test
+  void observersHoldNoMemoryForValuesThatTheyHaveRead(@TempDir Path folder) throws Exception {
+    ByteString name = ByteString.copyFromUtf8("large");
+    ByteString value = ByteString.copyFrom(new byte[1 << 20]);
+    try (ServerProcess process =
+            ServerProcess.start(
+                ServerProcess.Kind.CAIRN, folder.resolve("data"), "--memory-budget=256M");
+        GrpcClient there = new GrpcClient("127.0.0.1", process.port())) {
+      var _ =
+          there
+              .election()
+              .campaign(CampaignRequest.newBuilder().setName(name).setValue(value).build());
+      // A read of few keys in memory would need no reservation.
+      for (int contender = 0; contender < 300; contender++) {
+        ByteString key = ByteString.copyFromUtf8("large/" + contender);
+        var _ = there.kv().put(PutRequest.newBuilder().setKey(key).build());
+      }
+
+      for (int observer = 0; observer < 40; observer++) {
+        var observed = there.election().observe(LeaderRequest.newBuilder().setName(name).build());
+        assertThat(observed.next().getKv().getValue().size()).isEqualTo(value.size());
+      }
+    }
   }
 
   private static ProclaimRequest proclaim(LeaderKey leader, String value) {
