@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
+import java.io.IOException;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.util.List;
 import java.util.Locale;
@@ -16,35 +17,25 @@ final class AddressCheck {
   private static final String REMEDY =
       "add the address to the peer's certificate, or set --peer-skip-client-san-verification";
 
+  /** Limits the look-ups that the owner of an address can cause by giving it many names. */
+  private static final int CONFIRMATIONS_MAX = 16;
+
   private final Resolver resolver;
 
   /** Performs DNS look-ups. Its methods may block. */
   interface Resolver {
     /** The resolver of the operating system. */
     Resolver SYSTEM =
-        new Resolver() {
-          @Override
-          public List<InetAddress> addressesOf(String host) {
-            try {
-              return List.of(InetAddress.getAllByName(host));
-            } catch (UnknownHostException e) {
-              return List.of();
-            }
-          }
-
-          @Override
-          public String nameOf(InetAddress address) {
-            return address.getCanonicalHostName();
-          }
-        };
+        new SystemResolver(Path.of(System.getProperty("jdk.net.hosts.file", "/etc/hosts")), "dns:");
 
     /** Resolves a host name. Returns an empty list if the host is unknown. */
     List<InetAddress> addressesOf(String host);
 
-    /**
-     * Returns the host name from a reverse look-up, or the address as a string if it has no name.
-     */
+    /** Returns a name that resolves to the address, or the address as a string if none is found. */
     String nameOf(InetAddress address);
+
+    /** Returns all names from a reverse look-up. They need not resolve to the address. */
+    List<String> allNamesOf(InetAddress address) throws IOException;
   }
 
   AddressCheck(Resolver resolver) {
@@ -90,12 +81,31 @@ final class AddressCheck {
   }
 
   /**
-   * Returns whether the reverse DNS name of {@code address} matches one of {@code hosts}. A
+   * Returns whether any reverse DNS name of {@code address} matches one of {@code hosts}. A
    * wildcard matches any number of labels here, whereas in a server certificate it matches only
    * one.
    */
-  private boolean isNameOf(List<String> hosts, InetAddress address) {
-    String found = resolver.nameOf(address).toLowerCase(Locale.ROOT);
+  private boolean isNameOf(List<String> hosts, InetAddress address) throws CertificateException {
+    if (matches(hosts, resolver.nameOf(address))) {
+      return true;
+    }
+    try {
+      // The owner of an address chooses its reverse names, so a forward look-up must confirm them.
+      return hosts.stream().anyMatch(host -> host.startsWith("*."))
+          && resolver.allNamesOf(address).stream()
+              .filter(name -> matches(hosts, name))
+              .limit(CONFIRMATIONS_MAX)
+              .anyMatch(name -> resolver.addressesOf(name).contains(address));
+    } catch (IOException e) {
+      throw new CertificateException(
+          "tls: the reverse look-up of \"%s\" failed: %s; %s"
+              .formatted(address.getHostAddress(), e.getMessage(), REMEDY),
+          e);
+    }
+  }
+
+  private static boolean matches(List<String> hosts, String reverseName) {
+    String found = reverseName.toLowerCase(Locale.ROOT);
     String name = found.endsWith(".") ? found.substring(0, found.length() - 1) : found;
     return CertificateNames.parseAddress(name) == null
         && hosts.stream()

@@ -5,12 +5,15 @@ import io.cairn.spi.plugin.Settings;
 import io.cairn.tls.TlsOptions.Checks;
 import io.cairn.tls.TlsOptions.Credentials;
 import io.cairn.tls.TlsOptions.Port;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Resolves the options of {@link PemTlsPlugin}. */
 final class TlsResolver {
@@ -78,8 +81,55 @@ final class TlsResolver {
     return hasTls(List.of("listen-peer-urls", "initial-advertise-peer-urls", "initial-cluster"))
             || values.path("peer-cert-file").isPresent()
             || values.path("peer-key-file").isPresent()
-        ? peerPort()
+        ? requireAcceptable(peerPort())
         : orIgnored("no peer URL uses TLS", this::peerPort);
+  }
+
+  /**
+   * Refuses options with which members would reject each other's generated certificates. etcd
+   * ignores the demand for certificates instead, which leaves the peer port open to every host.
+   */
+  private Port requireAcceptable(Port port) {
+    if (port.demandsCertificates()
+        && port.dialer().orElse(null) instanceof Credentials.Generated own
+        && !trustsGenerated(port, own)) {
+      String problem =
+          "--peer-auto-tls generates a self-signed certificate, which members with"
+              + " --peer-client-cert-auth or --peer-trusted-ca-file reject. Set --peer-cert-file"
+              + " and --peer-key-file ('cairnutl cert' creates the files), or use --peer-auto-tls"
+              + " alone to encrypt without authentication";
+      if (expectsPeers()) {
+        throw new IllegalArgumentException(problem);
+      }
+      values.warn("other members with these options cannot connect", "error", problem);
+    }
+    return port;
+  }
+
+  /** Returns whether the operator has collected generated certificates in the CA file. */
+  private static boolean trustsGenerated(Port port, Credentials.Generated own) {
+    if (port.authorities().isEmpty() || !Files.exists(own.certificate())) {
+      return false;
+    }
+    try {
+      var subject =
+          PemFile.read(own.certificate()).certificates().getFirst().getSubjectX500Principal();
+      return PemFile.read(port.authorities().get()).certificates().stream()
+          .anyMatch(trusted -> trusted.getSubjectX500Principal().equals(subject));
+    } catch (IOException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  private boolean expectsPeers() {
+    return wordsOf("initial-cluster").map(member -> member.split("=", 2)[0]).distinct().count() > 1
+        || wordsOf("discovery-srv", "discovery-endpoints").findAny().isPresent();
+  }
+
+  private Stream<String> wordsOf(String... options) {
+    return Stream.of(options)
+        .filter(values::isDeclared)
+        .flatMap(option -> values.words(option).stream());
   }
 
   /**

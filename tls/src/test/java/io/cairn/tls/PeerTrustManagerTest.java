@@ -31,7 +31,13 @@ final class PeerTrustManagerTest {
   /** A fake resolver, because tests must not use real DNS. */
   private static final AddressCheck.Resolver NAMES =
       new AddressCheck.Resolver() {
-        private final Map<String, String> addresses = Map.of("a.example", "10.0.0.1");
+        private final Map<String, String> addresses =
+            Map.of("a.example", "10.0.0.1", "b.second.example.", "10.0.0.2");
+
+        @Override
+        public List<String> allNamesOf(InetAddress address) {
+          return List.of("b.unconfirmed.example.", "b.second.example.");
+        }
 
         @Override
         public List<InetAddress> addressesOf(String host) {
@@ -137,6 +143,15 @@ final class PeerTrustManagerTest {
     refused("x509: certificate is valid for 10.0.0.1, not 10.0.0.2", "10.0.0.2", "10.0.0.1");
     refused(
         "tls: \"10.0.0.3\" does not match any of DNSNames [a.example]", "10.0.0.3", "a.example");
+  }
+
+  @Test
+  void wildcardMatchesAnyReverseNameThatResolvesToTheAddress() throws Exception {
+    accepted("10.0.0.2", "*.second.example");
+    assertThatThrownBy(() -> accepted("10.0.0.2", "*.unconfirmed.example"))
+        .isInstanceOf(CertificateException.class);
+    assertThatThrownBy(() -> accepted("10.0.0.3", "*.second.example"))
+        .isInstanceOf(CertificateException.class);
   }
 
   private static void accepted(String remote, String... hosts) throws Exception {
