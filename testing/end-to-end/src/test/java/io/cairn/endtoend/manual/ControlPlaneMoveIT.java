@@ -42,13 +42,17 @@ final class ControlPlaneMoveIT {
                     .replaceFirst("\n# nothing", "\nserved_by etcd; etcdctl put a 1\n# nothing"),
                 "served_by cairn",
                 "probes_pass",
+                "echo patches after the move: $(ls /etc/kubernetes/patches)",
                 "etcdctl put b 2",
                 commands(page, "And back"),
+                "echo patches at the end: $(ls /etc/kubernetes/patches)",
                 "served_by etcd",
                 "echo \"values: $(etcdctl get a --print-value-only) $(etcdctl get b"
                     + " --print-value-only)\""));
 
-    assertThat(printed).contains("values: 1 2");
+    assertThat(printed)
+        .contains(
+            "values: 1 2", "patches after the move: etcd+strategic.yaml", "patches at the end:");
   }
 
   private static String commands(ManualPage page, String heading) {
