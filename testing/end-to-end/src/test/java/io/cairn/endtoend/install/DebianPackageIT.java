@@ -40,8 +40,13 @@ final class DebianPackageIT {
     assertThat(ended.lines())
         .containsSubsequence(
             "data directory: cairn 700",
+            "options: root 600",
+            "Local administrator <root@localhost>",
             "the unit is valid",
             "its server answers: hello",
+            "policy 0: daemon-reload try-restart stop disable",
+            "policy 101: daemon-reload disable",
+            "upgraded options: root 640",
             "the data in '/var/lib/cairn' and the user 'cairn' were kept; remove them if they"
                 + " are no longer needed",
             "left: /var/lib/cairn");

@@ -20,11 +20,14 @@ mount --rbind /dev "$scratch/root/dev"
 exec chroot "$scratch/root" /bin/sh -ec '
   dpkg --force-unsafe-io --install /cairn.deb
   echo "data directory: $(stat -c "%U %a" /var/lib/cairn)"
+  echo "options: $(stat -c "%U %a" /etc/default/cairn)"
+  dpkg-deb --field /cairn.deb Maintainer
 
   unit=/usr/lib/systemd/system/cairn.service
   if command -v systemd-analyze >/dev/null; then
     systemd-analyze verify "$unit"
   fi
+  grep -q "^After=.*remote-fs.target" "$unit"
   echo "the unit is valid"
 
   url=http://127.0.0.1:$1
@@ -45,6 +48,21 @@ END
   echo "its server answers: $(curl -s "$url/kv/greeting")"
   kill -s TERM $!
   wait $! || true
+
+  # An upgrade and a removal, with a systemctl that only records its arguments.
+  chmod 644 /etc/default/cairn
+  mkdir -p /run/systemd/system /recorder
+  printf "#!/bin/sh\necho \$1 >>/recorder/calls\n" >/recorder/systemctl
+  for policy in 0 101; do
+    printf "#!/bin/sh\nexit $policy\n" >/usr/sbin/policy-rc.d
+    chmod 755 /recorder/systemctl /usr/sbin/policy-rc.d
+    PATH=/recorder:$PATH /var/lib/dpkg/info/cairn.postinst configure 0.0.1
+    PATH=/recorder:$PATH /var/lib/dpkg/info/cairn.prerm remove
+    echo "policy $policy: $(xargs </recorder/calls)"
+    rm /recorder/calls
+  done
+  rm -r /run/systemd/system
+  echo "upgraded options: $(stat -c "%U %a" /etc/default/cairn)"
 
   dpkg --purge cairn
   echo "left: $(ls -d /etc/default/cairn /usr/bin/cairn* /usr/lib/cairn \
