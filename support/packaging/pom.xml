@@ -24,9 +24,24 @@
 
   <properties>
     <java.module.name>io.cairn.packaging</java.module.name>
+    <cyclonedx.version>13.4.0</cyclonedx.version>
+    <jackson.version>2.22.3</jackson.version>
     <maven-api.version>3.8.7</maven-api.version>
     <plugin-tools.version>3.16.0</plugin-tools.version>
   </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <!-- CycloneDX and its schema validator depend on different versions of Jackson. -->
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <!-- The plugin copies this jar into each distribution. The distribution provides the jar's dependencies. -->
@@ -42,8 +57,9 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>com.google.code.gson</groupId>
-      <artifactId>gson</artifactId>
+      <groupId>org.cyclonedx</groupId>
+      <artifactId>cyclonedx-core-java</artifactId>
+      <version>${cyclonedx.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.maven</groupId>

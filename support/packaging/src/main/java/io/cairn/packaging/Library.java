@@ -10,8 +10,8 @@ import java.util.List;
  * @param classifier the Maven classifier; empty if there is none
  * @param jar the file as it was published
  * @param licenses the licences that the POM declares
- * @param requiredBy the {@code group:artifact} of the library that pulled in this dependency; empty
- *     for the project itself
+ * @param requires the {@code group:artifact} of each direct dependency, whether it is shipped or
+ *     not
  */
 record Library(
     String group,
@@ -20,7 +20,7 @@ record Library(
     String classifier,
     Path jar,
     List<License> licenses,
-    String requiredBy) {
+    List<String> requires) {
 
   /** A licence as a POM declares it. The URL is empty if the POM has none. */
   record License(String name, String url) {}

@@ -43,6 +43,11 @@ final class LicenseReport {
       for (License license : library.licenses()) {
         report.append(("    " + license.name() + "  " + license.url()).stripTrailing() + "\n");
       }
+      for (NativeCode code : NativeCode.in(library)) {
+        report.append(
+            "    contains %s: %2$s  https://spdx.org/licenses/%2$s.html\n"
+                .formatted(code.name(), code.license()));
+      }
       collectLegalFiles(library, sourcesByText);
     }
     sourcesByText.forEach((text, sources) ->

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import javax.inject.Inject;
 import org.apache.maven.artifact.Artifact;
 import org.apache.maven.execution.MavenSession;
@@ -129,18 +130,15 @@ public final class PackageMojo extends AbstractMojo {
           "the project must depend on %s:%s, the version of this plugin"
               .formatted(SERVER, version));
     }
-    List<Library> libraries = new ArrayList<>(List.of(library(project.getArtifact(), project, "")));
+    List<Library> libraries =
+        new ArrayList<>(List.of(library(project.getArtifact(), project, TRAINING)));
     for (Artifact artifact : project.getArtifacts()) {
       if (artifact.getArtifactHandler().isAddedToClasspath()) {
-        // The trail is the dependency path from the project to the artifact. Each element has the
-        // form "group:artifact:type:version".
-        List<String> trail = artifact.getDependencyTrail();
-        String[] parent = trail.get(trail.size() - 2).split(":", -1);
-        libraries.add(library(artifact, pomOf(artifact), parent[0] + ":" + parent[1]));
+        libraries.add(library(artifact, pomOf(artifact)));
       }
     }
     Artifact training = pluginArtifact(TRAINING);
-    libraries.add(library(training, pomOf(training), libraries.get(0).key()));
+    libraries.add(library(training, pomOf(training)));
     return libraries;
   }
 
@@ -158,7 +156,7 @@ public final class PackageMojo extends AbstractMojo {
     return projects.build(artifact, true, request).getProject();
   }
 
-  private static Library library(Artifact artifact, MavenProject pom, String requiredBy) {
+  private static Library library(Artifact artifact, MavenProject pom, String... alsoRequired) {
     if (artifact.getFile() == null || !artifact.getFile().isFile()) {
       throw new IllegalArgumentException(artifact + " has no jar yet; run 'mvn package'");
     }
@@ -166,6 +164,10 @@ public final class PackageMojo extends AbstractMojo {
         pom.getLicenses().stream()
             .map(each -> new License(text(each.getName()), text(each.getUrl())))
             .toList();
+    Stream<String> declared =
+        pom.getDependencies().stream()
+            .filter(each -> !Artifact.SCOPE_TEST.equals(each.getScope()))
+            .map(each -> each.getGroupId() + ":" + each.getArtifactId());
     return new Library(
         artifact.getGroupId(),
         artifact.getArtifactId(),
@@ -173,7 +175,7 @@ public final class PackageMojo extends AbstractMojo {
         text(artifact.getClassifier()),
         artifact.getFile().toPath(),
         licenses,
-        requiredBy);
+        Stream.concat(declared, Stream.of(alsoRequired)).toList());
   }
 
   private static String text(@Nullable String value) {

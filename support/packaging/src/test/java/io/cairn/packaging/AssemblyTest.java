@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.gson.JsonObject;
-import com.google.gson.JsonParser;
 import io.cairn.packaging.Library.License;
 import io.cairn.packaging.Recipe.Format;
 import java.io.IOException;
@@ -20,6 +18,11 @@ import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
+import org.cyclonedx.Version;
+import org.cyclonedx.model.Bom;
+import org.cyclonedx.model.Component;
+import org.cyclonedx.model.Dependency;
+import org.cyclonedx.parsers.JsonParser;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,23 +69,68 @@ final class AssemblyTest {
     }
     assertThat(FileTrees.list(home("lib/native")))
         .containsExactly(home("lib/native/librocksdbjni-linux64.so"));
-    JsonObject component = sbom().getAsJsonArray("components").get(0).getAsJsonObject();
-    assertThat(component.get("hashes").toString())
-        .contains(FileTrees.sha256(home("lib/rocksdbjni-1.jar")));
-    assertThat(component.get("pedigree").toString()).contains(FileTrees.sha256(rocks.jar()));
+    Component component = component("rocksdbjni");
+    assertThat(component.getHashes().get(0).getValue())
+        .isEqualTo(FileTrees.sha256(home("lib/rocksdbjni-1.jar")));
+    assertThat(home("share/sbom.cdx.json"))
+        .content()
+        .containsSubsequence("pedigree", FileTrees.sha256(rocks.jar()));
+  }
+
+  @Test
+  void sbomAndReportNameTheCodeInsideJars() throws Exception {
+    add("org.rocksdb", "rocksdbjni", "META-INF/maven/org.example/shaded/pom.properties");
+
+    assemble(Format.NONE);
+
+    assertThat(component("shaded").getPurl()).isEqualTo("pkg:maven/org.example/shaded");
+    assertThat(component("zstd").getVersion()).as("in an unknown release of RocksDB").isNull();
+    assertThat(home("share/THIRD-PARTY.txt")).content().contains("zstd: BSD-3-Clause");
+  }
+
+  @Test
+  void versionsInsideThisBuildsRocksDbAreKnown() throws IOException {
+    String version = Files.readString(Path.of("../../pom.xml")).split("</?rocksdb.version>", -1)[1];
+
+    assertThat(
+            NativeCode.in(
+                new Library(
+                    "org.rocksdb", "rocksdbjni", version, "", scratch, List.of(), List.of())))
+        .isNotEmpty()
+        .allMatch(code -> code.version() != null);
+  }
+
+  @Test
+  void serialNumberChangesOnlyWithTheContent() throws Exception {
+    assemble(Format.NONE);
+    String first = sbom().getSerialNumber();
+
+    assemble(Format.DIRECTORY);
+    assertThat(sbom().getSerialNumber()).isEqualTo(first);
+    assertThat(home("share/sbom.cdx.json")).content().doesNotContain("timestamp");
+
+    add("org.example", "codec", "Codec.class");
+    assemble(Format.NONE);
+    assertThat(sbom().getSerialNumber()).isNotEqualTo(first);
   }
 
   @Test
   void sbomAndReportNameLibrariesWithTheirLicences() throws Exception {
     add("org.example", "codec", "META-INF/NOTICE.txt", "LicenseCheck.class");
+    add("org.example", "second-user", "User.class");
 
     assemble(Format.NONE);
 
-    assertThat(sbom().get("components").toString())
-        .contains("pkg:maven/org.example/codec@1", "\"id\":\"Apache-2.0\"", "25.0.1+8")
-        .doesNotContain("pedigree");
-    assertThat(sbom().getAsJsonArray("dependencies").get(0).toString())
-        .contains("\"dependsOn\":[\"pkg:maven/org.example/codec@1\",\"java-runtime\"]");
+    assertThat(component("codec").getLicenses().getItems().get(0).getLicense().getId())
+        .isEqualTo("Apache-2.0");
+    assertThat(component("codec").getPedigree()).isNull();
+    assertThat(component("OpenJDK").getCpe()).startsWith("cpe:2.3:a:oracle:openjdk:25.0.1:");
+    assertThat(sbom().getDependencies().get(0).getDependencies())
+        .map(Dependency::getRef)
+        .containsExactly("pkg:maven/org.example/codec@1", "java-runtime");
+    assertThat(sbom().getDependencies().get(2).getDependencies())
+        .map(Dependency::getRef)
+        .containsExactly("pkg:maven/org.example/codec@1");
     assertThat(home("share/THIRD-PARTY.txt"))
         .content()
         .contains("codec-1.jar (org.example:codec)", "content of META-INF/NOTICE.txt")
@@ -210,14 +258,23 @@ final class AssemblyTest {
       }
     }
     List<License> licenses = List.of(new License("The Apache License, Version 2.0", ""));
-    String requiredBy = libraries.isEmpty() ? "" : libraries.get(0).key();
-    Library library = new Library(group, artifact, "1", "", jar, licenses, requiredBy);
+    Library library =
+        new Library(group, artifact, "1", "", jar, licenses, List.of("org.example:codec"));
     libraries.add(library);
     return library;
   }
 
-  private JsonObject sbom() throws IOException {
-    return JsonParser.parseString(Files.readString(home("share/sbom.cdx.json"))).getAsJsonObject();
+  private Component component(String name) throws Exception {
+    return sbom().getComponents().stream()
+        .filter(each -> each.getName().equals(name))
+        .findAny()
+        .orElseThrow();
+  }
+
+  private Bom sbom() throws Exception {
+    byte[] json = Files.readAllBytes(home("share/sbom.cdx.json"));
+    assertThat(new JsonParser().validate(json, Version.VERSION_16)).isEmpty();
+    return new JsonParser().parse(json);
   }
 
   private Path home(String name) {
