@@ -153,9 +153,8 @@ public final class LogOpening {
     if (log.lastIndex() < committed) {
       throw ConsensusException.logLost(
           ("the log ends at entry %d, but entry %d was committed before this start, "
-                  + "so the end of the log is missing; restore the whole data directory, or "
-                  + "remove this member and add it again (--auto-rejoin does this automatically)")
-              .formatted(log.lastIndex(), committed),
+                  + "so the end of the log is missing; %s")
+              .formatted(log.lastIndex(), committed, WalDamagedException.REMEDY),
           null);
     }
   }
@@ -205,7 +204,8 @@ public final class LogOpening {
           "the log does not match the storage: "
               + found
               + ": the storage has lost entries that it had confirmed as durable;"
-              + " restore both from the same point in time, or remove this member and add it again",
+              + " remove this member and add it again with an empty data directory, or restore a"
+              + " backup if it is the only member",
           new StorageException.Damaged(found));
     }
     if (applied.index() > log.lastIndex()) {
@@ -231,11 +231,7 @@ public final class LogOpening {
 
   private static ConsensusException mismatch(String found) {
     return ConsensusException.logLost(
-        "the log does not match the storage: "
-            + found
-            + "; restore both from the same point in time, or remove this member and add it again"
-            + " (--auto-rejoin does this automatically)",
-        null);
+        "the log does not match the storage: " + found + "; " + WalDamagedException.REMEDY, null);
   }
 
   private static void report(RecoveredLog log, EventLog events) {

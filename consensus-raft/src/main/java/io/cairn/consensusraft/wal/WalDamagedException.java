@@ -8,6 +8,11 @@ import java.io.IOException;
  * clients and other members.
  */
 public final class WalDamagedException extends IOException {
+  /** What an operator does about a lost log. An older copy of the files is not a remedy. */
+  public static final String REMEDY =
+      "remove this member and add it again with an empty data directory, which --auto-rejoin does;"
+          + " if it is the only member, restore a backup";
+
   private static final long serialVersionUID = 1L;
 
   /**
@@ -16,13 +21,6 @@ public final class WalDamagedException extends IOException {
    */
   public WalDamagedException(String file, long offset, String found) {
     super(
-        "the log is damaged in '"
-            + file
-            + "' at offset "
-            + offset
-            + ": "
-            + found
-            + "; restore the file, or remove this member from the cluster and add it again, which"
-            + " --auto-rejoin does");
+        "the log is damaged in '" + file + "' at offset " + offset + ": " + found + "; " + REMEDY);
   }
 }

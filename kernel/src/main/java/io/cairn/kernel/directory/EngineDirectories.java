@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Engines numbered below the engine in use are obsolete. Startup removes them, along with any
  * files left by an interrupted {@link EngineSwap}. If an obsolete engine is marked as damaged,
- * {@link DamageMarks} handles it instead. If the engine in use is missing, the older engines are
+ * {@link DamageMarks} handles it instead. If {@code CURRENT} is in doubt, the older engines are
  * kept.
  *
  * <p><b>Threads.</b> {@link #open} is called at startup. After that, the rules of {@link
@@ -83,7 +83,7 @@ public final class EngineDirectories implements EngineHome {
    * Finds the engine in use, opens it, and removes the leftover files of other engines.
    *
    * @throws MemberDirectory.IdentityLost if {@code CURRENT} is missing or malformed
-   * @throws StorageException.Damaged if {@code CURRENT} names none of the existing engines
+   * @throws StorageException.Damaged if {@code CURRENT} may name the wrong engine
    */
   public StorageEngine open() throws IOException {
     prepare();
@@ -105,13 +105,24 @@ public final class EngineDirectories implements EngineHome {
     if (isInDoubt && !isMarkedDamaged(current)) {
       return;
     }
-    listing.discardMigrated(current);
-    if (complete > current) {
+    if (!isInDoubt) {
+      listing.confirm(current);
+    }
+    // The engines up to this number may hold the member's data.
+    long used = Math.max(current, listing.findConfirmed().orElse(current));
+    listing.discardMigrated(used);
+    if (complete > used) {
       listing.removeDirectory(complete);
     }
     for (long number : listing.list(DIRECTORY)) {
       if (number < current && !isInDoubt && !isMarkedDamaged(number)) {
         listing.removeDirectory(number);
+      }
+    }
+    for (long number : listing.list(EngineListing.DAMAGED)) {
+      if (number > used) {
+        // A damaged CURRENT named this engine. The mark must not condemn a future one.
+        disk.remove(directory(number) + EngineListing.DAMAGED);
       }
     }
     for (long number : listing.list(COMPLETE)) {
@@ -120,9 +131,9 @@ public final class EngineDirectories implements EngineHome {
     listing.sync();
     next =
         listing.list(DIRECTORY).stream()
-            .filter(number -> number > current)
+            .filter(number -> number > used)
             .findFirst()
-            .orElse(NONE);
+            .orElse(isInDoubt ? used + 1 : NONE);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,13 @@ final class EngineListing {
   static final String DIRECTORY = "";
 
   private static final String CURRENT = MemberDirectory.MEMBER + "/CURRENT";
+
+  /**
+   * A checked copy of the name in CURRENT, whose format has no room for a checksum. The copy is
+   * absent while CURRENT is replaced. Earlier releases do not maintain it.
+   */
+  private static final String CHECK = CURRENT + ".check";
+
   private static final String PREFIX = "engine-";
   private static final String BACKEND = "backend ";
 
@@ -78,32 +86,58 @@ final class EngineListing {
 
   void replaceCurrent(Current current) throws IOException {
     String backend = current.backend() == null ? "" : BACKEND + current.backend() + "\n";
+    disk.remove(CHECK);
+    sync();
     SmallFile.replace(disk, CURRENT, PREFIX + current.number() + "\n" + backend);
+    confirm(current.number());
+  }
+
+  /** Records a second time that the engine is in use, so that damage in CURRENT can be detected. */
+  void confirm(long current) throws IOException {
+    if (!readCheck().equals(checkOf(current))) {
+      SmallFile.replace(disk, CHECK, checkOf(current));
+    }
+  }
+
+  /** The engine that was last {@linkplain #confirm confirmed}, if that engine exists. */
+  Optional<Long> findConfirmed() throws IOException {
+    String check = readCheck();
+    return list(DIRECTORY).stream().filter(number -> check.equals(checkOf(number))).findFirst();
+  }
+
+  private String readCheck() throws IOException {
+    try {
+      return disk.exists(CHECK) ? SmallFile.read(disk, CHECK) : "";
+    } catch (SmallFile.TooLarge damaged) {
+      return "";
+    }
+  }
+
+  /** The name appears twice, so that a damaged copy names no engine. */
+  private static String checkOf(long number) {
+    return (PREFIX + number + "\n").repeat(2);
   }
 
   /**
-   * Whether the engine named in CURRENT is missing, but another engine exists. CURRENT has no
-   * checksum, so the name may simply be corrupt. In that case the existing engine may hold the
-   * member's data, so it must not be removed.
+   * Whether CURRENT may be corrupt: another engine is confirmed, or only other engines exist. One
+   * of those may hold the member's data, so none must be removed.
    */
   boolean isInDoubt(long current) throws IOException {
     List<Long> numbers = list(DIRECTORY);
-    return !numbers.isEmpty() && !numbers.contains(current);
+    return (!numbers.isEmpty() && !numbers.contains(current))
+        || findConfirmed().orElse(current) != current;
   }
 
-  /**
-   * Throws if CURRENT {@linkplain #isInDoubt names a missing engine} although another engine
-   * exists.
-   */
+  /** Throws if CURRENT {@linkplain #isInDoubt may name the wrong engine}. */
   void requireCertain(long current) throws IOException {
     if (isInDoubt(current)) {
       throw new StorageException.Damaged(
-          ("the file '%s' names the missing engine '%s', but the data directory has %s; correct"
-                  + " that file if it is damaged, or restore the directory from a backup")
+          "the file '%s' names '%s', but the data directory has %s. %s"
               .formatted(
                   CURRENT,
                   PREFIX + current,
-                  list(DIRECTORY).stream().map(number -> PREFIX + number).toList()));
+                  list(DIRECTORY).stream().map(number -> PREFIX + number).toList(),
+                  remedy()));
     }
   }
 
@@ -181,10 +215,14 @@ final class EngineListing {
     return MemberDirectory.MEMBER + "/" + PREFIX + number;
   }
 
-  private static IllegalStateException damaged(String what) {
+  private IllegalStateException damaged(String what) throws IOException {
     return new MemberDirectory.IdentityLost(
-        ("the file '%s' is damaged: %s. Restore the directory from a backup, or remove the member"
-                + " and add it again (--auto-rejoin does this automatically)")
-            .formatted(CURRENT, what));
+        "the file '%s' is damaged: %s. %s".formatted(CURRENT, what, remedy()));
+  }
+
+  private String remedy() throws IOException {
+    return findConfirmed()
+        .map(number -> "To restore the file, write the line '" + PREFIX + number + "' into it")
+        .orElse(MemberDirectory.REPLACE_MEMBER);
   }
 }

@@ -28,9 +28,8 @@ import org.jspecify.annotations.Nullable;
  * </table>
  *
  * <p><b>Failure.</b> {@link IllegalStateException} for a directory whose engine cannot be replaced;
- * the message says what to do. {@link io.cairn.spi.storage.StorageException.Damaged} if CURRENT
- * names none of the existing engines. {@link IOException} if the directory cannot be read or
- * written.
+ * the message says what to do. {@link io.cairn.spi.storage.StorageException.Damaged} if CURRENT may
+ * name the wrong engine. {@link IOException} if the directory cannot be read or written.
  */
 @OnLane("caller")
 public final class EngineSwap {
@@ -74,7 +73,8 @@ public final class EngineSwap {
    * Creates the empty directory of the next engine, and removes the leftover files of earlier
    * attempts. A partly received snapshot is also removed; the member will receive it again.
    *
-   * @throws IllegalStateException if a received snapshot is complete but not in use yet
+   * @throws IllegalStateException if a received snapshot is complete but not in use yet, or a
+   *     rebuild is pending
    */
   public String begin() throws IOException {
     long current = readCurrent().number();
@@ -82,6 +82,12 @@ public final class EngineSwap {
       throw new IllegalStateException(
           "the member stopped while it was installing a snapshot from another member; "
               + "start it once with its current backend, stop it, and try again");
+    }
+    if (listing.list(EngineListing.DAMAGED).stream().anyMatch(number -> number <= current)) {
+      // The copy would have the same wrong data, but no mark.
+      throw new IllegalStateException(
+          "the member has not finished rebuilding its damaged storage engine; "
+              + "start it with its current backend, wait until it serves, stop it, and try again");
     }
     discard();
     next = current + 1;

@@ -22,6 +22,7 @@ import java.util.zip.CRC32C;
  *   at each start</td></tr>
  *   <tr><td>{@code CURRENT}</td><td>the name of the engine's directory in use; during an
  *   {@link EngineSwap} also its backend, which then overrides the one in FORMAT</td></tr>
+ *   <tr><td>{@code CURRENT.check}</td><td>a copy of that name, which reveals damage</td></tr>
  *   <tr><td>{@code engine-<n>}</td><td>a storage engine's files</td></tr>
  *   <tr><td>{@code engine-<n>.complete}</td><td>marks a received snapshot as complete; see
  *   {@link EngineDirectories}</td></tr>
@@ -53,6 +54,11 @@ public final class MemberDirectory {
 
   /** The directory of the consensus log. */
   public static final String WAL = MEMBER + "/wal";
+
+  /** The remedy for a data directory that cannot be used any more. */
+  static final String REPLACE_MEMBER =
+      "Remove the member and add it again with an empty data directory, which --auto-rejoin does."
+          + " If it is the only member, restore a backup";
 
   private static final String FORMAT = MEMBER + "/FORMAT";
   static final long FIRST_ENGINE = 1;
@@ -345,9 +351,8 @@ public final class MemberDirectory {
 
   private IllegalStateException damaged(String file, String what) {
     return new IdentityLost(
-        ("the file '%s' of data directory '%s' is damaged: %s. Restore the directory from a backup,"
-                + " or remove the member and add it again (--auto-rejoin does this automatically)")
-            .formatted(file, shownPath, what));
+        "the file '%s' of data directory '%s' is damaged: %s. %s"
+            .formatted(file, shownPath, what, REPLACE_MEMBER));
   }
 
   private static boolean hasValidChecksum(String text) {

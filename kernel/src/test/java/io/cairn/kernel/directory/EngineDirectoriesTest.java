@@ -153,7 +153,7 @@ final class EngineDirectoriesTest {
     assertThatThrownBy(this::start)
         .isInstanceOf(MemberDirectory.IdentityLost.class)
         .hasMessageContaining("it is missing, so the current storage engine is unknown")
-        .hasMessageContaining("Restore the directory from a backup");
+        .hasMessageContaining("add it again");
   }
 
   @Test

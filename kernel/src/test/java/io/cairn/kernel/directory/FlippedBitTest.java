@@ -25,7 +25,7 @@ final class FlippedBitTest {
   private static final String COMPLETE = "member/engine-4.complete";
 
   @ParameterizedTest
-  @ValueSource(strings = {"member/FORMAT", "member/CURRENT"})
+  @ValueSource(strings = {"member/FORMAT", "member/CURRENT", "member/CURRENT.check"})
   void everyFlipIsHarmlessOrIsRepairableDamageThatRemovesNothing(String path) throws IOException {
     int bits = Byte.SIZE * SmallFile.read(member(), path).length();
     for (int bit = 0; bit < bits; bit++) {
@@ -71,6 +71,35 @@ final class FlippedBitTest {
     engines(disk).prepare();
 
     assertThat(disk.paths()).contains(DATA);
+  }
+
+  /** Engine 2 is the rest of a former engine, and engine 7 that of an interrupted transfer. */
+  @ParameterizedTest
+  @ValueSource(strings = {"engine-2", "engine-7"})
+  void flipThatNamesALeftoverEngineRemovesNothing(String leftover) throws IOException {
+    VirtualDisk disk = member();
+    engines(disk).prepare();
+    SmallFile.replace(disk, "member/" + leftover + "/data", "some keys");
+    SmallFile.replace(disk, "member/CURRENT", leftover + "\n");
+
+    assertThatThrownBy(() -> start(disk))
+        .isInstanceOf(StorageException.Damaged.class)
+        .hasMessageContaining("write the line 'engine-3'");
+    new DamageMarks(disk).mark("in doubt");
+    EngineDirectories rebuilding = engines(disk);
+    rebuilding.prepare();
+    rebuilding.discardNext();
+
+    assertThat(disk.paths()).contains(DATA);
+  }
+
+  @Test
+  void migrationDoesNotCopyAnEngineThatMustBeRebuilt() throws IOException {
+    VirtualDisk disk = member();
+    new DamageMarks(disk).mark("differs from the majority");
+
+    assertThatThrownBy(new EngineSwap(disk, new MemberDirectory(disk, "data"))::begin)
+        .hasMessageContaining("rebuilding");
   }
 
   private static VirtualDisk member() throws IOException {

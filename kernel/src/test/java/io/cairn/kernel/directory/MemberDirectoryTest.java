@@ -116,7 +116,14 @@ final class MemberDirectoryTest {
   @Test
   void interruptedRemovalCanBeRepeated() throws Exception {
     List<String> inThatOrder =
-        List.of("CURRENT", "engine-1", "wal/0001.wal", "wal", "FORMAT", "nothing more");
+        List.of(
+            "CURRENT",
+            "CURRENT.check",
+            "engine-1",
+            "wal/0001.wal",
+            "wal",
+            "FORMAT",
+            "nothing more");
     for (String next : inThatOrder) {
       directory.create("memory", 1, 2, 3);
       Files.createDirectories(data.resolve("member/engine-1"));

@@ -62,6 +62,7 @@ final class SetAsideTest {
             "repairs/HISTORY",
             "repairs/1/member/FORMAT",
             "repairs/1/member/CURRENT",
+            "repairs/1/member/CURRENT.check",
             "repairs/1/member/wal/PEERS");
   }
 

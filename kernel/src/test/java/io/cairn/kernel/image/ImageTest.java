@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 final class ImageTest {
   private static final ImageLocation.Owner OWNER = new ImageLocation.Owner(1, 2, 3, 1);
-  private static final List<String> ONLY_OWN_FILES = List.of("CURRENT", "FORMAT");
+  private static final List<String> ONLY_OWN_FILES = List.of("CURRENT", "CURRENT.check", "FORMAT");
 
   private interface Scenario {
     void run(ImagedMember member) throws IOException;
@@ -309,7 +309,7 @@ final class ImageTest {
 
       assertThat(member.run.logged).filteredOn(line -> line.startsWith("cannot save")).hasSize(1);
       assertThat(member.disk.list(MemberDirectory.MEMBER))
-          .containsExactly("CURRENT", "FORMAT", "INDEX");
+          .containsExactly("CURRENT", "CURRENT.check", "FORMAT", "INDEX");
       assertThat(member.disk.files.openFiles()).isZero();
       assertThat(load(member.disk.files, member.engine())).isTrue();
       member.disk.failsWrites = false;

@@ -91,6 +91,7 @@ final class MigrateTest {
     Files.createDirectory(data.resolve("member/engine-2"));
     open("rocksdb", data, "engine-2").close();
     Files.writeString(data.resolve("member/engine-2.migrating"), "");
+    Files.delete(data.resolve("member/CURRENT.check"));
     Files.writeString(data.resolve("member/CURRENT"), "engine-2\nbackend rocksdb\n");
 
     ToolRun run = migrate(data, "lmdb", "rocksdb");

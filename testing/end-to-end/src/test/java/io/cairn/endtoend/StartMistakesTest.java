@@ -151,7 +151,7 @@ final class StartMistakesTest {
     var ended = ServerProcess.startInVain(scratch);
 
     assertThat(lastWords(ended))
-        .contains("'member/CURRENT' is damaged: it is missing", "Restore the directory");
+        .contains("'member/CURRENT' is damaged: it is missing", "write the line 'engine-1'");
   }
 
   @Test
