@@ -11,6 +11,7 @@ import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.Repair;
 import io.cairn.kernel.directory.Repairs;
+import io.cairn.spi.consensus.StoppedMember.LogOwner;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.TimeSource;
@@ -117,11 +118,11 @@ final class AutoRejoin {
    * Obtains a new id for a member that has lost its log. This blocks until the cluster admits the
    * member.
    *
-   * @param former the identity stored in the directory, if that identity is readable
+   * @param former the member to which the remaining files belong, if that is readable
    */
   Bootstrap.Outcome rejoin(
       Bootstrap bootstrap,
-      Optional<MemberIdentity> former,
+      Optional<LogOwner> former,
       MemberNetwork network,
       CompletableFuture<?> stop)
       throws StartException {
@@ -131,12 +132,12 @@ final class AutoRejoin {
           String.valueOf(why.getMessage()),
           List.of("--auto-rejoin needs the URL of another member in --initial-cluster"));
     }
-    long formerId = former.map(MemberIdentity::memberId).orElse(0L);
+    long formerId = former.map(LogOwner::memberId).orElse(0L);
     Joiner.Candidate candidate =
         new Joiner.Candidate(
             bootstrap.peerUrls(),
             bootstrap.contacts(),
-            former.map(MemberIdentity::clusterId).orElse(0L),
+            former.map(LogOwner::clusterId).orElse(0L),
             formerId,
             Optional.empty(),
             false,

@@ -16,6 +16,7 @@ import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.ConsensusPlugin;
 import io.cairn.spi.consensus.SharedLogPlugin;
 import io.cairn.spi.consensus.StoppedMember;
+import io.cairn.spi.consensus.StoppedMember.LogOwner;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.plugin.PluginContext;
@@ -107,8 +108,17 @@ final class DataDirectory implements AutoCloseable {
       Optional<MemberIdentity> found = read(directory);
       if (rejoin.replacesMember()) {
         Bootstrap known = founding.known(disk);
+        Optional<LogOwner> orphan =
+            found.isEmpty()
+                ? logDirectory.findOrphan(config.walDir(), stoppedMember)
+                : Optional.empty();
+        Optional<LogOwner> former =
+            found.map(id -> new LogOwner(id.clusterId(), id.memberId())).or(() -> orphan);
         Bootstrap.Outcome ids =
-            rejoin.rejoin(known, found, founding.network(), founding.stopRequested());
+            rejoin.rejoin(known, former, founding.network(), founding.stopRequested());
+        if (orphan.isPresent()) {
+          logDirectory.linkTo(config.walDir().orElseThrow());
+        }
         directory.setAside(
             repairs,
             logDirectory.isLinked() ? Optional.of(stoppedMember::ownsLogFile) : Optional.empty());
@@ -153,7 +163,7 @@ final class DataDirectory implements AutoCloseable {
         log.info("initializing a new data directory", field("data-dir", shown));
         Bootstrap begun = founding.begin(disk);
         if (rejoin.isEnabled() && !begun.contacts().isEmpty()) {
-          logDirectory.requireUnused(config.walDir());
+          logDirectory.requireUnused(config.walDir(), stoppedMember);
           create(rejoin.join(begun, founding.network(), founding.stopRequested()), backend);
         } else {
           create(begun.decide(), backend);

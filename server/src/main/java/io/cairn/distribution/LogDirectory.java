@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
+import io.cairn.environment.FileDisk;
 import io.cairn.kernel.directory.MemberDirectory;
+import io.cairn.spi.consensus.StoppedMember;
 import io.cairn.spi.environment.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
@@ -59,6 +62,12 @@ final class LogDirectory {
             target,
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     requireUnused(target);
+    linkTo(target);
+  }
+
+  /** Makes {@code directory} the log directory, whatever it contains. */
+  void linkTo(Path directory) throws IOException {
+    Path target = directory.toAbsolutePath().normalize();
     var _ = Files.createSymbolicLink(link, target);
     disk.syncDirectory(MemberDirectory.MEMBER);
   }
@@ -100,12 +109,32 @@ final class LogDirectory {
 
   /**
    * Fails if the log directory chosen for a new member already contains a log. {@link #prepare}
-   * makes the same check.
+   * makes the same check. If the log names its owner, the failure counts as a lost log, and the
+   * cluster decides whether that owner is this member.
    */
-  void requireUnused(Optional<Path> wanted) throws IOException, StartException {
-    if (wanted.isPresent() && Files.isDirectory(wanted.get()) && !Files.isDirectory(link)) {
-      requireUnused(wanted.get().toAbsolutePath().normalize());
+  void requireUnused(Optional<Path> wanted, StoppedMember stopped)
+      throws IOException, StartException {
+    if (findOrphan(wanted, stopped).isPresent()) {
+      throw StartException.logLost(
+          "the data directory is empty, but --wal-dir=%s holds a log"
+              .formatted(wanted.orElseThrow()));
     }
+    if (isUnlinked(wanted)) {
+      requireUnused(wanted.orElseThrow().toAbsolutePath().normalize());
+    }
+  }
+
+  /** Returns the owner of a log in {@code wanted} to which the data directory has no link. */
+  Optional<StoppedMember.LogOwner> findOrphan(Optional<Path> wanted, StoppedMember stopped)
+      throws IOException {
+    return isUnlinked(wanted)
+        ? stopped.findLogOwner(new FileDisk(wanted.orElseThrow()), ".")
+        : Optional.empty();
+  }
+
+  private boolean isUnlinked(Optional<Path> wanted) {
+    return wanted.filter(Files::isDirectory).isPresent()
+        && !Files.exists(link, LinkOption.NOFOLLOW_LINKS);
   }
 
   private boolean isLink(Path wanted) {
@@ -141,8 +170,8 @@ final class LogDirectory {
       if (files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"))) {
         throw new StartException(
             ("--wal-dir=%s holds the log of another member, or this member's data"
-                    + " directory is missing; mount or restore the data directory, or name an empty"
-                    + " --wal-dir")
+                    + " directory is missing; mount the data directory. If it is lost, remove the"
+                    + " member and add it again with an empty --wal-dir, which --auto-rejoin does")
                 .formatted(target));
       }
     }

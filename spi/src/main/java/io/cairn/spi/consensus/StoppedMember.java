@@ -4,6 +4,7 @@ package io.cairn.spi.consensus;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * Inspects a consensus engine's files in the data directory of a stopped member.
@@ -38,5 +39,17 @@ public interface StoppedMember {
    */
   default boolean ownsLogFile(String name) {
     return true;
+  }
+
+  /** The member that has written a log. */
+  record LogOwner(long clusterId, long memberId) {}
+
+  /**
+   * Reads which member has written the log in {@code directory}. The server asks if a log has
+   * outlived its data directory. The result is empty if the owner is unknown, which is the default;
+   * the server then leaves the files alone.
+   */
+  default Optional<LogOwner> findLogOwner(Disk disk, String directory) throws IOException {
+    return Optional.empty();
   }
 }
