@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,9 +36,11 @@ public final class PostgresJournal implements Journal {
   private static final long EXCHANGE_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long HOUSEKEEPING_NANOS = TimeUnit.SECONDS.toNanos(30);
   private static final long WATCH_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long CHECK_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int HEAD_NUMBERS = 18;
   private static final Request.Append NO_APPEND = new Request.Append(0, Bytes.EMPTY, false, 0, 0);
 
-  /** The verdicts, indexed by the numeric codes that {@code schema.sql} returns. */
+  /** The verdicts, indexed by the numeric codes that {@code functions.sql} returns. */
   private static final List<Response.Verdict> VERDICTS =
       List.of(
           Response.Verdict.ACCEPTED,
@@ -53,10 +56,17 @@ public final class PostgresJournal implements Journal {
 
   private final Database database;
   private final Scheduler scheduler;
+  private final TimeSource time;
+  private final ServerWarnings warnings;
+  private final Schema schema;
+  private final ServerCheck check;
   private final Lane watchdog;
   private final Session exchanges;
   private final Session housekeeping;
   private final String exchangeQuery;
+
+  // When the standbys were last checked. Only the lane of the exchanges changes this field.
+  private long checkedNanos;
 
   // Set by close() and read by the watchdog lane.
   private volatile boolean closed;
@@ -65,7 +75,11 @@ public final class PostgresJournal implements Journal {
   public PostgresJournal(Database database, Scheduler scheduler, TimeSource time, EventLog log) {
     this.database = database;
     this.scheduler = scheduler;
-    ServerCheck check = new ServerCheck(database, log);
+    this.time = time;
+    checkedNanos = time.nanos();
+    warnings = new ServerWarnings(database, log);
+    schema = new Schema(database, warnings, log);
+    check = new ServerCheck(database, schema, log);
     AtomicInteger host = new AtomicInteger();
     exchanges =
         new Session(database, check, host, scheduler.lane("postgres"), time, EXCHANGE_NANOS);
@@ -92,8 +106,19 @@ public final class PostgresJournal implements Journal {
 
   @Override
   public CompletionStage<Long> create(long cluster, long index, long term, long epoch) {
-    return onPrimary(
-        connection -> Schema.create(connection, database, cluster, index, term, epoch));
+    return onPrimary(connection -> {
+      OptionalLong found = schema.findCluster(connection);
+      if (found.isPresent()) {
+        return found.getAsLong();
+      }
+      check.requireFitForNewStore(connection);
+      return schema.create(connection, cluster, index, term, epoch);
+    });
+  }
+
+  @Override
+  public CompletionStage<OptionalLong> findCluster() {
+    return onPrimary(schema::findCluster);
   }
 
   @Override
@@ -124,6 +149,10 @@ public final class PostgresJournal implements Journal {
   private <T> CompletionStage<T> onPrimary(Session.Work<T> work) {
     return exchanges.call(connection -> {
       try {
+        if (time.nanos() - checkedNanos > CHECK_NANOS) {
+          checkedNanos = time.nanos();
+          check.warnOfStandbys(connection);
+        }
         return work.run(connection);
       } catch (SQLException | JournalException e) {
         exchanges.preferNextHost();
@@ -135,12 +164,16 @@ public final class PostgresJournal implements Journal {
   private static Response response(ResultSet rows) throws SQLException {
     rows.next();
     long[] n = numbers(rows);
+    if (n.length < HEAD_NUMBERS) {
+      // The next connection migrates the schema.
+      throw new JournalException("the schema has been replaced by that of an older release");
+    }
     List<Response.Presence> members = new ArrayList<>();
     List<Response.Batch> batches = new ArrayList<>();
     while (rows.next()) {
       long[] row = numbers(rows);
       if (rows.getInt(1) == 1) {
-        members.add(new Response.Presence(row[0], row[1], row[2]));
+        members.add(new Response.Presence(row[0], row[1], row[2], row[3]));
       } else {
         batches.add(new Response.Batch(row[0], row[1], Bytes.of(rows.getBytes(3))));
       }
@@ -148,7 +181,7 @@ public final class PostgresJournal implements Journal {
     StoredSnapshot snapshot = new StoredSnapshot(n[9], n[10], (int) n[11], n[12]);
     return new Response(
         VERDICTS.get((int) n[0]),
-        new Head(n[1], n[2], n[3], n[4], n[5], n[6], n[7], n[8], snapshot),
+        new Head(n[1], n[2], n[3], n[4], n[5], n[6], n[7], n[8], snapshot, n[17] != 0, n[16]),
         new Response.Receipt(n[13], n[14], n[15]),
         members,
         batches);
@@ -187,6 +220,11 @@ public final class PostgresJournal implements Journal {
         (long) snapshot.chunks(),
         snapshot.bytes(),
         epoch);
+  }
+
+  @Override
+  public CompletionStage<Void> distrustSnapshot() {
+    return perform("distrust_snapshot");
   }
 
   @Override
@@ -233,13 +271,12 @@ public final class PostgresJournal implements Journal {
   }
 
   /** Runs a statement as one transaction. The driver returns after the commit. */
-  private static <T> T query(
-      Connection connection, String query, Reader<T> reader, Object... arguments)
+  private <T> T query(Connection connection, String query, Reader<T> reader, Object... arguments)
       throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(query)) {
       Session.bind(statement, arguments);
       try (ResultSet rows = statement.executeQuery()) {
-        Session.requireNoWarning(statement.getWarnings());
+        warnings.requireConfirmed(statement.getWarnings());
         return reader.read(rows);
       }
     }

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensuspostgres.jdbc;
 
+import static io.cairn.spi.environment.EventLog.field;
+
 import io.cairn.consensuspostgres.journal.JournalException;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -11,25 +15,109 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 
-/** Creates a journal's tables and functions, and checks the schema version. */
+/** Creates a journal's tables and functions, checks them, and migrates those of older releases. */
+@ThreadSafe
 final class Schema {
   /** The result of {@code cairn_schema_version} in {@code schema.sql}. */
   private static final int VERSION = 1;
 
-  private Schema() {}
+  /** The number of the last script {@code revision-N.sql}. */
+  private static final int REVISION = 2;
+
+  private static final List<String> TABLES =
+      List.of(
+          "head",
+          "former_epochs",
+          "members",
+          "log",
+          "log_0",
+          "log_1",
+          "snapshots",
+          "snapshots_0",
+          "snapshots_1");
+
+  private static final String COUNT_RELATIONS =
+      "SELECT count(*) FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE"
+          + " n.nspname = ?";
+
+  private final Database database;
+  private final ServerWarnings warnings;
+  private final EventLog log;
+
+  /** The key of the advisory locks. Older releases use the same key to create a journal. */
+  private final int lockKey;
+
+  Schema(Database database, ServerWarnings warnings, EventLog log) {
+    this.database = database;
+    this.warnings = warnings;
+    this.log = log;
+    this.lockKey = ("cairn " + database.schema()).hashCode();
+  }
 
   /**
-   * Whether the schema has a journal.
+   * Brings the journal to this release's revision, if there is a journal.
    *
-   * @throws JournalException if the journal has a version that this release does not know
+   * @throws JournalException if the journal is incomplete, or has an unknown version
    */
-  static boolean exists(Connection connection, Database database) throws SQLException {
-    String marker =
-        "pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace"
+  void prepare(Connection connection) throws SQLException {
+    begin(connection);
+    boolean isOutdated = exists(connection) && revision(connection) < REVISION;
+    commit(connection);
+    if (!isOutdated) {
+      return;
+    }
+    try {
+      begin(connection);
+      execute(connection, "SELECT pg_advisory_xact_lock(" + lockKey + ", 0)");
+      migrate(connection);
+      commit(connection);
+    } catch (SQLException e) {
+      throw new JournalException(
+          "the schema of an older release cannot be migrated yet: " + SqlErrors.describe(e), e);
+    }
+    log.info(
+        "migrated the schema",
+        field("journal", database.toString()),
+        field("schema-revision", REVISION));
+  }
+
+  /** Returns the ID of the cluster that owns the journal, if there is a journal. */
+  OptionalLong findCluster(Connection connection) throws SQLException {
+    return exists(connection)
+        ? OptionalLong.of(number(connection, "SELECT cluster FROM " + database.qualify("head")))
+        : OptionalLong.empty();
+  }
+
+  /** Creates the journal unless another member is faster, and returns the cluster that owns it. */
+  long create(Connection connection, long cluster, long index, long term, long epoch)
+      throws SQLException {
+    begin(connection);
+    execute(connection, "SELECT pg_advisory_xact_lock(" + lockKey + ")");
+    OptionalLong found = findCluster(connection);
+    if (found.isEmpty()) {
+      createTables(connection);
+      try (PreparedStatement insert =
+          connection.prepareStatement(
+              "INSERT INTO head (cluster, epoch, term, last_index, start_index, boundary_index)"
+                  + " VALUES (?, ?, ?, ?, ?, ?)")) {
+        Session.bind(insert, cluster, epoch, term, index, index, index);
+        insert.execute();
+      }
+      migrate(connection);
+    }
+    commit(connection);
+    return found.orElse(cluster);
+  }
+
+  private boolean exists(Connection connection) throws SQLException {
+    String markers =
+        "SELECT count(*) FROM pg_proc p JOIN pg_namespace n ON n.oid = p.pronamespace"
             + " WHERE n.nspname = ? AND p.proname = 'cairn_schema_version'";
-    if (count(connection, marker, database) == 0) {
+    if (number(connection, markers, database.schema()) == 0) {
       return false;
     }
     long version = number(connection, "SELECT " + database.qualify("cairn_schema_version()"));
@@ -38,70 +126,97 @@ final class Schema {
           "the journal has version %d, but this release supports version %d; start a newer release"
               .formatted(version, VERSION));
     }
+    // A restore creates each table's index after it has loaded the table's rows.
+    String indexed =
+        COUNT_RELATIONS
+            + " AND c.relname = ANY (?)"
+            + " AND EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisvalid)";
+    if (number(connection, indexed, database.schema(), TABLES.toArray(String[]::new))
+            < TABLES.size()
+        || number(connection, "SELECT count(*) FROM " + database.qualify("head")) == 0) {
+      throw new JournalException(
+          "the journal is incomplete; wait until its dump has been loaded. If the load has failed,"
+              + " load a complete dump into a new database");
+    }
     return true;
   }
 
-  /**
-   * Creates the journal if it does not exist, and returns the ID of the cluster that owns the
-   * journal.
-   */
-  static long create(
-      Connection connection, Database database, long cluster, long index, long term, long epoch)
-      throws SQLException {
-    connection.setAutoCommit(false);
-    try (Statement statement = connection.createStatement()) {
-      // Take a lock, so that members that start at the same time run this code one after another.
-      statement.execute("SET LOCAL lock_timeout = '4s'");
-      statement.execute(
-          "SELECT pg_advisory_xact_lock(" + ("cairn " + database.schema()).hashCode() + ")");
-      if (!exists(connection, database)) {
-        createObjects(statement, database);
-        try (PreparedStatement insert =
-            connection.prepareStatement(
-                "INSERT INTO head (cluster, epoch, term, last_index, start_index, boundary_index)"
-                    + " VALUES (?, ?, ?, ?, ?, ?)")) {
-          Session.bind(insert, cluster, epoch, term, index, index, index);
-          insert.execute();
-        }
-        statement.execute("SELECT commit_durably()");
-      }
-    }
-    long found = number(connection, "SELECT cluster FROM " + database.qualify("head"));
-    connection.commit();
-    Session.requireNoWarning(connection.getWarnings());
-    connection.setAutoCommit(true);
-    return found;
+  private long revision(Connection connection) throws SQLException {
+    // Revision 1 lacks the column.
+    return number(
+        connection,
+        "SELECT coalesce((to_jsonb(h) ->> 'revision')::integer, 1) FROM "
+            + database.qualify("head")
+            + " h");
   }
 
-  private static void createObjects(Statement statement, Database database) throws SQLException {
-    Connection connection = statement.getConnection();
-    String relations =
-        "pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE n.nspname = ?";
-    if (count(connection, relations, database) > 0) {
+  private void createTables(Connection connection) throws SQLException {
+    if (number(connection, COUNT_RELATIONS, database.schema()) > 0) {
       throw new JournalException(
           "the schema contains tables of another application; name an empty or new schema with"
               + " --postgres-schema");
     }
     // Look the schema up first. CREATE SCHEMA IF NOT EXISTS needs the CREATE privilege even if the
     // schema exists.
-    if (count(connection, "pg_namespace WHERE nspname = ?", database) == 0) {
-      statement.execute("CREATE SCHEMA \"" + database.schema() + '"');
+    if (number(connection, "SELECT count(*) FROM pg_namespace WHERE nspname = ?", database.schema())
+        == 0) {
+      execute(connection, "CREATE SCHEMA \"" + database.schema() + '"');
     }
-    statement.execute("SET LOCAL search_path = \"" + database.schema() + "\", pg_temp");
-    statement.execute(script());
+    execute(connection, script("schema.sql"));
   }
 
-  private static String script() {
-    try (InputStream in = Objects.requireNonNull(Schema.class.getResourceAsStream("schema.sql"))) {
+  private void migrate(Connection connection) throws SQLException {
+    long revision = revision(connection);
+    if (revision >= REVISION) {
+      return;
+    }
+    // The functions must belong to the owner of the tables, not to a login that may be dropped.
+    execute(
+        connection,
+        "SELECT set_config('role', pg_get_userbyid(relowner), true) FROM pg_class WHERE oid ="
+            + " 'head'::regclass");
+    execute(connection, script("functions.sql"));
+    // The exchanges of other members queue behind ALTER TABLE, so it must not wait for long.
+    execute(
+        connection,
+        "SELECT commit_durably(), end_stalled_sessions(); SET LOCAL lock_timeout = '250ms'");
+    for (long next = revision + 1; next <= REVISION; next++) {
+      execute(connection, script("revision-" + next + ".sql"));
+    }
+  }
+
+  /** Begins a transaction that the server aborts if this member is lost. */
+  private void begin(Connection connection) throws SQLException {
+    connection.setAutoCommit(false);
+    execute(
+        connection,
+        """
+        SET LOCAL lock_timeout = '4s';
+        SET LOCAL idle_in_transaction_session_timeout = '3s';
+        SET LOCAL search_path = "%s", pg_temp
+        """
+            .formatted(database.schema()));
+  }
+
+  private void commit(Connection connection) throws SQLException {
+    connection.clearWarnings();
+    connection.commit();
+    warnings.requireConfirmed(connection.getWarnings());
+    connection.setAutoCommit(true);
+  }
+
+  private static String script(String name) {
+    try (InputStream in = Objects.requireNonNull(Schema.class.getResourceAsStream(name))) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static long count(Connection connection, String from, Database database)
-      throws SQLException {
-    return number(connection, "SELECT count(*) FROM " + from, database.schema());
+  private static void execute(Connection connection, String statements) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(statements);
+    }
   }
 
   private static long number(Connection connection, String query, Object... arguments)

@@ -12,7 +12,6 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.Map;
 import java.util.Objects;
@@ -33,6 +32,14 @@ import org.postgresql.PGConnection;
 @ThreadSafe
 final class Session {
   private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /**
+   * Makes the server end the session of a lost member after ten seconds. That frees its locks even
+   * if no other member is allowed to end the session.
+   */
+  private static final String DETECT_LOSS =
+      "SET tcp_user_timeout = '10s'; SET tcp_keepalives_idle = 4; SET tcp_keepalives_interval = 2;"
+          + " SET tcp_keepalives_count = 3";
 
   /** A task that runs SQL statements on the session's connection. */
   @FunctionalInterface
@@ -129,7 +136,7 @@ final class Session {
         open = open(database.url().hosts().get(host));
         connection = open;
         check.run(open);
-        prepareStatementsIfDirect(open);
+        tuneIfDirect(open);
         open.clearWarnings();
         preferred.set(host);
         return open;
@@ -153,16 +160,17 @@ final class Session {
   }
 
   /**
-   * Enables named prepared statements and binary results, unless the connection goes through a
-   * pooler. A pooler can be detected because it reports a made-up process ID, which differs from
-   * {@code pg_backend_pid()}.
+   * Enables named prepared statements, binary results and TCP timeouts, unless the connection goes
+   * through a pooler. A pooler can be detected because it reports a made-up process ID, which
+   * differs from {@code pg_backend_pid()}.
    */
-  private static void prepareStatementsIfDirect(Connection connection) throws SQLException {
+  private static void tuneIfDirect(Connection connection) throws SQLException {
     PGConnection driver = connection.unwrap(PGConnection.class);
     try (Statement statement = connection.createStatement();
         ResultSet row = statement.executeQuery("SELECT pg_backend_pid()")) {
       if (row.next() && row.getInt(1) == driver.getBackendPID()) {
         driver.setPrepareThreshold(1);
+        statement.execute(DETECT_LOSS);
       }
     }
   }
@@ -245,21 +253,6 @@ final class Session {
         statement.setBytes(i + 1, isWhole ? bytes.array() : bytes.toByteArray());
       } else {
         statement.setObject(i + 1, arguments[i]);
-      }
-    }
-  }
-
-  /**
-   * Throws if the server has sent a warning. A commit may be cancelled while it waits for the
-   * standby. PostgreSQL then reports success with a warning, although the commit may not have been
-   * replicated (J2).
-   */
-  static void requireNoWarning(@Nullable SQLWarning first) {
-    for (SQLWarning warning = first; warning != null; warning = warning.getNextWarning()) {
-      if (!"00000".equals(warning.getSQLState())) {
-        throw new JournalException(
-            "the commit is not confirmed, because the server sent a warning: "
-                + warning.getMessage());
       }
     }
   }

@@ -47,7 +47,8 @@ final class SqlErrors {
       case "53100" -> "; free some space on the database server";
       case "53300" -> "; each member needs two connections";
       case LOCK_NOT_AVAILABLE ->
-          "; another session holds a lock on the journal, or waits for a synchronous standby";
+          "; another session, such as pg_dump, holds a lock on the journal, or waits for a"
+              + " synchronous standby";
       case "XX001" -> "; restore the store from a backup or from a member";
       default -> "";
     };

@@ -2,10 +2,10 @@
 /**
  * Implements the journal on a PostgreSQL database, using the JDBC driver.
  *
- * <p>The logic of the journal is in the functions of {@code schema.sql}, so that each call is one
- * statement, one transaction and one round trip. Nothing is kept in the session, so a connection
- * pooler in transaction mode can be used. This package must never know what a batch contains. Start
- * reading at {@link io.cairn.consensuspostgres.jdbc.PostgresJournal}.
+ * <p>The logic of the journal is in {@code functions.sql}, so that each call is one statement, one
+ * transaction and one round trip. No call depends on the session, so a connection pooler in
+ * transaction mode can be used. This package must never know what a batch contains. Start reading
+ * at {@link io.cairn.consensuspostgres.jdbc.PostgresJournal}.
  */
 @NullMarked
 package io.cairn.consensuspostgres.jdbc;

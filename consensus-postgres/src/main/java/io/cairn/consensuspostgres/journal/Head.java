@@ -9,6 +9,9 @@ package io.cairn.consensuspostgres.journal;
  * @param start the index just before the log's first entry
  * @param boundary the last index of the closed segment; equal to {@code start} if there is none
  * @param segmentBytes the size of the batches after {@code boundary}
+ * @param isSnapshotDistrusted whether the snapshot {@linkplain Journal#distrustSnapshot must be
+ *     replaced}
+ * @param branch 0 at first, and a random positive number in a copy of the journal (J7)
  */
 public record Head(
     long cluster,
@@ -19,7 +22,9 @@ public record Head(
     long start,
     long boundary,
     long segmentBytes,
-    StoredSnapshot snapshot) {
+    StoredSnapshot snapshot,
+    boolean isSnapshotDistrusted,
+    long branch) {
   /**
    * Whether this journal holds everything needed to rebuild a member from scratch. This is false
    * only while the journal is being initialized from an existing member's state.

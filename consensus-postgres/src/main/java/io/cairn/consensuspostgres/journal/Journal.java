@@ -3,10 +3,11 @@ package io.cairn.consensuspostgres.journal;
 
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One member's access to the shared log (J1-J6).
+ * One member's access to the shared log (J1-J7).
  *
  * <p><b>Threads.</b> Any. Stages complete on any thread. <b>Blocking.</b> Never. <b>Failure.</b>
  * Every stage completes in bounded time, or fails with {@link JournalException}.
@@ -23,6 +24,9 @@ public interface Journal extends AutoCloseable {
    * @return the cluster that the journal belongs to
    */
   CompletionStage<Long> create(long cluster, long index, long term, long epoch);
+
+  /** Returns the cluster that the journal belongs to, or nothing if there is no journal. */
+  CompletionStage<OptionalLong> findCluster();
 
   /**
    * Appends the request's batch, if any, records the member's progress, and reads from the log (J2,
@@ -54,6 +58,12 @@ public interface Journal extends AutoCloseable {
    * epoch.
    */
   CompletionStage<Void> completeSnapshot(StoredSnapshot snapshot, long epoch);
+
+  /**
+   * Aborts any upload, and marks the current snapshot, if there is one, as possibly wrong. The log
+   * is not trimmed until another snapshot is complete.
+   */
+  CompletionStage<Void> distrustSnapshot();
 
   /** Reads one chunk of a snapshot. This fails if the snapshot has been dropped. */
   CompletionStage<Bytes> readChunk(long id, int number);

@@ -51,8 +51,9 @@ public record Response(
    * @param beat a heartbeat value, which changes at each exchange between the member and the
    *     journal
    * @param held the index of the last log entry that the member has
+   * @param run the {@linkplain Request.Sender#run run} of the member's process
    */
-  public record Presence(long member, long beat, long held) {}
+  public record Presence(long member, long beat, long held, long run) {}
 
   /** A batch of encoded log entries, starting at index {@code first}. */
   public record Batch(long first, long term, Bytes data) {}

@@ -13,11 +13,16 @@
  *       been confirmed. Everything in the response is then as durable as that commit. A deposed
  *       primary therefore cannot respond.
  *   <li>J3 After a failed stage the outcome is unknown: the transaction may still commit.
- *   <li>J4 An exchange fences all earlier exchanges of its member, which then have no effect.
+ *   <li>J4 An exchange fences all earlier exchanges of its member, which then have no effect. A
+ *       process that is refused fences no other process.
  *   <li>J5 The journal begins a new <em>epoch</em> whenever it detects that the database server has
  *       been restarted or replaced, and records where the former epoch ended. It appends nothing
  *       for a member that has seen an epoch or an index that the journal lacks.
  *   <li>J6 Batches are dropped only below a complete snapshot.
+ *   <li>J7 An epoch that begins in another schema, database or server also begins a new
+ *       <em>branch</em>, unless its first exchange comes from a process of the former epoch that
+ *       has lost nothing. A copy therefore has its own branch, and a fail-over under running
+ *       members keeps the branch.
  * </ul>
  *
  * <p>Start reading at {@link io.cairn.consensuspostgres.journal.Journal}.

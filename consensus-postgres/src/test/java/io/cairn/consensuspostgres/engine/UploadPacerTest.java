@@ -45,7 +45,8 @@ final class UploadPacerTest {
     long millis = 0;
     for (int chunk = 1; chunk <= CHUNKS; chunk++) {
       millis++;
-      pacer.observe(new Head(1, 1, 9, 1, 1, LOG_START, 8, millis * logBytesPerMilli, previous));
+      pacer.observe(
+          new Head(1, 1, 9, 1, 1, LOG_START, 8, millis * logBytesPerMilli, previous, false, 0));
       millis += pacer.pauseNanos(chunk * CHUNK_BYTES, MILLISECOND) / MILLISECOND;
     }
     return millis;

@@ -45,6 +45,21 @@ final class JournalIT extends JournalContract {
     return open(PostgresServer.url(server.address()));
   }
 
+  /** Loads a dump alongside the original, by renaming both. */
+  @Override
+  protected Journal connectToCopy() throws Exception {
+    server.load(
+        """
+        ALTER SCHEMA %1$s RENAME TO %1$s_aside;
+        %2$s
+        ALTER SCHEMA %1$s RENAME TO %1$s_copy;
+        ALTER SCHEMA %1$s_aside RENAME TO %1$s;
+        """
+            .formatted(schema, server.dump(schema)));
+    return journals.open(
+        PostgresServer.url(server.address()), schema + "_copy", PostgresServer.PASSWORD);
+  }
+
   /** A direct connection prepares its statements. The pooler would mix up two such clients. */
   @Test
   void largeBatchesAreStoredCompressedAndReadWithOrWithoutAPooler() throws Exception {
@@ -196,8 +211,11 @@ final class JournalIT extends JournalContract {
     Client first = client(1);
     get(first.send(append("replicated")));
     try (PostgresServer standby = server.startStandby(false)) {
-      failure(createIn(open(PostgresServer.url(server.address()))))
-          .hasMessageContaining("asynchronous standbys (replica)");
+      failure(
+              createIn(
+                  journals.open(
+                      PostgresServer.url(server.address()), "unborn", PostgresServer.PASSWORD)))
+          .hasMessageContainingAll("(replica)", "--postgres-allow-async-standbys");
       failure(createIn(open(PostgresServer.url(standby.address()))))
           .hasMessageContaining("is a standby");
       standby.promote();
@@ -215,6 +233,7 @@ final class JournalIT extends JournalContract {
               second.journal.exchange(
                   new Request(first.sender, 11, lost.epoch(), 1, 1, 999, null)));
 
+      assertThat(behind.head().branch()).as("the branch of a clone").isNotEqualTo(lost.branch());
       assertThat(ahead.verdict()).isEqualTo(Verdict.LOST);
       assertThat(texts(behind)).containsExactly("other", "history");
     }

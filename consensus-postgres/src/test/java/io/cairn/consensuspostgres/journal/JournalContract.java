@@ -20,6 +20,9 @@ public abstract class JournalContract {
   /** Opens a connection to this test's journal, which does not exist at first. */
   protected abstract Journal connect();
 
+  /** Copies the journal as it is now, and opens a connection to the copy. */
+  protected abstract Journal connectToCopy() throws Exception;
+
   /** Connects a member, and creates the journal if necessary. */
   protected final Client client(long member) {
     Journal journal = connect();
@@ -107,5 +110,137 @@ public abstract class JournalContract {
                 .verdict())
         .isEqualTo(Verdict.OTHER_CLUSTER);
     assertThat(client.read().head().index()).isZero();
+  }
+
+  @Test
+  void journalExistsOnceItIsCreatedAndBeginsAtTheGivenIndex() {
+    Journal journal = connect();
+    assertThat(get(journal.findCluster())).isEmpty();
+    failure(new Client(journal, 1).send(null));
+
+    get(journal.create(CLUSTER, 40, 3, 9));
+
+    assertThat(get(journal.findCluster())).hasValue(CLUSTER);
+    assertThat(new Client(journal, 1).read().head())
+        .extracting(Head::index, Head::start, Head::term, Head::branch, Head::isComplete)
+        .containsExactly(40L, 40L, 3L, 0L, false);
+  }
+
+  @Test
+  void onlyTheFirstFounderAppends() {
+    get(client(1).send(new Request.Append(2, Bytes.utf8("first"), true, 0, 0)));
+
+    Response second = get(client(2).send(new Request.Append(1, Bytes.utf8("second"), true, 0, 0)));
+
+    assertThat(second.head().index()).isEqualTo(2);
+    assertThat(second.receipt()).isEqualTo(Response.Receipt.NONE);
+  }
+
+  @Test
+  void responseEndsWithTheBatchThatReachesTheLimit() {
+    Client client = client(1);
+    List.of("a", "b", "c").forEach(text -> client.write(text.repeat(1000)));
+
+    Response response =
+        get(client.journal.exchange(new Request(client.sender, 9, 0, 0, 0, 1500, null)));
+
+    assertThat(response.batches()).extracting(Response.Batch::first).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void restartFencesTheFormerProcessAndForgetsItsReceipt() {
+    Client former = client(1);
+    Head head = former.write("old");
+    Client restarted = new Client(connect(), 1, 2);
+
+    Response first = restarted.readAfter(head);
+
+    assertThat(first.receipt().sequence()).isZero();
+    assertThat(first.members())
+        .extracting(Response.Presence::run)
+        .containsExactly(restarted.sender.run());
+    assertThat(former.read().verdict()).isEqualTo(Verdict.FENCED);
+  }
+
+  @Test
+  void distrustedSnapshotKeepsTheLogUntilItIsReplaced() {
+    Client client = client(1);
+    Journal journal = client.journal;
+    get(journal.distrustSnapshot());
+    Head head = client.write("old");
+    assertThat(head.isSnapshotDistrusted()).isFalse();
+    get(journal.rotate());
+    client.storeSnapshot(5, head, "wrong");
+    get(journal.beginSnapshot(6));
+
+    get(journal.distrustSnapshot());
+
+    failure(journal.writeChunk(6, 0, Bytes.utf8("wrong too")));
+    get(journal.trim());
+    assertThat(client.read().head())
+        .extracting(Head::isSnapshotDistrusted, Head::start)
+        .containsExactly(true, 0L);
+    client.storeSnapshot(7, head, "right");
+    get(journal.trim());
+    assertThat(client.read().head())
+        .extracting(Head::isSnapshotDistrusted, Head::start)
+        .containsExactly(false, 1L);
+  }
+
+  @Test
+  void copyHasItsOwnBranchAndNoCallOnItChangesTheOriginal() throws Exception {
+    Client original = client(1);
+    Head before = original.write("shared");
+    Client drill = new Client(connectToCopy(), 2);
+
+    Head copied = drill.write("drill");
+    get(drill.journal.rotate());
+    drill.storeSnapshot(5, copied, "state");
+    get(drill.journal.trim());
+    get(drill.journal.distrustSnapshot());
+
+    assertThat(copied.branch()).isNotEqualTo(before.branch());
+    assertThat(drill.read().head().start()).isEqualTo(2);
+    assertThat(original.read().head()).isEqualTo(before);
+    assertThat(texts(original.read())).containsExactly("shared");
+  }
+
+  @Test
+  void runningMemberThatFollowsTheJournalKeepsTheBranch() throws Exception {
+    Client client = client(1);
+    Head before = client.write("shared");
+
+    Response after = get(connectToCopy().exchange(client.request(before, null)));
+
+    assertThat(after.verdict()).isEqualTo(Verdict.ACCEPTED);
+    assertThat(after.head().epoch()).isNotEqualTo(before.epoch());
+    assertThat(after.head().branch()).isEqualTo(before.branch());
+  }
+
+  @Test
+  void lossOfCommitsIsDetectedAndBeginsABranch() throws Exception {
+    Client client = client(1);
+    var _ = client.write("shared");
+    Journal restored = connectToCopy();
+    Head lost = client.write("lost");
+
+    Response refusal = get(restored.exchange(client.request(lost, append("x"))));
+
+    assertThat(refusal.verdict()).isEqualTo(Verdict.LOST);
+    assertThat(refusal.head().index()).isEqualTo(1);
+    assertThat(refusal.head().branch()).isNotEqualTo(lost.branch());
+  }
+
+  @Test
+  void directoryThatHasRunOnACopyCannotFenceTheOriginal() throws Exception {
+    Client original = client(1);
+    Head shared = original.write("shared");
+    Head copied = new Client(connectToCopy(), 1, 2).readAfter(shared).head();
+
+    Response stray = new Client(connect(), 1, 3).readAfter(copied);
+
+    assertThat(copied.branch()).isNotEqualTo(shared.branch());
+    assertThat(stray.verdict()).isEqualTo(Verdict.LOST);
+    assertThat(original.read().verdict()).isEqualTo(Verdict.ACCEPTED);
   }
 }

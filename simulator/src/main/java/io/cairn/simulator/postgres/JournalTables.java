@@ -15,7 +15,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The tables of one database server, and the functions of {@code schema.sql} that operate on them.
+ * The tables of one database server, and the functions of {@code functions.sql} that operate on
+ * them.
  */
 @OnLane("simulation")
 final class JournalTables {
@@ -30,35 +31,46 @@ final class JournalTables {
   private final Map<Long, MemberRow> members = new TreeMap<>();
   private final Map<Long, Long> formerEpochs = new TreeMap<>();
   private final Map<Long, List<Bytes>> chunks = new TreeMap<>();
-  private long epoch = 1;
+  private long epoch;
   private long index;
-  private long term = 1;
+  private long term;
   private long leader;
   private long start;
   private long boundary;
   private long segmentBytes;
   private long upload;
   private StoredSnapshot snapshot = StoredSnapshot.NONE;
+  private boolean isSnapshotDistrusted;
+  private long branch;
 
-  JournalTables(long cluster) {
+  /** Whether the tables are on another server than the one on which the epoch began. */
+  private boolean hasMoved;
+
+  JournalTables(long cluster, long index, long term, long epoch) {
     this.cluster = cluster;
+    this.index = index;
+    this.start = index;
+    this.boundary = index;
+    this.term = term;
+    this.epoch = epoch;
   }
 
+  /** Returns the same tables on another server. */
   JournalTables copy() {
-    JournalTables copy = new JournalTables(cluster);
+    JournalTables copy = new JournalTables(cluster, index, term, epoch);
     copy.log.putAll(log);
     copy.members.putAll(members);
     copy.formerEpochs.putAll(formerEpochs);
     chunks.forEach((id, stored) -> copy.chunks.put(id, new ArrayList<>(stored)));
-    copy.epoch = epoch;
-    copy.index = index;
-    copy.term = term;
     copy.leader = leader;
     copy.start = start;
     copy.boundary = boundary;
     copy.segmentBytes = segmentBytes;
     copy.upload = upload;
     copy.snapshot = snapshot;
+    copy.isSnapshotDistrusted = isSnapshotDistrusted;
+    copy.branch = branch;
+    copy.hasMoved = true;
     return copy;
   }
 
@@ -66,7 +78,9 @@ final class JournalTables {
     return cluster;
   }
 
-  void beginEpoch() {
+  private void beginEpoch(boolean isFollowed) {
+    hasMoved = false;
+    branch += isFollowed ? 0 : 1;
     formerEpochs.put(epoch++, index);
     upload = 0;
   }
@@ -77,12 +91,18 @@ final class JournalTables {
    */
   Response exchange(Request request, boolean fences) {
     Request.Sender sender = request.sender();
+    if (sender.cluster() != cluster) {
+      return refusal(Verdict.OTHER_CLUSTER);
+    }
     MemberRow was = members.get(sender.member());
     boolean continues = was != null && was.sender.equals(sender);
     if (was != null
         && was.sender.boot() >= sender.boot()
         && !(continues && (was.sequence < request.sequence() || !fences))) {
       return refusal(Verdict.FENCED);
+    }
+    if (hasMoved) {
+      beginEpoch(continues && request.epoch() == epoch && request.seen() <= index);
     }
     long end =
         request.epoch() == epoch
@@ -112,7 +132,10 @@ final class JournalTables {
         members.values().stream()
             .map(row ->
                 new Response.Presence(
-                    row.sender.member(), row.sender.run() ^ row.sequence, row.held))
+                    row.sender.member(),
+                    row.sender.run() ^ row.sequence,
+                    row.held,
+                    row.sender.run()))
             .toList();
     return new Response(Verdict.ACCEPTED, head(), receipt, present, batches);
   }
@@ -135,7 +158,18 @@ final class JournalTables {
   }
 
   private Head head() {
-    return new Head(cluster, epoch, index, term, leader, start, boundary, segmentBytes, snapshot);
+    return new Head(
+        cluster,
+        epoch,
+        index,
+        term,
+        leader,
+        start,
+        boundary,
+        segmentBytes,
+        snapshot,
+        isSnapshotDistrusted,
+        branch);
   }
 
   void rotate() {
@@ -146,7 +180,7 @@ final class JournalTables {
   }
 
   void trim() {
-    if (start < boundary && boundary <= snapshot.index()) {
+    if (start < boundary && boundary <= snapshot.index() && !isSnapshotDistrusted) {
       start = boundary;
       log.headMap(start, true).clear();
       beginSnapshot(0);
@@ -165,9 +199,16 @@ final class JournalTables {
   }
 
   void completeSnapshot(StoredSnapshot whole, long itsEpoch) {
-    require(upload == whole.id() && itsEpoch == epoch && whole.index() >= snapshot.index());
+    require(upload == whole.id() && itsEpoch == epoch && !hasMoved);
+    require(whole.index() >= snapshot.index() && whole.index() <= index);
     require(chunks.getOrDefault(upload, List.of()).size() == whole.chunks());
     snapshot = whole;
+    isSnapshotDistrusted = false;
+    upload = 0;
+  }
+
+  void distrustSnapshot() {
+    isSnapshotDistrusted = snapshot.id() != 0;
     upload = 0;
   }
 

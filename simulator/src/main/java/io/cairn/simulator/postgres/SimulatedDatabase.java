@@ -12,6 +12,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -77,11 +78,22 @@ final class SimulatedDatabase {
   /**
    * Opens the journal for one process. The journal's asynchronous calls complete on {@code lane}.
    */
-  Journal connect(long cluster, long member, Lane lane) {
-    if (primary == null) {
-      primary = new JournalTables(cluster);
-    }
+  Journal connect(long member, Lane lane) {
     return new Client(member, lane);
+  }
+
+  /** Creates the journal immediately, unless it exists. */
+  void create(long cluster, long index, long term, long epoch) {
+    if (primary == null) {
+      primary = new JournalTables(cluster, index, term, epoch);
+    }
+  }
+
+  /** Returns another database with the same contents, as a dump or a clone has them. */
+  SimulatedDatabase copy() {
+    SimulatedDatabase copy = new SimulatedDatabase(surroundings, bugs);
+    copy.primary = primary().copy();
+    return copy;
   }
 
   private JournalTables primary() {
@@ -94,9 +106,7 @@ final class SimulatedDatabase {
   }
 
   private void failOver() {
-    JournalTables promoted = standby != null ? standby : primary().copy();
-    promoted.beginEpoch();
-    primary = promoted;
+    primary = standby != null ? standby : primary().copy();
     standby = null;
   }
 
@@ -105,7 +115,7 @@ final class SimulatedDatabase {
     private final Lane lane;
 
     /** The server that this connection uses. It changes only after a failure. */
-    private JournalTables server = primary();
+    private @Nullable JournalTables server = primary;
 
     Client(long member, Lane lane) {
       this.member = member;
@@ -119,7 +129,15 @@ final class SimulatedDatabase {
 
     @Override
     public CompletionStage<Long> create(long cluster, long index, long term, long epoch) {
+      SimulatedDatabase.this.create(cluster, index, term, epoch);
       return call(true, JournalTables::cluster);
+    }
+
+    @Override
+    public CompletionStage<OptionalLong> findCluster() {
+      return primary == null
+          ? CompletableFuture.completedStage(OptionalLong.empty())
+          : call(false, tables -> OptionalLong.of(tables.cluster()));
     }
 
     @Override
@@ -154,6 +172,11 @@ final class SimulatedDatabase {
     }
 
     @Override
+    public CompletionStage<Void> distrustSnapshot() {
+      return perform(JournalTables::distrustSnapshot);
+    }
+
+    @Override
     public CompletionStage<Bytes> readChunk(long id, int number) {
       return call(false, tables -> tables.readChunk(id, number));
     }
@@ -172,7 +195,11 @@ final class SimulatedDatabase {
 
     private <T> CompletionStage<T> call(boolean writes, Function<JournalTables, T> statement) {
       CompletableFuture<T> result = new CompletableFuture<>();
-      JournalTables target = server;
+      JournalTables target = server != null ? server : primary;
+      if (target == null) {
+        fail(result);
+        return result;
+      }
       Fate fate = surroundings.reaches(member) ? drawFate() : Fate.REQUEST_LOST;
       if (fate == Fate.REQUEST_LOST || fate == Fate.LATE) {
         fail(result);
@@ -226,7 +253,7 @@ final class SimulatedDatabase {
       surroundings.after(
           rng.below(TIMEOUT_NANOS),
           () -> {
-            server = primary();
+            server = primary;
             lane.execute(
                 () -> result.completeExceptionally(new JournalException("no confirmation")));
           });

@@ -46,19 +46,20 @@ public final class SimulatedPostgres implements ConsensusFixture {
   @Override
   public ConsensusFixture forCluster(SharedSurroundings shared) {
     SimulatedDatabase database = new SimulatedDatabase(shared, bugs);
-    return (options, around) ->
-        new JournalConsensus(
-            options,
-            SEGMENT_BYTES_MIN,
-            database.connect(
-                options.clusterId(), options.memberId(), around.scheduler().lane("postgres")),
-            new JournalConsensus.Environment(
-                around.disk(),
-                around.scheduler(),
-                around.time(),
-                around.rng(),
-                around.events(),
-                around.exit(),
-                around.network()));
+    return (options, around) -> {
+      database.create(options.clusterId(), 0, 1, 1);
+      return new JournalConsensus(
+          options,
+          SEGMENT_BYTES_MIN,
+          database.connect(options.memberId(), around.scheduler().lane("postgres")),
+          new JournalConsensus.Environment(
+              around.disk(),
+              around.scheduler(),
+              around.time(),
+              around.rng(),
+              around.events(),
+              around.exit(),
+              around.network()));
+    };
   }
 }
