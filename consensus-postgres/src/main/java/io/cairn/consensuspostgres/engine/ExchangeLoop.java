@@ -53,6 +53,7 @@ final class ExchangeLoop {
   private final JournalMetrics metrics;
   private final long electionNanos;
   private final Request.Sender sender;
+  private final PeerGate gate;
   private final Applier applier;
   private final Proposals proposals;
   private final Reads reads = new Reads();
@@ -95,6 +96,7 @@ final class ExchangeLoop {
     sender =
         new Request.Sender(
             options.clusterId(), options.memberId(), options.boot(), environment.rng().next());
+    gate = PeerGate.install(environment.network(), sender.run());
     applier = new Applier(machine, scheduler.lane("apply"), () -> lane.execute(this::applied));
     AppliedPoint recovered = applier.point();
     leadership = new Leadership(recovered.term(), 0, false);
@@ -319,6 +321,7 @@ final class ExchangeLoop {
     if (response.receipt().sequence() == sequence) {
       hintOthers(applied.configuration(), confirmed.index());
     }
+    gate.observe(response.members());
     attendance.observe(response.members(), applied.configuration(), confirmedNanos);
     election.followTransfer(confirmed, confirmedNanos);
     housekeeping.step(confirmed, leadership.self(), applied.index());

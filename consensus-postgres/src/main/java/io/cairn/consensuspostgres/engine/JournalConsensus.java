@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensuspostgres.engine;
 
+import io.cairn.consensuspostgres.journal.Head;
 import io.cairn.consensuspostgres.journal.Journal;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.ConfigurationChange;
@@ -186,6 +187,13 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
   public long silentNanos(long member) {
     ExchangeLoop running = loop;
     return running == null ? 0 : running.attendance.silentNanos(member);
+  }
+
+  @Override
+  public long branch() {
+    ExchangeLoop running = loop;
+    Head head = running == null ? null : running.head();
+    return head == null ? 0 : head.branch();
   }
 
   private boolean isAvailable() {

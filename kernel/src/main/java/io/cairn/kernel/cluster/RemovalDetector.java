@@ -16,6 +16,9 @@ import java.util.concurrent.CompletableFuture;
  * Detects that this member has been removed from its cluster. Normally the member applies its own
  * removal. A member that was removed while it was down cannot do that, because its peers refuse its
  * connections. Such a member asks the peers whether it still belongs to the cluster.
+ *
+ * <p>A member with a shared log always finds its removal in the log. It asks no peer, because the
+ * peer might use a copy of that log.
  */
 @ThreadSafe
 public final class RemovalDetector implements MemberRegistry.Listener {
@@ -31,6 +34,7 @@ public final class RemovalDetector implements MemberRegistry.Listener {
   private final PeerNetwork network;
   private final Scheduler scheduler;
   private final Lane lane;
+  private final boolean sharesLog;
 
   /**
    * How long a member without a leader waits before it asks the others whether it has been removed.
@@ -51,13 +55,16 @@ public final class RemovalDetector implements MemberRegistry.Listener {
     this.network = network;
     this.scheduler = context.scheduler();
     this.lane = context.background();
+    this.sharesLog = !context.consensus().needsMajority();
     this.askAfterNanos = Math.max(LINGER_NANOS, options.electionMillis() * 1_000_000L);
   }
 
   /** Starts checking whether this member has been removed. */
   public void start() {
     changed(Membership.EMPTY, members.membership());
-    checkLater();
+    if (!sharesLog) {
+      checkLater();
+    }
   }
 
   /** Stops checking whether this member has been removed. */
@@ -93,7 +100,7 @@ public final class RemovalDetector implements MemberRegistry.Listener {
       return;
     }
     long leader = memberStatus.leadership().leader();
-    if (leader != 0 && leader != options.memberId()) {
+    if (sharesLog || (leader != 0 && leader != options.memberId())) {
       departed.complete(null);
       return;
     }

@@ -150,6 +150,11 @@ final class ObservedConsensus implements Consensus {
   }
 
   @Override
+  public long branch() {
+    return consensus.branch();
+  }
+
+  @Override
   public void stop() {
     consensus.stop();
   }

@@ -101,6 +101,15 @@ public interface Consensus {
   }
 
   /**
+   * Distinguishes a copy of the log from its original, which has the same cluster id. The number is
+   * not negative, and changes when the engine finds that its log may be a copy. Each branch is
+   * archived separately. The result is valid while this member leads.
+   */
+  default long branch() {
+    return 0;
+  }
+
+  /**
    * Registers a handler for the case that the engine learns from other members that this member has
    * {@linkplain ConsensusException#isLogLost lost its log}. Without a handler, the engine
    * terminates the process. Call this method before {@link #start}. If {@code takesOver} returns

@@ -117,6 +117,7 @@ public final class VirtualNetwork {
     private final Map<Channel, Receiver> receivers = new EnumMap<>(Channel.class);
     private final TreeMap<String, Long> lastArrival = new TreeMap<>();
     private final TreeSet<Long> connected = new TreeSet<>();
+    private final TreeSet<Long> refused = new TreeSet<>();
     private final TreeSet<Long> forgotten = new TreeSet<>();
     private @Nullable Watcher watcher;
     private Gate gate = (member, itsIncarnation, itsBoot) -> null;
@@ -147,12 +148,18 @@ public final class VirtualNetwork {
       }
       String reason = to.gate.refuses(self, incarnation, boot, evidence.get());
       if (reason != null) {
+        refused.add(to.self);
         refuse(to.self, Refusal.UNWELCOME, reason);
-      } else if (gate.refuses(to.self, to.incarnation, to.boot, to.evidence.get()) == null
-          && connected.add(to.self)
-          && watcher != null) {
+      } else if (gate.refuses(to.self, to.incarnation, to.boot, to.evidence.get()) != null) {
+        refused.add(to.self);
+      } else if (connected.add(to.self) && watcher != null) {
         watcher.connected(to.self, to.incarnation, to.boot);
       }
+    }
+
+    private boolean areGatesOpen(Endpoint to) {
+      return to.gate.refuses(self, incarnation, boot, evidence.get()) == null
+          && gate.refuses(to.self, to.incarnation, to.boot, to.evidence.get()) == null;
     }
 
     private void refuse(long by, Refusal refusal, String reason) {
@@ -170,6 +177,12 @@ public final class VirtualNetwork {
     @Override
     public void send(long member, Channel channel, Bytes message) {
       Endpoint to = endpoints.get(member);
+      if (to != null && refused.contains(member) && areGatesOpen(to)) {
+        // A real network dials again after a refusal.
+        refused.remove(member);
+        connect(to);
+        to.connect(this);
+      }
       VirtualTime here = time;
       if (here == null || to == null || closed || to.closed || !connected.contains(member)) {
         return;
