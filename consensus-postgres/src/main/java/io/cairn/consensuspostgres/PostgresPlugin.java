@@ -59,7 +59,9 @@ public final class PostgresPlugin implements SharedLogPlugin {
   @Override
   public void check(Settings settings) {
     if (settings.text("consensus").equals(NAME)) {
-      var _ = database(settings, TlsProvider.NONE);
+      for (String parameter : database(settings, TlsProvider.NONE).url().ignored()) {
+        settings.warn("database connection parameter has no effect", "parameter", parameter);
+      }
     } else if (!settings.text(URL).isEmpty()) {
       // Other consensus engines would silently ignore the URL, and the member would not keep its
       // log in the database. Report an error instead.
@@ -111,7 +113,7 @@ public final class PostgresPlugin implements SharedLogPlugin {
     }
     String option = URL;
     try {
-      DatabaseUrl url = DatabaseUrl.parse(settings.text(URL));
+      DatabaseUrl url = DatabaseUrl.parse(settings.text(URL), System.getenv());
       option = SCHEMA;
       return new Database(
           url,

@@ -19,6 +19,7 @@ import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +39,19 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
   /** Reads a certificate and a key, and checks that they match. */
   static KeyMaterial of(PemFile certificate, PemFile key, @Nullable PemFile password)
       throws IOException {
+    var _ = certificate.certificates(); // If both files are wrong, report the certificate.
+    return pair(certificate, key, key.privateKey(password));
+  }
+
+  /** Checks that {@code parsed}, the content of {@code key}, matches the certificate. */
+  static KeyMaterial pair(PemFile certificate, PemFile key, PrivateKeyInfo parsed)
+      throws IOException {
     List<X509Certificate> chain = certificate.certificates();
     PublicKey wanted = chain.getFirst().getPublicKey();
     try {
       PrivateKey read =
           KeyFactory.getInstance(wanted.getAlgorithm())
-              .generatePrivate(new PKCS8EncodedKeySpec(key.privateKey(password).getEncoded()));
+              .generatePrivate(new PKCS8EncodedKeySpec(parsed.getEncoded()));
       if (isPair(read, wanted)) {
         return new KeyMaterial(read, chain);
       }

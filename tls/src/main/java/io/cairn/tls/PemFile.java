@@ -118,6 +118,17 @@ record PemFile(Path path, String content) {
    * @param password the file with the password, for an encrypted key
    */
   PrivateKeyInfo privateKey(@Nullable PemFile password) throws IOException {
+    if (password == null) {
+      return privateKey(null, "");
+    }
+    // Decode the password as UTF-8, because a password typed at openssl's prompt has that encoding.
+    String text = new String(withoutMark(password.content()).getBytes(ISO_8859_1), UTF_8);
+    return privateKey(
+        text.lines().findFirst().orElse(""), "the password in '" + password.path() + "'");
+  }
+
+  /** Parses the first private key. Errors refer to the password as {@code description}. */
+  PrivateKeyInfo privateKey(@Nullable String password, String description) throws IOException {
     for (Object each : objects()) {
       switch (each) {
         case PrivateKeyInfo key -> {
@@ -130,7 +141,11 @@ record PemFile(Path path, String content) {
           if (password == null) {
             throw unusable("the key is encrypted, but no password file is configured", null);
           }
-          return decrypt(each, password);
+          try {
+            return EncryptedKeys.decrypt(each, password.toCharArray());
+          } catch (IOException e) {
+            throw unusable("the key cannot be decrypted with " + description, e);
+          }
         }
         default -> {
           // Skip other objects. Certificates may follow or precede the key, and curve parameters
@@ -139,18 +154,6 @@ record PemFile(Path path, String content) {
       }
     }
     throw unusable("it contains no private key", null);
-  }
-
-  private PrivateKeyInfo decrypt(Object encrypted, PemFile password) throws IOException {
-    // Decode the password as UTF-8, because a password typed at openssl's prompt has that encoding.
-    String text = new String(withoutMark(password.content()).getBytes(ISO_8859_1), UTF_8);
-    char[] secret = text.lines().findFirst().orElse("").toCharArray();
-    try {
-      return EncryptedKeys.decrypt(encrypted, secret);
-    } catch (IOException e) {
-      throw unusable(
-          "the key cannot be decrypted with the password in '" + password.path() + "'", e);
-    }
   }
 
   private List<Object> objects() throws IOException {

@@ -13,6 +13,7 @@ import io.cairn.spi.tls.TlsProvider;
 import io.cairn.tls.TlsOptions.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -21,6 +22,8 @@ import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
@@ -86,6 +89,18 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   @Override
   public TrustManager trustManager(List<X509Certificate> trustedCas) {
     return new PeerTrustManager(ClientContexts.rules(orSystemCas(trustedCas), false));
+  }
+
+  @Override
+  public Optional<KeyManager> findKeyManager(Path certificate, Path key, String password)
+      throws IOException {
+    PemFile keyFile = PemFile.read(key);
+    return Optional.of(
+        new SingleKeyManager(
+            KeyMaterial.pair(
+                PemFile.read(certificate),
+                keyFile,
+                keyFile.privateKey(password, "the given password"))));
   }
 
   private TrustedCas orSystemCas(List<X509Certificate> given) {

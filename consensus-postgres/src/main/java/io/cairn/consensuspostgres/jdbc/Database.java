@@ -6,12 +6,7 @@ import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.Base64;
 import java.util.Optional;
-import java.util.Properties;
 
 /**
  * The connection settings for the database that holds a journal.
@@ -20,7 +15,7 @@ import java.util.Properties;
  *     the password can be changed
  * @param password the password to use if neither the file nor the URL contains a password
  * @param acceptsAsynchronousStandbys whether the operator accepts that a fail-over loses commits
- * @param tls verifies the server if the URL asks for the system's CAs
+ * @param tls reads the client's key, and verifies the server if the URL asks for the system's CAs
  */
 public record Database(
     DatabaseUrl url,
@@ -45,44 +40,23 @@ public record Database(
     return '"' + schema + "\"." + name;
   }
 
-  Properties driverProperties() {
-    Properties properties = new Properties();
-    properties.setProperty("ApplicationName", "cairn");
-    properties.setProperty("tcpKeepAlive", "true");
-    password.ifPresent(given -> properties.setProperty("password", given));
-    properties.putAll(url.properties());
-    passwordFile.ifPresent(file -> properties.setProperty("password", readPassword(file)));
-    if (properties.containsKey("sslkey")) {
-      properties.putIfAbsent("pemKeyAlgorithm", keyAlgorithm(properties.getProperty("sslkey")));
-    }
-    // Disable named prepared statements, which a pooler in transaction mode would lose.
-    properties.setProperty("prepareThreshold", "0");
-    properties.setProperty("socketFactory", TrackedSockets.class.getName());
-    return properties;
-  }
-
-  /**
-   * Returns the algorithm of a PEM key, because the driver needs it as a setting. If the file is
-   * unreadable, the driver reports the error later.
-   */
-  private static String keyAlgorithm(String file) {
-    try {
-      String base64 = Files.readString(Path.of(file)).replaceAll("-----[A-Z ]+-----", "");
-      PKCS8EncodedKeySpec key = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(base64));
-      return KeyFactory.getInstance("EC").generatePrivate(key).getAlgorithm();
-    } catch (IOException | GeneralSecurityException | IllegalArgumentException _) {
-      return "RSA";
-    }
+  /** Returns the password for a new connection to {@code host}. */
+  Optional<String> findPassword(DatabaseUrl.Host host) {
+    return passwordFile
+        .map(Database::readPassword)
+        .or(() -> Optional.ofNullable(url.properties().get("password")))
+        .or(() -> password.filter(given -> !given.isEmpty()))
+        .or(() -> url.findStoredPassword(host));
   }
 
   private static String readPassword(Path file) {
     try {
       return Files.readString(file).replaceFirst("^\uFEFF", "").lines().findFirst().orElse("");
     } catch (IOException e) {
+      // The path is left out, because it may be the password itself.
       throw new JournalException(
-          "cannot read --postgres-password-file '%s' (%s); check its path and permissions"
-              .formatted(file, e.getClass().getSimpleName()),
-          e);
+          "cannot read --postgres-password-file (%s); check its path and permissions"
+              .formatted(e.getClass().getSimpleName()));
     }
   }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensuspostgres.jdbc;
 
-import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,54 +8,57 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.postgresql.PGProperty;
+import java.util.stream.IntStream;
 
 /**
- * The address of a database, in the syntax of libpq or JDBC. Error messages never include a value
- * that could be a password.
+ * The address of a database and the parameters of a connection. As in libpq, the connection string
+ * has priority, then its service, then the environment. Error messages never include a value,
+ * because it could be a password.
  */
 public final class DatabaseUrl {
   private static final String DEFAULT_PORT = "5432";
-  private static final Pattern URI =
-      Pattern.compile(
-          "(jdbc:)?postgres(?:ql)?://(?:([^:@/?]*)(?::([^@/?]*))?@)?([^@/?]*)(?:/([^@?]*))?(?:\\?(.*))?");
-  private static final Pattern KEYWORD =
-      Pattern.compile(
-          "\\G\\s*(\\w+)\\s*=\\s*(?:'((?:[^'\\\\]|\\\\.)*+)'|((?:[^\\s'\\\\]|\\\\.)++))\\s*");
   private static final Pattern HOST =
       Pattern.compile("(\\[[0-9A-Fa-f:.]+]|[\\w.-]+)(?::(\\d{1,5}))?");
 
-  /** Maps libpq parameter names to their equivalents in the JDBC driver. */
-  private static final Map<String, String> RENAMED =
-      Map.of(
-          "application_name", "ApplicationName",
-          "channel_binding", "channelBinding",
-          "connect_timeout", "connectTimeout",
-          "gssencmode", "gssEncMode",
-          "require_auth", "requireAuth",
-          "sslnegotiation", "sslNegotiation");
+  // Only the constructor changes these collections.
+  private final Map<String, String> properties = new TreeMap<>();
+  private final List<String> ignored = new ArrayList<>();
+
+  private final LibpqFiles files;
+  private final List<Host> hosts;
+  private final String database;
 
   /**
-   * Matches the URL parameters that are ignored. They are unnecessary, because the journal has its
-   * own timeouts and its own way of finding the primary.
+   * A database server.
+   *
+   * @param name the name that its certificate and the password file must have
+   * @param address the name or IP address to connect to
    */
-  private static final Pattern IGNORED =
-      Pattern.compile(
-          "target_session_attrs|targetServerType|load_balance_hosts|loadBalanceHosts|keepalives\\w*"
-              + "|tcp_user_timeout|client_encoding|loginTimeout|socketTimeout|prepareThreshold"
-              + "|preferQueryMode");
+  record Host(String name, String address, int port) {
+    @Override
+    public String toString() {
+      return (name.contains(":") ? "[" + name + "]" : name) + ":" + port;
+    }
+  }
 
-  private final List<String> hosts;
-  private final String database;
-  private final Map<String, String> properties;
-
-  private DatabaseUrl(List<String> hosts, String database, Map<String, String> properties) {
-    this.hosts = hosts;
-    this.database = database;
-    this.properties = properties;
+  private DatabaseUrl(String text, Map<String, String> environment) {
+    files = new LibpqFiles(environment);
+    addDefaults(ConnectionString.parse(text), each -> "'" + each.name() + "' in the URL");
+    String service = properties.getOrDefault("service", environment.getOrDefault("PGSERVICE", ""));
+    if (!service.isEmpty()) {
+      addDefaults(files.service(service), each -> "'" + each.name() + "' in the service file");
+    }
+    addDefaults(variables(environment), each -> "the variable " + each.variable());
+    properties.values().removeIf(String::isEmpty);
+    hosts = parseHosts(properties);
+    database = properties.getOrDefault("dbname", user());
+    properties.keySet().removeAll(List.of("host", "hostaddr", "port", "dbname", "service"));
+    TlsSockets.check(properties);
   }
 
   /**
@@ -64,148 +66,131 @@ public final class DatabaseUrl {
    * optionally prefixed with {@code jdbc:}. Also accepts the keyword form {@code host=...
    * dbname=...}.
    *
-   * @throws IllegalArgumentException if the text is malformed
+   * @param environment holds libpq's variables
+   * @throws IllegalArgumentException if the text is malformed, or a parameter is not supported
    */
+  public static DatabaseUrl parse(String text, Map<String, String> environment) {
+    return new DatabaseUrl(text, environment);
+  }
+
+  /** Parses a URL in an empty environment. */
   public static DatabaseUrl parse(String text) {
-    Map<String, String> given =
-        text.contains("://") && !KEYWORD.matcher(text).lookingAt()
-            ? ofUri(text.strip())
-            : ofKeywords(text);
-    List<String> hosts = hosts(given.getOrDefault("host", ""), given.getOrDefault("port", ""));
-    String database = given.getOrDefault("dbname", given.getOrDefault("user", ""));
-    if (database.isEmpty()) {
-      throw new IllegalArgumentException("the URL names no database");
-    }
-    given.keySet().removeAll(List.of("host", "port", "dbname"));
-    return new DatabaseUrl(hosts, database, driverProperties(given));
+    return parse(text, Map.of());
   }
 
-  private static Map<String, String> ofUri(String text) {
-    Matcher uri = URI.matcher(text);
-    if (!uri.matches()) {
-      throw malformed();
-    }
-    boolean isJdbc = uri.group(1) != null;
-    Map<String, String> given = new TreeMap<>();
-    List<String> names = List.of("user", "password", "host", "dbname");
-    for (int i = 0; i < names.size(); i++) {
-      String part = uri.group(i + 2);
-      if (part != null && !part.isEmpty()) {
-        given.put(names.get(i), decode(part, isJdbc));
+  private static Map<String, String> variables(Map<String, String> environment) {
+    Map<String, String> values = new TreeMap<>();
+    for (Parameter parameter : Parameter.LIBPQ) {
+      String value = environment.getOrDefault(parameter.variable(), "");
+      if (!value.isEmpty()) {
+        values.put(parameter.name(), value);
       }
     }
-    for (String pair : Objects.requireNonNullElse(uri.group(6), "").split("&", -1)) {
-      String[] parts = pair.split("=", 2);
-      if (!pair.isEmpty()) {
-        given.put(parts[0], parts.length == 2 ? decode(parts[1], isJdbc) : "true");
-      }
-    }
-    return given;
+    return values;
   }
 
-  /** Decodes a part of a URL. A plus sign means a space for JDBC, but is literal for libpq. */
-  private static String decode(String text, boolean isJdbc) {
-    try {
-      return URLDecoder.decode(isJdbc ? text : text.replace("+", "%2B"), StandardCharsets.UTF_8);
-    } catch (IllegalArgumentException _) {
-      throw malformed(); // The cause is omitted, because its message would quote the URL.
-    }
-  }
-
-  private static Map<String, String> ofKeywords(String text) {
-    Map<String, String> given = new TreeMap<>();
-    Matcher pair = KEYWORD.matcher(text);
-    int end = 0;
-    while (pair.find()) {
-      String value = pair.group(2) != null ? pair.group(2) : pair.group(3);
-      given.put(pair.group(1), value.replaceAll("\\\\(.)", "$1"));
-      end = pair.end();
-    }
-    if (end == 0 || end < text.length()) {
-      throw malformed();
-    }
-    return given;
-  }
-
-  private static List<String> hosts(String names, String portList) {
-    if (names.isEmpty() || names.startsWith("/")) {
-      throw new IllegalArgumentException(
-          "the URL must name a host; Unix-domain sockets are not supported");
-    }
-    String[] hosts = names.split(",", -1);
-    String[] ports = portList.split(",", -1);
-    if (ports.length != 1 && ports.length != hosts.length) {
-      throw new IllegalArgumentException("the URL must have one port, or one for each host");
-    }
-    List<String> found = new ArrayList<>();
-    for (int i = 0; i < hosts.length; i++) {
-      boolean isBareIpv6 =
-          !hosts[i].startsWith("[") && hosts[i].indexOf(':') != hosts[i].lastIndexOf(':');
-      Matcher host = HOST.matcher(isBareIpv6 ? "[" + hosts[i] + "]" : hosts[i]);
-      if (!host.matches()) {
-        throw malformed();
+  /** Takes the parameters that no earlier source has set. */
+  private void addDefaults(Map<String, String> source, Function<Parameter, String> label) {
+    source.forEach((name, value) -> {
+      Parameter parameter = Parameter.find(name).orElseThrow();
+      if (parameter.property().isEmpty()) {
+        ignored.add(label.apply(parameter));
+      } else if (properties.putIfAbsent(parameter.property(), value) == null) {
+        parameter.check(value, label.apply(parameter));
       }
-      String port = host.group(2) != null ? host.group(2) : ports[ports.length == 1 ? 0 : i];
-      port = port.isEmpty() ? DEFAULT_PORT : port;
-      if (!port.matches("[1-9]\\d{0,4}") || Integer.parseInt(port) > 65_535) {
-        throw new IllegalArgumentException("a port in the URL is not a number from 1 to 65535");
-      }
-      found.add(host.group(1) + ":" + port);
-    }
-    return List.copyOf(found);
-  }
-
-  private static Map<String, String> driverProperties(Map<String, String> given) {
-    Map<String, String> properties = new TreeMap<>();
-    given.forEach((key, value) -> {
-      String name = RENAMED.getOrDefault(key, key);
-      if (IGNORED.matcher(name).matches()) {
-        return;
-      }
-      if (PGProperty.forName(name) == null
-          || name.startsWith("socketFactory")
-          || name.startsWith("PG")) {
-        throw new IllegalArgumentException(
-            given.containsKey("password")
-                ? "the URL has a parameter that is not supported; percent-encode '&' in a password"
-                : "the URL has the parameter '" + key + "', which is not supported");
-      }
-      properties.put(name, value);
     });
-    // As in libpq, naming a root certificate turns on verification.
-    if (properties.remove("sslrootcert", "system")) {
-      properties.put("sslfactory", SystemCaSockets.class.getName());
-      properties.put("sslmode", "verify-full");
-    } else if (properties.containsKey("sslrootcert")) {
-      properties.replace("sslmode", "require", "verify-ca");
+    // The older ways to demand TLS must also override the sslmode of a later source.
+    if (source.getOrDefault("ssl", "false").matches("(?i)(true)?")) {
+      properties.putIfAbsent("sslmode", "verify-full");
+    } else if ("1".equals(source.get("requiressl"))) {
+      properties.putIfAbsent("sslmode", "require");
     }
-    return properties;
+    if ("".equals(properties.get("sslmode"))) {
+      // A template with an unset variable must not select the weak default.
+      throw new IllegalArgumentException("'sslmode' in the URL or the service file is empty");
+    }
   }
 
-  private static IllegalArgumentException malformed() {
-    return new IllegalArgumentException(
-        "the URL must have the form postgresql://user@host:port/database?name=value or"
-            + " 'host=... dbname=...'; percent-encode special characters in a password");
+  private static List<Host> parseHosts(Map<String, String> given) {
+    String[] addresses = given.getOrDefault("hostaddr", "").split(",", -1);
+    String[] names = given.containsKey("host") ? given.get("host").split(",", -1) : addresses;
+    String[] ports = given.getOrDefault("port", "").split(",", -1);
+    if (ports.length != 1 && ports.length != names.length) {
+      throw new IllegalArgumentException(
+          "the URL or PGPORT must have one port, or one for each host");
+    }
+    if (given.containsKey("hostaddr") && addresses.length != names.length) {
+      throw new IllegalArgumentException(
+          "'hostaddr' in the URL or PGHOSTADDR must have one address for each host");
+    }
+    return IntStream.range(0, names.length)
+        .mapToObj(
+            i -> parseHost(names[i], addresses[i % addresses.length], ports[i % ports.length]))
+        .toList();
+  }
+
+  private static Host parseHost(String text, String address, String listedPort) {
+    if (text.isEmpty() || text.startsWith("/") || text.startsWith("@")) {
+      throw new IllegalArgumentException(
+          "the URL or PGHOST must name a host; Unix-domain sockets are not supported");
+    }
+    boolean isBareIpv6 = !text.startsWith("[") && text.indexOf(':') != text.lastIndexOf(':');
+    Matcher host = HOST.matcher(isBareIpv6 ? "[" + text + "]" : text);
+    if (!host.matches()) {
+      throw ConnectionString.malformed();
+    }
+    String port =
+        Objects.requireNonNullElse(host.group(2), listedPort.isEmpty() ? DEFAULT_PORT : listedPort);
+    if (!port.matches("[1-9]\\d{0,4}") || Integer.parseInt(port) > 65_535) {
+      throw new IllegalArgumentException(
+          "a port in the URL or in PGPORT is not a number from 1 to 65535");
+    }
+    String name = host.group(1).replaceAll("[\\[\\]]", "");
+    return new Host(name, address.isEmpty() ? name : address, Integer.parseInt(port));
+  }
+
+  private String user() {
+    return properties.getOrDefault("user", System.getProperty("user.name"));
   }
 
   /** The hosts, each as {@code host:port}. */
   public List<String> hosts() {
-    return hosts;
+    return hosts.stream().map(Host::toString).toList();
+  }
+
+  /** Names the parameters that are set but have no effect. */
+  public List<String> ignored() {
+    return List.copyOf(ignored);
+  }
+
+  Host host(int index) {
+    return hosts.get(index);
   }
 
   /** Returns the JDBC URL for connecting to one host. */
-  String jdbcUrl(String host) {
+  String jdbcUrl(Host host) {
     return "jdbc:postgresql://" + host + "/" + URLEncoder.encode(database, StandardCharsets.UTF_8);
   }
 
-  /** Returns the connection parameters, with the names that the JDBC driver expects. */
+  /** Returns the value of each {@link Parameter#property}. */
   Map<String, String> properties() {
     return Collections.unmodifiableMap(properties);
+  }
+
+  LibpqFiles files() {
+    return files;
+  }
+
+  /** Reads the password for a host from libpq's password file. */
+  Optional<String> findStoredPassword(Host host) {
+    return files.findPassword(
+        properties.get("passfile"),
+        List.of(host.name(), Integer.toString(host.port()), database, user()));
   }
 
   /** The hosts and the database, without user and parameters. */
   @Override
   public String toString() {
-    return String.join(",", hosts) + "/" + database;
+    return String.join(",", hosts()) + "/" + database;
   }
 }

@@ -14,15 +14,12 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.postgresql.Driver;
 import org.postgresql.PGConnection;
 
 /**
@@ -132,8 +129,7 @@ final class Session {
     for (int i = 0; i < count && !closed; i++) {
       host = (first + i) % count;
       try {
-        allow(CONNECT_NANOS);
-        open = open(database.url().hosts().get(host));
+        open = Connector.open(database, host, () -> allow(CONNECT_NANOS), this::track);
         connection = open;
         check.run(open);
         tuneIfDirect(open);
@@ -147,16 +143,6 @@ final class Session {
     }
     throw new JournalException(
         closed ? "the member has stopped" : String.join(" | ", failures.values()));
-  }
-
-  private Connection open(String address) throws SQLException {
-    Properties properties = database.driverProperties();
-    properties.putIfAbsent("connectTimeout", "3");
-    Connection opened =
-        ScopedValue.where(TrackedSockets.OWNER, this::track)
-            .where(SystemCaSockets.PROVIDER, database.tls())
-            .call(() -> new Driver().connect(database.url().jdbcUrl(address), properties));
-    return Objects.requireNonNull(opened, "the JDBC driver accepts the generated URL");
   }
 
   /**

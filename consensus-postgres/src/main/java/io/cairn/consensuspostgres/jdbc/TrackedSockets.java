@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketAddress;
 import java.util.function.Consumer;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +20,21 @@ public final class TrackedSockets extends SocketFactory {
   /** Receives the sockets that the driver opens on the current thread. */
   static final ScopedValue<Consumer<Socket>> OWNER = ScopedValue.newInstance();
 
+  /** The address that these sockets connect to. The driver would use the first of its host. */
+  static final ScopedValue<InetSocketAddress> ADDRESS = ScopedValue.newInstance();
+
   /** Called by the driver. */
   public TrackedSockets() {}
 
   @Override
   public Socket createSocket() {
-    Socket socket = new Socket();
+    Socket socket =
+        new Socket() {
+          @Override
+          public void connect(SocketAddress resolved, int timeoutMillis) throws IOException {
+            super.connect(ADDRESS.isBound() ? ADDRESS.get() : resolved, timeoutMillis);
+          }
+        };
     if (OWNER.isBound()) {
       OWNER.get().accept(socket);
     }

@@ -9,6 +9,7 @@ import java.security.KeyStore;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -101,6 +102,18 @@ public interface TlsProvider {
     } catch (GeneralSecurityException e) {
       throw new IOException("cannot set up TLS: " + e.getMessage(), e);
     }
+  }
+
+  /**
+   * Reads a client certificate and its key from PEM files, for libraries that build their own TLS
+   * context.
+   *
+   * @param password the password of an encrypted key; otherwise it is not used
+   * @return nothing if this provider does not read PEM files, which is the default
+   */
+  default Optional<KeyManager> findKeyManager(Path certificate, Path key, String password)
+      throws IOException {
+    return Optional.empty();
   }
 
   /**
