@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -17,8 +14,8 @@ import io.cairn.apiprotos.etcdserverpb.AuthUserGrantRoleRequest;
 import io.cairn.apiprotos.etcdserverpb.AuthenticateRequest;
 import io.cairn.apiprotos.etcdserverpb.LeaseTimeToLiveResponse;
 import io.cairn.apiprotos.etcdserverpb.ResponseHeader;
-import io.cairn.apiprotos.etcdserverpb.StatusRequest;
 import io.cairn.apiprotos.etcdserverpb.StatusResponse;
+import io.cairn.endtoend.EtcdRecording.Exchange;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -28,75 +25,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.zip.CRC32;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * Cairn responds to random requests of different users as etcd 3.7 does.
- *
- * <p>Older releases of etcd omit some of the checks, and Debian packages only older releases. The
- * responses of etcd 3.7.1 are therefore recorded, as one checksum per hundred requests. With {@code
- * -Dcairn.record=true} and etcd 3.7 in {@code PATH}, the test sends each request to both servers,
- * shows the first difference, and records the checksums again.
- */
+/** Cairn responds to random requests of different users as etcd 3.7 does. */
 @Concurrent
 final class AccessDifferentialIT {
   private static final int REQUESTS = 4_000;
-  private static final int REQUESTS_PER_CHECKSUM = 100;
-  private static final Path RECORDINGS = Path.of("src/test/resources/io/cairn/endtoend");
 
   @TempDir Path directory;
 
   @ParameterizedTest(name = "{1} tokens")
   @CsvSource({"1, simple", "2, jwt"})
   void responsesEqualThoseOfEtcd(long seed, String tokens) throws Exception {
-    Path recording = RECORDINGS.resolve("etcd-responses-" + tokens + ".txt");
     List<Call> calls = calls(new RandomAccess(seed));
 
-    List<String> ours = responses(ServerProcess.Kind.CAIRN, tokens, calls);
-
-    if (Boolean.getBoolean("cairn.record")) {
-      List<String> theirs = responses(ServerProcess.Kind.ETCD, tokens, calls);
-      for (int i = 0; i < calls.size(); i++) {
-        assertThat(ours.get(i)).as("response %d, to %s", i, calls.get(i)).isEqualTo(theirs.get(i));
-      }
-      Files.write(recording, checksums(theirs));
-    }
-    assertThat(checksums(ours))
-        .as("run with -Dcairn.record=true to see the responses that differ")
-        .containsExactlyElementsOf(Files.readAllLines(recording));
+    EtcdRecording.assertSameResponses(
+        tokens,
+        directory,
+        client -> send(calls, new Server(client)),
+        "--bcrypt-cost=4",
+        "--unsafe-no-fsync",
+        "--auth-token=" + (tokens.equals("jwt") ? signedTokens() : tokens));
   }
 
   private record Call(String caller, Message request) {}
 
-  private List<String> responses(ServerProcess.Kind kind, String tokens, List<Call> calls)
-      throws Exception {
-    try (ServerProcess process =
-            ServerProcess.start(
-                kind,
-                directory.resolve(kind.name()),
-                "--bcrypt-cost=4",
-                "--unsafe-no-fsync",
-                "--auth-token=" + (tokens.equals("jwt") ? signedTokens() : tokens));
-        GrpcClient client = new GrpcClient(process.port())) {
-      StatusResponse status = client.maintenance().status(StatusRequest.getDefaultInstance());
-      assertThat(status.getVersion()).as("the version of %s", kind).startsWith("3.7.");
-      Server server = new Server(client);
-      return calls.stream().map(call -> server.answer(call.caller(), call.request())).toList();
-    }
-  }
-
-  private static List<String> checksums(List<String> responses) {
-    List<String> lines = new ArrayList<>();
-    for (int from = 0; from < responses.size(); from += REQUESTS_PER_CHECKSUM) {
-      int to = Math.min(from + REQUESTS_PER_CHECKSUM, responses.size());
-      CRC32 checksum = new CRC32();
-      checksum.update(String.join("\n", responses.subList(from, to)).getBytes(UTF_8));
-      lines.add("%d-%d %08x".formatted(from, to - 1, checksum.getValue()));
-    }
-    return lines;
+  private static List<Exchange> send(List<Call> calls, Server server) {
+    return calls.stream()
+        .map(call -> new Exchange(call, server.answer(call.caller(), call.request())))
+        .toList();
   }
 
   /** Configures signed tokens, which become outdated as soon as users or roles change. */

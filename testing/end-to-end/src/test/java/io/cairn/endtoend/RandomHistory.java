@@ -12,10 +12,8 @@ import io.cairn.apiprotos.etcdserverpb.TxnRequest;
 import java.util.Random;
 
 /**
- * Generates random requests with every option that etcd 3.4 and 3.7 both support. The key set is
- * small, so that requests overlap. Three cases are excluded. The two versions differ in the lease
- * field of a keys-only response. They report different errors for a transaction that has several.
- * Ties in a sort have no defined order.
+ * Generates random requests with every option. The key set is small, so that requests overlap. A
+ * transaction may have several errors, of which a server must report the same one as etcd.
  */
 @SuppressWarnings("AvoidValueSetter") // Numbers are drawn, not names.
 final class RandomHistory {
@@ -25,14 +23,6 @@ final class RandomHistory {
   private long revision = 1;
   private long lease;
   private boolean deletesInTxn;
-  private Mistake mistakeInTxn = Mistake.REVISION;
-
-  /** The kinds of error that a transaction's operations may contain. */
-  private enum Mistake {
-    REVISION,
-    LEASE,
-    ABSENT_KEY
-  }
 
   RandomHistory(long seed) {
     this.random = new Random(seed);
@@ -78,6 +68,7 @@ final class RandomHistory {
             .setKey(key())
             .setRangeEnd(end())
             .setSerializable(chance(30))
+            .setKeysOnly(chance(15))
             .setCountOnly(chance(10));
     if (chance(30)) {
       range.setLimit(random.nextInt(6));
@@ -122,7 +113,6 @@ final class RandomHistory {
    */
   TxnRequest txn() {
     deletesInTxn = chance(50);
-    mistakeInTxn = Mistake.values()[random.nextInt(Mistake.values().length)];
     return txn(2);
   }
 
@@ -154,30 +144,22 @@ final class RandomHistory {
       return operation.setRequestPut(putInTxn()).build();
     }
     if (kind < 75) {
-      return operation.setRequestRange(rangeInTxn()).build();
+      return operation.setRequestRange(range()).build();
     }
     if (depth == 0 || (deletesInTxn && kind < 90)) {
       return deletesInTxn
           ? operation.setRequestDeleteRange(delete()).build()
-          : operation.setRequestRange(rangeInTxn()).build();
+          : operation.setRequestRange(range()).build();
     }
     return operation.setRequestTxn(txn(depth - 1)).build();
   }
 
   private PutRequest putInTxn() {
     PutRequest.Builder put = put().toBuilder();
-    if (mistakeInTxn != Mistake.LEASE) {
-      put.clearLease();
-    }
-    if (deletesInTxn || mistakeInTxn != Mistake.ABSENT_KEY) {
+    if (deletesInTxn) {
       put.clearIgnoreValue().clearIgnoreLease();
     }
     return put.build();
-  }
-
-  private RangeRequest rangeInTxn() {
-    RangeRequest range = range();
-    return mistakeInTxn == Mistake.REVISION ? range : range.toBuilder().clearRevision().build();
   }
 
   private Compare compare() {
