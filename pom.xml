@@ -69,7 +69,9 @@
       Options for every test JVM. RocksDB and Netty load native libraries. Netty and protobuf
       still use sun.misc.Unsafe, about which the JVM would otherwise warn once per run.
     -->
-    <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</argLine>
+    <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${coverage.agent}</argLine>
+    <!-- "./build coverage" sets this. -->
+    <coverage.agent/>
     <!-- Unit tests are short. They use up to half as much CPU without the optimizing compiler. -->
     <short.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</short.jvm.options>
     <unit.test.jvms>1</unit.test.jvms>
@@ -79,8 +81,8 @@
     <!-- -DskipTests skips all tests; -DskipUnitTests still runs the *IT classes of the profile ci. -->
     <skipTests>false</skipTests>
     <skipUnitTests>${skipTests}</skipUnitTests>
-    <!-- Unit tests with this tag are left out. The profile ci sets it to "none". -->
-    <skipped.tag>slow</skipped.tag>
+    <!-- Tests with one of these tags are left out. "none" leaves out nothing. -->
+    <skipped.tag>slow,soak</skipped.tag>
     <!-- The time limit of each test method and of each setup or teardown method. Long runs raise it. -->
     <cairn.timeout.seconds>600</cairn.timeout.seconds>
     <!--
@@ -101,6 +103,8 @@
     <toolchain.useJdk>Never</toolchain.useJdk>
     <!-- Internal modules set this to true. -->
     <maven.deploy.skip>false</maven.deploy.skip>
+    <!-- Modules with published packages set this to false. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
 
     <!-- Dependencies, alphabetical. -->
     <archunit.version>1.5.0</archunit.version>
@@ -114,6 +118,7 @@
     <grpc.version>1.83.1</grpc.version>
     <gson.version>2.14.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
+    <jacoco.version>0.8.15</jacoco.version>
     <jakarta-inject.version>2.0.1</jakarta-inject.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -565,6 +570,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
+            <excludedGroups>${skipped.tag}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>${junit.parameters}</configurationParameters>
@@ -732,6 +738,61 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Sources and Javadoc are packaged in the phase "install", so that "verify" does not wait for them. -->
+      <plugin>
+        <artifactId>maven-source-plugin</artifactId>
+        <configuration>
+          <skipSource>${maven.deploy.skip}</skipSource>
+        </configuration>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>install</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <!-- A comment need not repeat every parameter in a tag. -->
+          <doclint>all,-missing</doclint>
+          <failOnWarnings>true</failOnWarnings>
+          <detectOfflineLinks>false</detectOfflineLinks>
+          <legacyMode>true</legacyMode>
+          <notimestamp>true</notimestamp>
+          <quiet>true</quiet>
+          <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+        </configuration>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <phase>install</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-install-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The default execution would run before the two plugins above. -->
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install</id>
+            <phase>install</phase>
+            <goals>
+              <goal>install</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -767,7 +828,7 @@
       </build>
     </profile>
     <profile>
-      <!-- For "./build server" and "./build install": no tests and no checks. -->
+      <!-- For "./build server" and "./build install": no tests, no checks and no Javadoc. -->
       <id>quick</id>
       <properties>
         <enforcer.skip>true</enforcer.skip>
@@ -784,57 +845,21 @@
                 <compilerArgs combine.self="override"/>
               </configuration>
             </plugin>
+            <plugin>
+              <artifactId>maven-javadoc-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
           </plugins>
         </pluginManagement>
-      </build>
-    </profile>
-    <profile>
-      <!-- Adds the source and Javadoc jars: mvn -Ppublish deploy, or install. -->
-      <id>publish</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <configuration>
-              <skip>${maven.deploy.skip}</skip>
-              <quiet>true</quiet>
-              <!-- The compiler has checked the code, and tidy checks the package descriptions. -->
-              <doclint>none</doclint>
-              <notimestamp>true</notimestamp>
-            </configuration>
-            <executions>
-              <execution>
-                <id>javadoc</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>jar</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId>
-            <configuration>
-              <skipSource>${maven.deploy.skip}</skipSource>
-            </configuration>
-            <executions>
-              <execution>
-                <id>sources</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
       </build>
     </profile>
     <profile>
       <!-- Adds the tests that need other programs or more time: the classes named *IT or tagged "slow". -->
       <id>ci</id>
       <properties>
-        <skipped.tag>none</skipped.tag>
+        <skipped.tag>soak</skipped.tag>
       </properties>
       <build>
         <plugins>
@@ -853,23 +878,19 @@
               </execution>
             </executions>
           </plugin>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>integration-tests</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-failsafe-plugin</artifactId>
-              <executions>
-                <execution>
-                  <id>integration-tests</id>
-                  <goals>
-                    <goal>integration-test</goal>
-                    <goal>verify</goal>
-                  </goals>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
       </build>
     </profile>
   </profiles>

@@ -18,6 +18,7 @@
 
   <properties>
     <java.module.name>io.cairn.benchmarks</java.module.name>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>

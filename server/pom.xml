@@ -18,6 +18,7 @@
 
   <properties>
     <java.module.name>io.cairn.distribution</java.module.name>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
     <!-- Other modules wait for these tests, so they use two JVMs. -->
     <unit.test.jvms>2</unit.test.jvms>
     <test.annotation.processing>full</test.annotation.processing>
@@ -159,4 +160,24 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration>
+          <sourceFileIncludes>
+            <include>io/cairn/distribution/*.java</include>
+            <include>io/cairn/distribution/config/ConfigException.java</include>
+            <include>io/cairn/distribution/plugins/DropIns.java</include>
+          </sourceFileIncludes>
+          <sourceFileExcludes>
+            <!-- Dagger generates these. -->
+            <exclude>**/*_*.java</exclude>
+            <exclude>**/Dagger*.java</exclude>
+          </sourceFileExcludes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

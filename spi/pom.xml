@@ -18,6 +18,7 @@
 
   <properties>
     <java.module.name>io.cairn.spi</java.module.name>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 
   <dependencies>

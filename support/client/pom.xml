@@ -19,6 +19,7 @@
 
   <properties>
     <java.module.name>io.cairn.client</java.module.name>
+    <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 
   <dependencies>

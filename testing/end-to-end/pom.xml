@@ -116,9 +116,6 @@
           <plugin>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <systemPropertyVariables>
-                <cairn.differential.seconds>10</cairn.differential.seconds>
-              </systemPropertyVariables>
               <!-- A test that -Dit.test selects belongs to only one of the two executions. -->
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             </configuration>
@@ -127,7 +124,7 @@
                 <!-- The tests marked @Concurrent, three classes at a time. -->
                 <id>integration-tests</id>
                 <configuration>
-                  <groups>concurrent</groups>
+                  <excludedGroups>!concurrent,${skipped.tag}</excludedGroups>
                   <argLine>${argLine} ${short.jvm.options}</argLine>
                   <reportsDirectory>${project.build.directory}/failsafe-reports/concurrent</reportsDirectory>
                   <summaryFile>${project.build.directory}/failsafe-reports/concurrent/failsafe-summary.xml</summaryFile>
@@ -144,15 +141,14 @@
                 </configuration>
               </execution>
               <execution>
-                <!-- The order is random, so that runs that reach cairn.deadline leave out different classes. -->
                 <id>serial-integration-tests</id>
                 <goals>
                   <goal>integration-test</goal>
                   <goal>verify</goal>
                 </goals>
                 <configuration>
-                  <excludedGroups>concurrent</excludedGroups>
-                  <runOrder>random</runOrder>
+                  <excludedGroups>concurrent,${skipped.tag}</excludedGroups>
+                  <runOrder>alphabetical</runOrder>
                 </configuration>
               </execution>
             </executions>

@@ -331,6 +331,10 @@ public final class ServerProcess implements AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().clear();
     builder.environment().putAll(environment);
+    String agents = System.getProperty("cairn.coverage.agents");
+    if (agents != null) {
+      builder.environment().putIfAbsent("CAIRN_JAVA_OPTIONS", agents);
+    }
     if (folder != null) {
       builder.directory(folder.toFile());
     }
