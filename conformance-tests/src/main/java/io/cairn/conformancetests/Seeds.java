@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  * -Dcairn.seed=...} that appears in the test's name. {@code -Dcairn.seeds=n} sets the number of
  * seeds (the default is higher with {@code -Dcairn.level=full}). {@code -Dcairn.run=text} derives
  * the seeds from a string, such as a commit and a run number, so that a whole run can be repeated.
+ * The environment variable {@code CAIRN_RUN} does the same.
  */
 public final class Seeds {
   private static final int DRAWN = Level.ofThisRun().pick(3, 20);
@@ -44,7 +45,7 @@ public final class Seeds {
   }
 
   private static long base() {
-    String run = System.getProperty("cairn.run");
+    String run = System.getProperty("cairn.run", System.getenv("CAIRN_RUN"));
     if (run == null) {
       return new SplittableRandom().nextLong();
     }

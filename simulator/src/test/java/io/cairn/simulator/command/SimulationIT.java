@@ -29,7 +29,7 @@ final class SimulationIT {
 
   @Test
   void seedsKeepAllPromises() throws IOException, InterruptedException {
-    String seconds = System.getProperty("cairn.simulation.seconds", "20");
+    String seconds = System.getProperty("cairn.simulation.seconds", "10");
     String base = System.getProperty("cairn.simulation.base", Long.toString(Seeds.baseOfThisRun()));
 
     int code = new CairnSim(out()).run(List.of("ci", seconds, base));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
+import io.cairn.conformancetests.Seeds;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ final class BackendsIT {
   /** The length of each history. Set {@code -Dcairn.operations=1000000} for a long run. */
   private static final int OPERATIONS = Integer.getInteger("cairn.operations", 3_000);
 
-  private static final long SEED = Long.getLong("cairn.seed", System.nanoTime());
+  private static final long SEED = Long.getLong("cairn.seed", Seeds.baseOfThisRun());
 
   @TempDir Path scratch;
 

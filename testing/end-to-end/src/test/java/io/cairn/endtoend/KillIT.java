@@ -11,6 +11,7 @@ import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.PutResponse;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.mvccpb.KeyValue;
+import io.cairn.conformancetests.Seeds;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
@@ -45,7 +46,7 @@ final class KillIT {
 
   @Test
   void acknowledgedWritesSurviveEveryKill() throws Exception {
-    Random random = new Random(Long.getLong("cairn.seed", System.nanoTime()));
+    Random random = new Random(Long.getLong("cairn.seed", Seeds.baseOfThisRun()));
     try (ServerProcess server = ServerProcess.start(ServerProcess.Kind.CAIRN, dataDir)) {
       for (int kill = 1; kill <= KILLS; kill++) {
         loadUntilKilled(server, 1 + random.nextInt(ACKNOWLEDGED_MAX));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 import io.cairn.backendlmdb.LmdbBackend;
 import io.cairn.backendrocksdb.RocksDbBackend;
 import io.cairn.backendsqlite.SqliteBackend;
+import io.cairn.conformancetests.Seeds;
 import io.cairn.conformancetests.powercut.PowerCuts;
 import io.cairn.spi.storage.StorageBackend;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 final class PowerCutIT {
   private static final int IMAGES = Integer.getInteger("cairn.images", 30);
   private static final String ENGINE = System.getProperty("cairn.engine", "all");
-  private static final long SEED = Long.getLong("cairn.seed", System.nanoTime());
+  private static final long SEED = Long.getLong("cairn.seed", Seeds.baseOfThisRun());
 
   /** Enough commits for SQLite to checkpoint its log and for RocksDB to merge files. */
   private static final int COMMITS = IMAGES > 100 ? 400 : 150;

@@ -3,7 +3,6 @@ package io.cairn.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.conformancetests.Seeds;
 import io.cairn.conformancetests.protocol.ProtocolExamination;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
@@ -12,10 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the protocol kit against Cairn and against etcd, the reference implementation. */
 public final class ProtocolIT {
@@ -26,19 +26,20 @@ public final class ProtocolIT {
 
   @TempDir Path folder;
 
-  /**
-   * Returns the default backend and one other, chosen by the seed. The storage kit covers all
-   * backends in every build.
-   */
-  static List<String> backends() {
-    List<String> others = List.of("lmdb", "memory", "sqlite");
-    return List.of("rocksdb", others.get(Math.floorMod(Seeds.baseOfThisRun(), others.size())));
+  @Concurrent
+  @Test
+  void defaultBackendSpeaksTheProtocol() throws Exception {
+    examine("rocksdb");
   }
 
-  @Concurrent
   @ParameterizedTest
-  @MethodSource("backends")
-  void cairnSpeaksTheProtocol(String backend) throws Exception {
+  @ValueSource(strings = {"lmdb", "memory", "sqlite"})
+  @Tag("soak")
+  void otherBackendSpeaksTheProtocol(String backend) throws Exception {
+    examine(backend);
+  }
+
+  private void examine(String backend) throws Exception {
     try (ServerProcess server =
         ServerProcess.start(ServerProcess.Kind.CAIRN, folder, "--backend", backend)) {
       Report report = new ProtocolExamination(List.of(server.endpoint())).run();
@@ -52,6 +53,7 @@ public final class ProtocolIT {
   }
 
   @Test
+  @Tag("soak")
   void etcdDiffersOnlyWhereTheTableSaysSo() throws Exception {
     try (ServerProcess server = ServerProcess.start(ServerProcess.Kind.ETCD, folder)) {
       Report report = new ProtocolExamination(List.of(server.endpoint())).run();

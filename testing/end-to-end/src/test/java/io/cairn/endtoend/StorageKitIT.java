@@ -14,10 +14,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the packaged storage kit, a single jar, against two packaged backends: one with native
@@ -30,9 +29,18 @@ final class StorageKitIT {
 
   @TempDir Path folder;
 
-  @ParameterizedTest
-  @ValueSource(strings = {"memory", "rocksdb"})
-  void aBackendInItsJarConforms(String backend) throws Exception {
+  @Test
+  void backendInItsJarConforms() throws Exception {
+    examine("memory");
+  }
+
+  @Test
+  @Tag("soak")
+  void backendWithNativeLibrariesConforms() throws Exception {
+    examine("rocksdb");
+  }
+
+  private void examine(String backend) throws Exception {
     Path json = folder.resolve("report.json");
     List<String> command = kit();
     command.addAll(List.of("storage", "--backend", backend, "--json", json.toString()));

@@ -3,6 +3,7 @@ package io.cairn.endtoend.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.Seeds;
 import io.cairn.endtoend.ledger.History;
 import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
@@ -10,6 +11,7 @@ import io.cairn.endtoend.ledger.ResumingWatcher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,13 +37,14 @@ final class ChaosIT {
   }
 
   @Test
+  @Tag("soak")
   void fiveMembersKeepEveryPromiseUnderKillsPausesAndPartitions() throws Exception {
     survive("chaos-5", 5, SECONDS_OF_FIVE, 1, 1);
   }
 
   private void survive(String label, int members, int seconds, int killsMin, int separationsMin)
       throws Exception {
-    long seed = Long.getLong("cairn.seed", System.nanoTime() & Long.MAX_VALUE);
+    long seed = Long.getLong("cairn.seed", Seeds.baseOfThisRun());
     System.out.printf("%s: -Dcairn.seed=%d, %d s%n", label, seed, seconds);
     Ledger ledger = new Ledger();
     String[] flags = FLAGS.isEmpty() ? new String[0] : FLAGS.split("\\s+", -1);

@@ -9,10 +9,12 @@ import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One cluster with all storage backends, which store the same content. */
+@Tag("soak")
 final class MixedBackendsIT {
   private static final List<String> BACKENDS = List.of("rocksdb", "lmdb", "sqlite", "memory");
   private static final int CLIENTS = 6;

@@ -9,6 +9,7 @@ import io.cairn.apiprotos.etcdserverpb.MemberListRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.mvccpb.KeyValue;
+import io.cairn.conformancetests.Seeds;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.ledger.History;
@@ -75,7 +76,7 @@ final class RepairIT {
 
   @Test
   void membersRepairEveryKindOfDamageWithoutLosingAWrite() throws Exception {
-    long seed = Long.getLong("cairn.seed", System.nanoTime() & Long.MAX_VALUE);
+    long seed = Long.getLong("cairn.seed", Seeds.baseOfThisRun());
     String backend =
         System.getProperty(
             "cairn.repair.backend", BACKENDS.get(Math.floorMod(seed, BACKENDS.size())));

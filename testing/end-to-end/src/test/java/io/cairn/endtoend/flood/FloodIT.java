@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -27,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,16 +52,26 @@ final class FloodIT {
   @TempDir Path directory;
 
   @TestFactory
-  Stream<DynamicTest> memberKeepsServing() throws Exception {
-    ServerProcess server =
-        ServerProcess.startWithin(LIMITS, directory, "--memory-budget", MEGABYTES + "M");
-    GrpcClient client = new GrpcClient("127.0.0.1", server.port());
-    prepare(client);
+  Stream<DynamicTest> memberKeepsServingUnderSimultaneousFloods() throws Exception {
+    return onOneMember(Map.of("all at once", Flood.TRANSIENT));
+  }
+
+  @TestFactory
+  @Tag("soak")
+  Stream<DynamicTest> memberKeepsServingUnderEachFlood() throws Exception {
     SequencedMap<String, List<Flood>> rounds = new LinkedHashMap<>();
     Flood.TRANSIENT.forEach(flood -> rounds.put(flood.name(), List.of(flood)));
     rounds.put("all at once", Flood.TRANSIENT);
     Flood.LASTING.forEach(flood -> rounds.put(flood.name(), List.of(flood)));
     rounds.put("all at once, with leases and roles at their limits", Flood.TRANSIENT);
+    return onOneMember(rounds);
+  }
+
+  private Stream<DynamicTest> onOneMember(Map<String, List<Flood>> rounds) throws Exception {
+    ServerProcess server =
+        ServerProcess.startWithin(LIMITS, directory, "--memory-budget", MEGABYTES + "M");
+    GrpcClient client = new GrpcClient("127.0.0.1", server.port());
+    prepare(client);
     return rounds.entrySet().stream()
         .map(round ->
             DynamicTest.dynamicTest(

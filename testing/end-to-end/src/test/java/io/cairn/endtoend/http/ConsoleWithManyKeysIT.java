@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * fastest round counts. {@code -Dcairn.console.rounds=200} corresponds to about an hour of use.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("soak")
 final class ConsoleWithManyKeysIT {
   private static final int KEYS = Integer.getInteger("cairn.console.keys", 1_000_000);
   private static final int ROUNDS = Integer.getInteger("cairn.console.rounds", 3);

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The default sizes suit a build. {@code -Dcairn.watch.clients} and {@code
  * -Dcairn.watch.seconds} turn this into a load test. The test prints its measurements.
  */
+@Tag("soak")
 final class IdleWatchersIT {
   private static final int CLIENTS = Integer.getInteger("cairn.watch.clients", 200);
   private static final int IDLE = CLIENTS / 4;

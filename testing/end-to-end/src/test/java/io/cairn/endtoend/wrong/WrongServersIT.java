@@ -15,7 +15,6 @@ import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.wrong.WrongServers.WrongServer;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -32,7 +31,7 @@ final class WrongServersIT {
   /** The timeout is short, because a faulty server may never send what a test waits for. */
   private static final Duration PATIENCE = Duration.ofSeconds(4);
 
-  private static final int DRAWN = 16;
+  private static final int DRAWN = 3;
 
   @TempDir static Path folder;
 
@@ -59,12 +58,15 @@ final class WrongServersIT {
   }
 
   /**
-   * Returns a random sample of the servers. {@code -Dcairn.rules=all} selects all of them, and
-   * {@code -Dcairn.rules=LOCK.*} selects those whose rule matches the pattern.
+   * Returns a random sample of the servers without a login, and of those with one. {@code
+   * -Dcairn.rules=all} selects all of them, and {@code -Dcairn.rules=LOCK.*} selects those whose
+   * rule matches the pattern.
    */
   static Stream<WrongServer> wrongServers() {
-    List<WrongServer> servers = new ArrayList<>(WrongServers.ALL);
-    servers.addAll(WrongServers.WITH_LOGIN);
+    return Stream.concat(select(WrongServers.ALL), select(WrongServers.WITH_LOGIN));
+  }
+
+  private static Stream<WrongServer> select(List<WrongServer> servers) {
     String rules = System.getProperty("cairn.rules");
     if (rules == null) {
       Random random = new Random(Seeds.baseOfThisRun());

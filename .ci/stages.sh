@@ -1,0 +1,125 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=bash
+#
+# What .ci/run and .ci/soak share. Each sets `stages` and `minutes_max`, defines a function stage_NAME for each
+# stage, and calls main.
+: "${stages:?}" "${minutes_max:?}"
+
+readonly suite=${0##*/}
+readonly results=$PWD/target/ci/$suite conda=$PWD/target/ci/conda
+export LC_ALL=C.UTF-8 PATH=$PATH:$conda/bin
+
+# Runs a command, and ends it when the time limit of the whole run is reached.
+step() {
+  local left=$((minutes_max * 60 - SECONDS)) status=124
+  echo "== $*" >&2
+  if ((left > 0)); then
+    timeout --kill-after=20 "$left" "$@" </dev/null && return
+    status=$?
+  fi
+  ((SECONDS < minutes_max * 60)) || echo "== the limit of $minutes_max minutes is reached" >&2
+  return "$status"
+}
+
+# On JDK 25, Maven compiles in its own JVM.
+use_jdk_25() {
+  JAVA_HOME=$(./build jdk)
+  export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH
+  export MAVEN_OPTS="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${MAVEN_OPTS:-}"
+}
+
+# Builds what is out of date, and runs the tests that the arguments select. Maven goes on after a failed test, so
+# that the modules after it are tested too; run_stage finds the failure.
+run_tests() {
+  local built=()
+  # Unlike the other steps of the build, this one does not notice that its output is up to date.
+  [[ ! -e $results/built ]] || built=(-Dassembly.skipAssembly=true)
+  use_jdk_25
+  step mvn -B --no-transfer-progress --fail-at-end verify -Pci -Denforcer.skip=true -Dmaven.test.failure.ignore=true \
+    -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false "${built[@]}" "$@"
+}
+
+as_root() {
+  if ((EUID == 0)); then step "$@"; else step sudo --non-interactive "$@"; fi
+}
+
+have() {
+  local program
+  for program; do
+    PATH=$PATH:/usr/sbin command -v "$program" >/dev/null || return
+  done
+}
+
+# Installs the programs that tests start: from Debian if it has them, otherwise from conda-forge.
+stage_tools() {
+  if ! have chromedriver chromium curl etcd etcdctl jq pg_ctlcluster pgbouncer prlimit promtool shellcheck strace xz; then
+    # This policy keeps the packages from starting their services.
+    if [[ ! -e /usr/sbin/policy-rc.d ]]; then
+      printf '#!/bin/sh\nexit 101\n' >"$results/policy-rc.d"
+      as_root install "$results/policy-rc.d" /usr/sbin
+      trap 'as_root rm /usr/sbin/policy-rc.d' EXIT
+    fi
+    as_root apt-get -qq update
+    as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq --yes install --no-install-recommends chromium \
+      chromium-driver curl etcd-client etcd-server jq pgbouncer postgresql prometheus shellcheck strace util-linux xz-utils >/dev/null
+  fi
+  have actionlint kube-apiserver weed ||
+    step micromamba create --quiet --yes --prefix "$conda" --channel conda-forge \
+      actionlint=1.7.12 kubernetes-server=1.34 seaweedfs=4.18
+}
+
+# Lists the tests of all stages, and checks that none failed, was skipped without a listed reason, or was left out.
+stage_report() {
+  step "$(./build jdk)/bin/java" testing/tidy/src/test/java/io/cairn/tidy/RunReport.java "$suite"
+}
+
+# Runs find, with the arguments as actions, on the XML reports of Surefire and Failsafe.
+find_reports() {
+  find . \( -path ./target -o -name .git -o -name src -o -name '*classes' \) -prune -o \
+    -path '*/target/*-reports/*' -name '*.xml' "$@"
+}
+
+# Runs a stage in a subshell, keeps its log and test reports, and sets `outcome`. The stage stops at its first failed
+# command only if this function is not called in a condition.
+run_stage() {
+  local directory=$results/$1
+  rm -rf "$directory"
+  mkdir -p "$directory"
+  find_reports -exec rm {} +
+  set +e
+  (
+    set -e
+    "stage_$1"
+  ) 2>&1 | tee "$directory/log"
+  local status=$?
+  set -e
+  find_reports -exec cp --parents --target-directory="$directory" {} +
+  outcome=passed
+  if ((status != 0)) || grep -aqE '^\[ERROR\] (Tests run:|There (are|was) |Crashed tests|.*SurefireBooterFork)' "$directory/log"; then
+    outcome=FAILED
+  fi
+}
+
+# Runs the named stages, or all. A failed stage does not stop the others.
+main() {
+  local stage began outcome summary=()
+  for stage; do
+    if [[ " ${stages[*]} " != *" $stage "* ]]; then
+      echo "Usage: .ci/$suite [STAGE]...    Stages: ${stages[*]}" >&2
+      exit 2
+    fi
+  done
+  if (($# == 0)); then
+    rm -rf "$results"
+    set -- "${stages[@]}"
+  fi
+  rm -f "$results/built"
+  for stage; do
+    echo "==== $stage"
+    began=$SECONDS
+    run_stage "$stage"
+    summary+=("$(printf '%-12s %s %5d s' "$stage" "$outcome" $((SECONDS - began)))")
+  done
+  printf '==== %s\n' "${summary[@]}" "seeds: CAIRN_RUN=$CAIRN_RUN; logs: $results/STAGE/log"
+  [[ ${summary[*]} != *FAILED* ]]
+}

@@ -1,0 +1,65 @@
+# SPDX-License-Identifier: Apache-2.0
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 350
+    container:
+      # The tests use Debian's servers, mount file systems and create namespaces.
+      image: debian:12
+      options: --privileged --init
+    env:
+      SOAK: ${{ github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}
+    steps:
+      - name: Install Maven, its JDK 17 and the usual tools
+        run: |
+          apt-get -qq update
+          apt-get -qq --yes install binutils bzip2 curl git iproute2 jq maven openjdk-17-jdk-headless openssl procps
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The upgrade test builds the previous release.
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
+      - name: Make JDK 17 the default, so that the build must find its toolchain
+        run: |
+          printf '%s\n' "JAVA25_HOME=$JAVA_HOME" JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64 >>"$GITHUB_ENV"
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          micromamba-binary-path: /usr/local/bin/micromamba
+      - if: env.SOAK == 'false'
+        run: .ci/run
+      - if: env.SOAK == 'true'
+        run: .ci/soak
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: results
+          path: |
+            target/ci/run
+            target/ci/soak
+            testing/end-to-end/target/fuzz
+            testing/end-to-end/target/member-logs
