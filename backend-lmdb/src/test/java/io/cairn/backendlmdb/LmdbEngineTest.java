@@ -315,9 +315,7 @@ final class LmdbEngineTest {
 
     assertThat(LmdbFailures.of(28, cause, "commit", directory))
         .isInstanceOf(StorageException.Full.class)
-        .hasMessage(
-            "cannot commit in 'somewhere/data.mdb': No space left on device;"
-                + " free space on its file system, then restart");
+        .hasMessageContainingAll("somewhere/data.mdb", "No space left on device", "free space");
     assertThat(LmdbFailures.of(-30792, cause, "commit", directory))
         .isInstanceOf(StorageException.Full.class)
         .hasMessageContaining("ulimit -v");

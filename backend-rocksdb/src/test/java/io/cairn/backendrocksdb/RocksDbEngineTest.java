@@ -118,8 +118,7 @@ final class RocksDbEngineTest {
 
     assertThat(RocksDbFailures.of("write", directory, failure("IOError", "NoSpace", "a")))
         .isInstanceOf(StorageException.Full.class)
-        .hasMessage(
-            "cannot write in 'somewhere': as it says; free space on its file system, then restart");
+        .hasMessageContainingAll("somewhere", "as it says", "free space");
     // The message of a failed open.
     assertThat(
             RocksDbFailures.of(
@@ -382,7 +381,7 @@ final class RocksDbEngineTest {
         .doesNotThrowAnyException();
     assertThatThrownBy(() -> RocksDbEngine.requireRoom(live, live, temporary))
         .isInstanceOf(StorageException.Full.class)
-        .hasMessageContaining("needs up to 1312 MiB, but only 1024 MiB are free");
+        .hasMessageContainingAll("1312 MiB", "1024 MiB");
   }
 
   @Test

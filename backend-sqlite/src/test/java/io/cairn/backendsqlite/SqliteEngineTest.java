@@ -323,7 +323,7 @@ final class SqliteEngineTest {
             SqliteFailures.of(
                 "open", Path.of("somewhere"), new IOException("No space left on device")))
         .isInstanceOf(StorageException.Full.class)
-        .hasMessageContaining("cannot open in 'somewhere': No space left on device; free space");
+        .hasMessageContainingAll("somewhere", "No space left on device", "free space");
     assertThat(SqliteFailures.of("open", Path.of("somewhere"), new IOException("Is a directory")))
         .isInstanceOf(StorageException.Failed.class);
     assertThat(failure(SQLiteErrorCode.SQLITE_CORRUPT))

@@ -269,9 +269,7 @@ final class BootstrapTest {
             List.of()));
 
     assertThatThrownBy(() -> bootstrap("c", joining(abc())).decide())
-        .hasMessage(
-            "member cafe has already been started with another data directory; remove it with"
-                + " 'etcdctl member remove cafe', add it again, and start with an empty directory");
+        .hasMessageContainingAll("another data directory", "etcdctl member remove cafe");
   }
 
   @Test

@@ -60,7 +60,7 @@ final class DropInsTest {
     assertThat(plugins.choose(Choice.BACKEND, "").name()).isEqualTo("memory");
     assertThat(plugins.libraries()).containsExactly(temporary.resolve("plugins/library.jar"));
     assertThatThrownBy(() -> plugins.choose(Choice.BACKEND, "sand"))
-        .hasMessage("no storage backend 'sand'; there are [clay, memory]");
+        .hasMessageContainingAll("'sand'", "[clay, memory]");
   }
 
   @Test

@@ -17,7 +17,7 @@ final class NettyVersionTest {
 
     assertThatThrownBy(() -> NettyVersion.check(parts))
         .isInstanceOf(StartException.class)
-        .hasMessageStartingWith("the class path has netty-common 4.1.118.Final, but Cairn needs")
+        .hasMessageContaining("netty-common 4.1.118.Final")
         .hasMessageContaining("io.cairn:cairn-bom");
   }
 

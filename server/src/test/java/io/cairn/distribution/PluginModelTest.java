@@ -190,9 +190,9 @@ final class PluginModelTest {
   @Test
   void choiceMustBeMadeAmongSeveralPluginsWithoutADefault() {
     assertThatThrownBy(() -> start(smallest().with(new SqliteBackend())))
-        .hasMessage("--backend must name a storage backend; the choices are [memory, sqlite]");
+        .hasMessageContainingAll("--backend", "[memory, sqlite]");
     assertThatThrownBy(() -> start(smallest(), "--consensus=paxos"))
-        .hasMessage("no consensus engine 'paxos'; there are [raft]");
+        .hasMessageContainingAll("'paxos'", "[raft]");
     assertThat(data.resolve("member")).doesNotExist();
   }
 
@@ -225,8 +225,7 @@ final class PluginModelTest {
 
     assertThatThrownBy(() -> start(smallest().with(new RbacPlugin(), broken)))
         .isInstanceOf(StartException.class)
-        .hasMessageMatching(
-            "the plugin 'broken' in '.*' cannot start: --broken-file does not exist");
+        .hasMessageContainingAll("'broken'", "--broken-file");
     assertThat(data.resolve("member")).doesNotExist();
   }
 

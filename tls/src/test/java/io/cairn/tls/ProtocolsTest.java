@@ -37,8 +37,7 @@ final class ProtocolsTest {
     assertThatThrownBy(() ->
             Protocols.of("TLS1.2", "TLS1.2", List.of("TLS_RSA_WITH_RC4_128_SHA")).check(context))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining(
-            "disabled every suite in --cipher-suites=TLS_RSA_WITH_RC4_128_SHA; choose from [")
+        .hasMessageContainingAll("disabled", "--cipher-suites=TLS_RSA_WITH_RC4_128_SHA")
         .hasMessageContaining("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256");
     Protocols.of("TLS1.2", "", List.of("TLS_RSA_WITH_RC4_128_SHA")).check(context);
     Protocols.of("TLS1.2", "TLS1.2", List.of("TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"))

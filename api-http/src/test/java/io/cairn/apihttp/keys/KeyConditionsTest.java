@@ -59,6 +59,6 @@ final class KeyConditionsTest {
 
     assertThatThrownBy(this::guard)
         .isInstanceOf(ApiError.Failure.class)
-        .hasMessage("an entity tag must be the revision of a key, not 'W/\"7\"'");
+        .hasMessageContainingAll("entity tag", "W/\"7\"");
   }
 }

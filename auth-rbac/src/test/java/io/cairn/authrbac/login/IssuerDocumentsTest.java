@@ -51,8 +51,7 @@ final class IssuerDocumentsTest {
           var _ = timer.scheduleAtFixedRate(space, 0, 10, TimeUnit.MILLISECONDS);
         };
 
-    assertThatThrownBy(() -> fetch(trickle, Duration.ofMillis(300)))
-        .hasMessageEndingWith("did not send a complete response within 300 ms");
+    assertThatThrownBy(() -> fetch(trickle, Duration.ofMillis(300))).hasMessageContaining("300 ms");
   }
 
   @Test

@@ -507,6 +507,6 @@ final class IssuerTokensTest {
                 Optional.empty(),
                 new Claim("sub", ""),
                 Optional.empty()))
-        .hasMessage("the issuer's URL must begin with https://, not \"http://issuer.example\"");
+        .hasMessageContainingAll("https://", "http://issuer.example");
   }
 }

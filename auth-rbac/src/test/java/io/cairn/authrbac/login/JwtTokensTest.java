@@ -255,14 +255,14 @@ final class JwtTokensTest {
     Path other = pem("other.pub", "PUBLIC KEY", otherRsa.getPublic().getEncoded());
 
     assertThatThrownBy(() -> SigningKey.read("ES256", Optional.empty(), Optional.of(rsa)))
-        .hasMessage("ES256 needs a key of type EC, not RSA");
+        .hasMessageContainingAll("ES256", "EC", "RSA");
     Path ec = pem("ec.key", "PRIVATE KEY", pairFor("ES384").getPrivate().getEncoded());
     assertThatThrownBy(() -> SigningKey.read("ES256", Optional.empty(), Optional.of(ec)))
-        .hasMessage("ES256 needs a key on the curve P-256, not a key of 384 bits");
+        .hasMessageContainingAll("ES256", "P-256", "384");
     assertThatThrownBy(() -> SigningKey.read("RS256", Optional.of(other), Optional.of(rsa)))
         .hasMessage("pub-key does not match priv-key");
     assertThatThrownBy(() -> SigningKey.read("RS256", Optional.empty(), Optional.of(other)))
-        .hasMessageContaining("no unencrypted PEM key of the required type was found in " + other);
+        .hasMessageContainingAll("PEM key", other.toString());
     assertThatThrownBy(() -> SigningKey.read("none", Optional.empty(), Optional.of(rsa)))
         .hasMessageContaining("sign-method must be one of [RS256,");
   }

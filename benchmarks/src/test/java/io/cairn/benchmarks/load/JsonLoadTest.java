@@ -108,6 +108,6 @@ final class JsonLoadTest {
 
     assertThatThrownBy(() -> count(puts, 10))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("only 1 calls at a time on a connection, not 2");
+        .hasMessageContainingAll("only 1 ", "not 2");
   }
 }

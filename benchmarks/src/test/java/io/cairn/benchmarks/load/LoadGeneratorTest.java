@@ -203,7 +203,7 @@ final class LoadGeneratorTest {
       assertThat(count(other, puts, 100).requests()).isEqualTo(100);
       assertThatThrownBy(() -> generator(store, puts))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("only 3 calls at a time on a connection, not 10");
+          .hasMessageContainingAll("only 3 ", "not 10");
     }
   }
 

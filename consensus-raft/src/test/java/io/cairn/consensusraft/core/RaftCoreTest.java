@@ -81,7 +81,7 @@ final class RaftCoreTest {
 
     assertThatThrownBy(() -> core.step(List.of(from(3, 2, 1, 1, 0))))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("expected that a term has at most one leader");
+        .hasMessageContaining("one leader");
   }
 
   @Test

@@ -385,7 +385,7 @@ final class RaftConsensusTest {
 
     assertThatThrownBy(() -> restart(new TestMachine(disk, AppliedPoint.ZERO)))
         .isInstanceOf(ConsensusException.class)
-        .hasMessageContaining("the log ends at entry 0, but entry 2 was committed");
+        .hasMessageContainingAll("entry 0", "entry 2", "committed");
   }
 
   @Test

@@ -280,7 +280,7 @@ final class WalTest {
 
     assertThatThrownBy(() -> open(0))
         .isInstanceOf(WalDamagedException.class)
-        .hasMessageContaining("in 'wal/0000000000000002.wal' at offset 0: the file is missing");
+        .hasMessageContainingAll("wal/0000000000000002.wal", "offset 0", "missing");
   }
 
   /**

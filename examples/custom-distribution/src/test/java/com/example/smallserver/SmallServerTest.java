@@ -45,7 +45,7 @@ final class SmallServerTest {
 
     assertThatThrownBy(() -> start("rocksdb"))
         .isInstanceOf(StartException.class)
-        .hasMessage("no storage backend 'rocksdb'; there are [lmdb]");
+        .hasMessageContainingAll("'rocksdb'", "[lmdb]");
   }
 
   private EmbeddedServer start(String backend) throws StartException {

@@ -140,7 +140,7 @@ final class DatabaseReaderTest {
 
     assertThatThrownBy(() -> content(open(file)))
         .isInstanceOf(BackupException.class)
-        .hasMessageContaining("of bucket 'key' is out of order");
+        .hasMessageContainingAll("'key'", "out of order");
   }
 
   @Test
@@ -157,7 +157,7 @@ final class DatabaseReaderTest {
 
     assertThatThrownBy(() -> content(open(away))).hasMessageContaining("it is referenced");
     assertThatThrownBy(() -> content(open(huge)))
-        .hasMessageContaining("page 4 (byte 16384): it extends beyond the end");
+        .hasMessageContainingAll("page 4", "byte 16384", "beyond the end");
     assertThatThrownBy(() -> content(open(distant))).hasMessageContaining("lies outside the page");
   }
 

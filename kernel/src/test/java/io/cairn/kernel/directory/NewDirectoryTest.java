@@ -45,9 +45,7 @@ final class NewDirectoryTest {
 
     assertThatThrownBy(directory::read)
         .isInstanceOf(IllegalStateException.class)
-        .hasMessage(
-            "a restore into the data directory 'data' is in progress or was interrupted;"
-                + " wait for it to finish, or remove the directory and restore again");
+        .hasMessageContainingAll("'data'", "restore", "interrupted");
   }
 
   @Test

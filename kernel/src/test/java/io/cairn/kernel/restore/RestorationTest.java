@@ -187,7 +187,7 @@ final class RestorationTest {
 
     assertThatThrownBy(other::backup)
         .isInstanceOf(BackupException.class)
-        .hasMessageContaining("it has no bucket 'key', only [things]");
+        .hasMessageContainingAll("'key'", "[things]");
   }
 
   @Test

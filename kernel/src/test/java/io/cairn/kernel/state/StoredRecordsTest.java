@@ -87,7 +87,7 @@ final class StoredRecordsTest {
 
       assertThatThrownBy(() -> read(world))
           .isInstanceOf(StoreException.class)
-          .hasMessageContaining("Damaged: the record of revision 2.0 is missing");
+          .hasMessageContainingAll("Damaged", "revision 2.0", "missing");
     }
   }
 

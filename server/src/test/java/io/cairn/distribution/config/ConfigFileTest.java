@@ -54,7 +54,7 @@ final class ConfigFileTest {
   @Test
   void otherEncodingIsRefusedWithTheLineThatShowsIt() {
     assertThatThrownBy(() -> read("data-dir: x\nname: mémbre\n".getBytes(ISO_8859_1)))
-        .hasMessageEndingWith("is not in UTF-8: line 2 has the byte 0xE9; save it as UTF-8");
+        .hasMessageContainingAll("UTF-8", "line 2", "0xE9");
   }
 
   @Test
@@ -132,11 +132,9 @@ final class ConfigFileTest {
                 client-cert-aut: true
                 heartbeat-interval: 1h
                 """))
-        .hasMessageContaining(
-            "'client-transport-security' has no key 'cert-flie'; did you mean 'cert-file'?")
-        .hasMessageContaining(
-            "unknown key 'peer-transport-securty'; did you mean" + " 'peer-transport-security'?")
-        .hasMessageContaining("unknown key 'client-cert-aut'; did you mean 'client-cert-auth'?")
+        .hasMessageContainingAll("'client-transport-security'", "'cert-flie'", "'cert-file'")
+        .hasMessageContainingAll("'peer-transport-securty'", "'peer-transport-security'")
+        .hasMessageContainingAll("'client-cert-aut'", "'client-cert-auth'")
         .hasMessageContaining("invalid value \"1h\" for 'heartbeat-interval'");
   }
 

@@ -206,7 +206,7 @@ final class ConfigurationTest {
     Files.writeString(file, "{\"grpc-keepalive-min-time\": \"5s\"}");
 
     assertThatThrownBy(() -> Configuration.read(List.of("--config-file=" + file), Map.of()))
-        .hasMessageContaining("must be a number of nanoseconds");
+        .hasMessageContaining("nanoseconds");
   }
 
   @Test

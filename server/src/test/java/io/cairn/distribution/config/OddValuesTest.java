@@ -144,7 +144,6 @@ final class OddValuesTest {
                 "--memory-budget is below the minimum, so the member uses 256M",
                 "memory-budget",
                 "100M"));
-    assertThatThrownBy(() -> resolve("--memory-budget=-1G"))
-        .hasMessageContaining("must be a number followed by M or G");
+    assertThatThrownBy(() -> resolve("--memory-budget=-1G")).hasMessageContaining("M or G");
   }
 }

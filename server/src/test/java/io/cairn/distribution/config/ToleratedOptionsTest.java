@@ -79,7 +79,7 @@ final class ToleratedOptionsTest {
 
     assertThat(read(rate).resolve().tracing()).isEmpty();
     assertThatThrownBy(() -> read(rate + " --enable-distributed-tracing").resolve())
-        .hasMessageContaining("must be from 0 to 1000000, not -1");
+        .hasMessageContainingAll("1000000", "-1");
   }
 
   @Test

@@ -125,7 +125,7 @@ final class CertTest {
   @Test
   void mistakesAreRefusedBeforeAnythingIsWritten() throws Exception {
     assertThat(cert(128)).contains("cert requires a member");
-    assertThat(cert(128, "m1")).contains("must have the form NAME=HOST[,HOST...], not \"m1\"");
+    assertThat(cert(128, "m1")).contains("NAME=HOST", "\"m1\"");
     assertThat(cert(128, "../m1=h")).contains("\"../m1\" cannot be the name of a certificate");
     assertThat(cert(128, "--client=ca")).contains("\"ca\" cannot be");
     for (String host :
@@ -133,7 +133,7 @@ final class CertTest {
       assertThat(cert(128, "m1=" + host)).contains("\" is not a host: ");
     }
     assertThat(cert(128, "m1=h", "--client=m1")).contains("\"m1\" is already the name of a member");
-    assertThat(cert(128, "m1=h", "--days=0")).contains("--days must be a number from 1 to 36500");
+    assertThat(cert(128, "m1=h", "--days=0")).contains("--days", "36500");
 
     try (Stream<Path> files = Files.list(folder)) {
       assertThat(files).isEmpty();

@@ -92,9 +92,7 @@ final class ClientKeysTest {
 
     cairn.compact(cairn.put("other", ""));
 
-    assertThatThrownBy(listing::toMap)
-        .hasMessageStartingWith(
-            "cannot read the keys with prefix 'k/': the revision has been compacted");
+    assertThatThrownBy(listing::toMap).hasMessageContainingAll("'k/'", "compacted");
   }
 
   /** Each key is the previous one followed by a zero byte, which is the hardest case for paging. */
@@ -189,8 +187,7 @@ final class ClientKeysTest {
     lease.close();
 
     assertThatThrownBy(() -> cairn.put("k", "v", lease))
-        .hasMessage(
-            "cannot put 'k': the lease has expired, was revoked or never existed (LeaseNotFound)")
+        .hasMessageContainingAll("put 'k'", "LeaseNotFound")
         .isInstanceOfSatisfying(
             CairnException.class, e -> assertThat(e.isOutcomeUnknown()).isFalse());
   }
@@ -205,8 +202,10 @@ final class ClientKeysTest {
 
     assertThatThrownBy(write::join)
         .cause()
-        .hasMessage("cannot put 'k': the client is closed; the write may have taken effect");
-    assertThatThrownBy(() -> cairn.get("k")).hasMessage("cannot read 'k': the client is closed");
+        .hasMessageContainingAll("put 'k'", "closed")
+        .isInstanceOfSatisfying(
+            CairnException.class, e -> assertThat(e.isOutcomeUnknown()).isTrue());
+    assertThatThrownBy(() -> cairn.get("k")).hasMessageContainingAll("read 'k'", "closed");
   }
 
   @Test

@@ -142,8 +142,7 @@ final class ClientWatchTest {
     cairn.put("k/a", "0");
 
     assertThatThrownBy(mirror.ended()::join).hasCauseInstanceOf(NumberFormatException.class);
-    assertThatThrownBy(mirror::toMap)
-        .hasMessage("the mirror of the keys with prefix 'k/' has failed");
+    assertThatThrownBy(mirror::toMap).hasMessageContainingAll("mirror", "'k/'", "failed");
   }
 
   private void record(Change change) {

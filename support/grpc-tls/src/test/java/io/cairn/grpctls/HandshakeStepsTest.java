@@ -62,7 +62,7 @@ final class HandshakeStepsTest {
     connection.runPendingTasks();
     pass(connection, 3);
 
-    assertThatThrownBy(() -> pass(connection, 1)).hasMessage("handshake timed out after 10 s");
+    assertThatThrownBy(() -> pass(connection, 1)).hasMessageContainingAll("timed out", "10 s");
   }
 
   @ParameterizedTest

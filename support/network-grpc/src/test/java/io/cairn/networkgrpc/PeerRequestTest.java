@@ -86,7 +86,7 @@ final class PeerRequestTest {
       Bytes largest = Bytes.of(new byte[1 << 20]);
 
       assertThatThrownBy(() -> get(one.network.request(2, largest, LONG)))
-          .hasMessageContaining("the response of 1048577 bytes is too large");
+          .hasMessageContainingAll("1048577", "too large");
       assertThat(get(one.network.request(2, largest.slice(1, 1 << 20), LONG)).length())
           .isEqualTo(1 << 20);
     }

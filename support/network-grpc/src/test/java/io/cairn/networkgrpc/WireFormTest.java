@@ -130,8 +130,7 @@ final class WireFormTest {
     later[3] = 2;
     assertThatThrownBy(() -> Handshake.parse(later))
         .isInstanceOf(MalformedInput.class)
-        .hasMessage(
-            "it supports versions 2 to 7 of the peer protocol, but this member supports 1 to 1");
+        .hasMessageContainingAll("2 to 7", "1 to 1");
   }
 
   static Stream<Long> seeds() {

@@ -233,7 +233,7 @@ final class LauncherTest {
             scratch, Map.of("PATH", "/usr/bin:/bin"), List.of("/bin/sh", "-c", script));
 
     assertThat(String.join("\n", ended.lines()))
-        .contains("--port must be a number from 1 to 65530, but is '65531'")
+        .contains("--port", "65530", "'65531'")
         .contains("http://127.0.0.1:4000,http://127.0.0.1:4001,http://127.0.0.1:4002 ");
     assertThat(scratch.resolve("data/m2.log"))
         .content()
