@@ -98,6 +98,9 @@
     <!-- Ten times that limit for a whole JVM, which covers constructors, extensions and argument sources. -->
     <surefire.timeout>${cairn.timeout.seconds}0</surefire.timeout>
     <failsafe.timeout>${surefire.timeout}</failsafe.timeout>
+    <!-- With the AWS variables of both plugins, this keeps tests from using the credentials of the developer or the machine. -->
+    <surefire.excludedEnvironmentVariables>AWS_ACCESS_KEY_ID,AWS_SECRET_ACCESS_KEY,AWS_WEB_IDENTITY_TOKEN_FILE,AWS_CONTAINER_CREDENTIALS_RELATIVE_URI,AWS_CONTAINER_CREDENTIALS_FULL_URI</surefire.excludedEnvironmentVariables>
+    <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
     <!-- Plugins find this program in the toolchain. The profile same-jdk has no toolchain, and gives a path. -->
     <javac.program>javac</javac.program>
     <toolchain.useJdk>Never</toolchain.useJdk>
@@ -571,6 +574,11 @@
           <version>${surefire-plugin.version}</version>
           <configuration>
             <excludedGroups>${skipped.tag}</excludedGroups>
+            <environmentVariables>
+              <AWS_CONFIG_FILE>/dev/null</AWS_CONFIG_FILE>
+              <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+              <AWS_SHARED_CREDENTIALS_FILE>/dev/null</AWS_SHARED_CREDENTIALS_FILE>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>${junit.parameters}</configurationParameters>
@@ -618,6 +626,11 @@
             <forkCount>${unit.test.jvms}</forkCount>
             <skipTests>${skipUnitTests}</skipTests>
             <excludedGroups>${skipped.tag}</excludedGroups>
+            <environmentVariables>
+              <AWS_CONFIG_FILE>/dev/null</AWS_CONFIG_FILE>
+              <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+              <AWS_SHARED_CREDENTIALS_FILE>/dev/null</AWS_SHARED_CREDENTIALS_FILE>
+            </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <properties>
               <configurationParameters>${junit.parameters}</configurationParameters>

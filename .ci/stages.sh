@@ -52,7 +52,7 @@ have() {
 
 # Installs the programs that tests start: from Debian if it has them, otherwise from conda-forge.
 stage_tools() {
-  if ! have chromedriver chromium curl etcd etcdctl jq pg_ctlcluster pgbouncer prlimit promtool shellcheck strace xz; then
+  if ! have chromedriver chromium curl etcd etcdctl jq openssl pg_ctlcluster pgbouncer prlimit promtool shellcheck strace xz; then
     # This policy keeps the packages from starting their services.
     if [[ ! -e /usr/sbin/policy-rc.d ]]; then
       printf '#!/bin/sh\nexit 101\n' >"$results/policy-rc.d"
@@ -61,7 +61,7 @@ stage_tools() {
     fi
     as_root apt-get -qq update
     as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq --yes install --no-install-recommends chromium \
-      chromium-driver curl etcd-client etcd-server jq pgbouncer postgresql prometheus shellcheck strace util-linux xz-utils >/dev/null
+      chromium-driver curl etcd-client etcd-server jq openssl pgbouncer postgresql prometheus shellcheck strace util-linux xz-utils >/dev/null
   fi
   have actionlint kube-apiserver weed ||
     step micromamba create --quiet --yes --prefix "$conda" --channel conda-forge \

@@ -330,6 +330,10 @@ public final class ServerProcess implements AutoCloseable {
       throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().clear();
+    // The AWS SDK must not find the credentials of the developer or the machine.
+    builder.environment().put("AWS_CONFIG_FILE", "/dev/null");
+    builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
+    builder.environment().put("AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
     builder.environment().putAll(environment);
     String agents = System.getProperty("cairn.coverage.agents");
     if (agents != null) {
