@@ -9,9 +9,8 @@ import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.tls.TlsProvider;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Opens archives at {@code s3://bucket/prefix}. The AWS SDK is loaded only when an archive is
@@ -23,6 +22,8 @@ public final class S3ArchivePlugin implements ArchivePlugin {
   static final String ADDRESSING = "archive-s3-addressing";
   static final String CREDENTIALS_FILE = "archive-s3-credentials-file";
   static final String CA_FILE = "archive-s3-ca-file";
+  static final String SSE = "archive-s3-sse";
+  static final String KMS_KEY = "archive-s3-sse-kms-key-id";
 
   /** Called by distributions and by the service loader. */
   public S3ArchivePlugin() {}
@@ -48,7 +49,9 @@ public final class S3ArchivePlugin implements ArchivePlugin {
             "S3 addressing style: path, virtual-host or auto."),
         Option.text(
             CREDENTIALS_FILE, "AWS credentials file; by default, the AWS credential chain."),
-        Option.text(CA_FILE, "PEM file of the CAs of the server; by default, the system's CAs."));
+        Option.text(CA_FILE, "PEM file of the CAs of the server; by default, the system's CAs."),
+        Option.text(SSE, "Server-side encryption to request: AES256, aws:kms or aws:kms:dsse."),
+        Option.text(KMS_KEY, "KMS key for server-side encryption."));
   }
 
   @Override
@@ -61,9 +64,14 @@ public final class S3ArchivePlugin implements ArchivePlugin {
               + settings.text(ADDRESSING)
               + "'");
     }
-    if (!settings.text(ENDPOINT).matches("(https?://[\\w.:\\[\\]-]+(/[\\w./-]*)?)?")) {
-      throw new IllegalArgumentException(
-          "--" + ENDPOINT + " must be a URL like https://host:port, without credentials");
+    if (!settings.text(ENDPOINT).isEmpty()) {
+      checkEndpoint(settings.text(ENDPOINT), "--" + ENDPOINT);
+    }
+    if (!settings.text(SSE).matches("(AES256|aws:kms|aws:kms:dsse)?")) {
+      throw new IllegalArgumentException("--" + SSE + " must be AES256, aws:kms or aws:kms:dsse");
+    }
+    if (!settings.text(KMS_KEY).isEmpty() && !settings.text(SSE).startsWith("aws:kms")) {
+      throw new IllegalArgumentException("--" + KMS_KEY + " needs --" + SSE + "=aws:kms");
     }
     if (!settings.text(CA_FILE).isEmpty() && settings.text(ENDPOINT).startsWith("http:")) {
       throw new IllegalArgumentException(
@@ -72,6 +80,23 @@ public final class S3ArchivePlugin implements ArchivePlugin {
               + " has no effect, because --"
               + ENDPOINT
               + " does not begin with https://");
+    }
+  }
+
+  static void checkEndpoint(String text, String source) {
+    if (!text.matches("https?://[\\w.:\\[\\]-]+(/[\\w./-]*)?")) {
+      throw new IllegalArgumentException(
+          source + " must be a URL like https://host:port, without credentials");
+    }
+    try {
+      if (new URI(text).parseServerAuthority().getPort() > 65_535) {
+        throw new IllegalArgumentException(source + " has a port above 65535");
+      }
+    } catch (URISyntaxException _) {
+      throw new IllegalArgumentException(
+          source
+              + " has an invalid host or port; if the host name has an underscore, use an alias"
+              + " or the IP address");
     }
   }
 
@@ -85,12 +110,12 @@ public final class S3ArchivePlugin implements ArchivePlugin {
               + ENDPOINT
               + " names the server");
     }
-    String prefix =
-        Stream.of(url.getPath().split("/", -1))
-            .filter(segment -> !segment.isEmpty())
-            .map(segment -> segment + "/")
-            .collect(Collectors.joining());
+    if (bucket.endsWith("--x-s3")) {
+      throw new IllegalArgumentException(
+          "--archive-url names a directory bucket, which does not list objects in order; use a"
+              + " general purpose bucket");
+    }
     TlsProvider tls = context.find(TlsProvider.class).orElse(TlsProvider.NONE);
-    return new S3Store(S3Clients.create(context.settings(), tls), bucket, prefix);
+    return new S3Store(S3Clients.create(context.settings(), tls), bucket, url.getPath(), context);
   }
 }

@@ -8,17 +8,16 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
-import javax.net.ssl.TrustManager;
+import java.util.Optional;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.Profile;
 import software.amazon.awssdk.profiles.ProfileFile;
@@ -33,9 +32,6 @@ import software.amazon.awssdk.services.s3.S3Configuration;
 
 /** Configures the AWS SDK so that it works with Amazon S3 and with compatible servers. */
 final class S3Clients {
-  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
-
   private S3Clients() {}
 
   /**
@@ -45,17 +41,29 @@ final class S3Clients {
   static S3Client create(Settings settings, TlsProvider tls) {
     String endpoint = settings.text(S3ArchivePlugin.ENDPOINT);
     String addressing = settings.text(S3ArchivePlugin.ADDRESSING);
-    TrustManager[] trust = {TrustedCas.verifier(settings.path(S3ArchivePlugin.CA_FILE), tls)};
-    UrlConnectionHttpClient.Builder http =
-        UrlConnectionHttpClient.builder()
-            .connectionTimeout(CONNECT_TIMEOUT)
-            .socketTimeout(READ_TIMEOUT)
-            .tlsTrustManagersProvider(() -> trust);
+    Region region = region(settings.text(S3ArchivePlugin.REGION), !endpoint.isEmpty());
+    Proxies proxies = new Proxies(System.getenv());
+    Connections toBucket =
+        new Connections(TrustedCas.sockets(settings.path(S3ArchivePlugin.CA_FILE), tls), proxies);
+    // The CA file may be that of a gateway in front of Amazon, and then cannot verify Amazon's STS.
+    Connections toAmazon = new Connections(TrustedCas.sockets(Optional.empty(), tls), proxies);
+    SdkHttpClient toSts =
+        UrlConnectionHttpClient.create(
+            url -> (isAmazon(url) ? toAmazon : toBucket).createConnection(url));
+    AwsCredentialsProvider credentials =
+        settings
+            .path(S3ArchivePlugin.CREDENTIALS_FILE)
+            .map(S3Clients::credentials)
+            .orElseGet(() ->
+                CredentialChain.create(
+                    toSts,
+                    findRegionOfEnvironment().orElse(region),
+                    endpoint.isEmpty() || isAmazon(URI.create(endpoint))));
     S3ClientBuilder builder =
         S3Client.builder()
-            .httpClientBuilder(http)
-            .region(region(settings.text(S3ArchivePlugin.REGION), !endpoint.isEmpty()))
-            .credentialsProvider(credentials(settings))
+            .httpClient(UrlConnectionHttpClient.create(toBucket))
+            .region(region)
+            .credentialsProvider(credentials)
             // Turn off trailing checksums and chunked bodies, because many S3-compatible servers
             // reject them.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -70,38 +78,56 @@ final class S3Clients {
     if (!endpoint.isEmpty()) {
       builder.endpointOverride(URI.create(endpoint));
     }
-    return builder.build();
+    S3Client client;
+    try {
+      client = builder.build();
+    } catch (SdkException e) {
+      throw new IllegalArgumentException(
+          "the AWS variables or profile are invalid: " + e.getMessage(), e);
+    }
+    client
+        .serviceClientConfiguration()
+        .endpointOverride()
+        .ifPresent(url ->
+            S3ArchivePlugin.checkEndpoint(
+                url.toString(), "AWS_ENDPOINT_URL or the profile's endpoint_url"));
+    return client;
   }
 
-  /**
-   * Finds the region. The SDK's default search is not used, because its last step queries the
-   * instance metadata service, which would delay startup.
-   */
+  private static boolean isAmazon(URI url) {
+    return url.getHost().matches("(?i).*\\.(amazonaws\\.(com|com\\.cn|eu)|aws)");
+  }
+
   private static Region region(String given, boolean hasEndpoint) {
     if (!given.isEmpty()) {
       return Region.of(given);
     }
+    // S3-compatible servers that have no regions expect requests to be signed for us-east-1.
+    return findRegionOfEnvironment()
+        .or(() -> hasEndpoint ? Optional.of(Region.US_EAST_1) : Optional.empty())
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the region of the bucket is unknown; set --"
+                    + S3ArchivePlugin.REGION
+                    + " or AWS_REGION"));
+  }
+
+  /**
+   * The SDK's default search is not used, because its last step queries the instance metadata
+   * service, which would delay startup.
+   */
+  private static Optional<Region> findRegionOfEnvironment() {
     try {
-      return new AwsRegionProviderChain(
-              new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
-          .getRegion();
-    } catch (SdkException e) {
-      if (hasEndpoint) {
-        // Default to us-east-1. S3-compatible servers that have no regions expect requests to be
-        // signed for that region.
-        return Region.US_EAST_1;
-      }
-      throw new IllegalArgumentException(
-          "the region of the bucket is unknown; set --" + S3ArchivePlugin.REGION + " or AWS_REGION",
-          e);
+      return Optional.of(
+          new AwsRegionProviderChain(
+                  new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
+              .getRegion());
+    } catch (SdkException _) {
+      return Optional.empty();
     }
   }
 
-  private static AwsCredentialsProvider credentials(Settings settings) {
-    Path file = settings.path(S3ArchivePlugin.CREDENTIALS_FILE).orElse(null);
-    if (file == null) {
-      return DefaultCredentialsProvider.builder().build();
-    }
+  private static AwsCredentialsProvider credentials(Path file) {
     var _ = read(file);
     // The file is read for each request, so that rotated keys apply without a restart.
     return () -> read(file);

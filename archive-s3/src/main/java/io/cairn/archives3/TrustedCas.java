@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import javax.net.ssl.TrustManager;
+import javax.net.ssl.SSLSocketFactory;
 
 /** Reads the CA certificates that are used to verify an S3 server. */
 final class TrustedCas {
@@ -28,12 +28,12 @@ final class TrustedCas {
   private TrustedCas() {}
 
   /**
-   * Returns a verifier that trusts the CAs in {@code file}. If no file is given, the verifier
-   * trusts the system's CAs.
+   * Returns a factory that trusts the CAs in {@code file}. If no file is given, the factory trusts
+   * the system's CAs.
    */
-  static TrustManager verifier(Optional<Path> file, TlsProvider tls) {
+  static SSLSocketFactory sockets(Optional<Path> file, TlsProvider tls) {
     try {
-      return tls.trustManager(file.map(TrustedCas::read).orElse(List.of()));
+      return tls.clientContext(file.map(TrustedCas::read).orElse(List.of())).getSocketFactory();
     } catch (IOException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }

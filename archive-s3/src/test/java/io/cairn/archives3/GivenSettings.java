@@ -13,9 +13,9 @@ import java.util.Map;
 /** Plugin options supplied by a test. */
 record GivenSettings(Map<String, String> given) implements Settings {
   /** Opens a store. Tests never let the SDK look for an instance metadata service. */
-  ObjectStore open(String url) {
+  ObjectStore open(String url, Object... services) {
     System.setProperty("aws.disableEc2Metadata", "true");
-    return new S3ArchivePlugin().open(URI.create(url), PluginContext.of(this));
+    return new S3ArchivePlugin().open(URI.create(url), PluginContext.of(this, services));
   }
 
   @Override

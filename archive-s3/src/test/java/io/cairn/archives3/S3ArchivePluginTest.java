@@ -34,6 +34,11 @@ final class S3ArchivePluginTest {
           s3://bucket         | archive-s3-endpoint   | http://a:hunter2@localhost | without credentials
           s3://bucket         | archive-s3-addressing | dns                      | auto, path or virtual-host
           s3://bucket         | archive-s3-ca-file    | ca.pem                   | does not begin with https://
+          s3://bucket         | archive-s3-endpoint   | https://minio_1:9000     | underscore
+          s3://bucket         | archive-s3-endpoint   | http://127.0.0.1:90000   | port
+          s3://bucket         | archive-s3-sse        | hunter2                  | --archive-s3-sse must be
+          s3://bucket         | archive-s3-sse-kms-key-id | alias/a              | needs --archive-s3-sse
+          s3://b--use1-az4--x-s3 | archive-s3-region  | here                     | directory bucket
           """)
   void wrongOptionIsNamed(String url, String option, String value, String message) {
     assertThatThrownBy(() -> open(url, option, value))

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The store meets the contract on a real S3 server, and reports that server's refusals. */
 final class S3StoreIT extends ArchiveConformance {
@@ -100,6 +103,30 @@ final class S3StoreIT extends ArchiveConformance {
     assertThat(ServerProcess.run(null, environment, command).lines())
         .asString()
         .contains("there is no archive at");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "./dot",
+        "up/../down",
+        "/twice//",
+        "a%20b+c",
+        "100%25",
+        "d%C3%A9j%C3%A0",
+        "a&b=c;d",
+        "back%5Cslash"
+      })
+  void objectUnderAnOddPrefixIsListedAndRead(String prefix) throws IOException {
+    List<String> names = new ArrayList<>();
+    try (ObjectStore writer = server.open(ROOT + prefix, server.credentials("writer", "secret"));
+        ObjectStore reader = server.open(ROOT + prefix, server.credentials("writer", "secret"))) {
+      writer.put("a/1", CONTENT);
+      reader.list("a/", "a/0", names::add);
+
+      assertThat(names).containsExactly("a/1");
+      assertThat(reader.get("a/1")).contains(CONTENT);
+    }
   }
 
   @Test

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.archives3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+
+/** The HTTP client of these tests records the address of each request, and connects to nothing. */
+final class CredentialChainTest {
+  private final Properties original = (Properties) System.getProperties().clone();
+  private final List<String> asked = new ArrayList<>();
+  @TempDir Path folder;
+
+  @BeforeEach
+  void writeProfiles() throws IOException {
+    String profiles =
+        """
+        [profile keys]
+        aws_access_key_id = a
+        aws_secret_access_key = b
+        [profile role]
+        role_arn = arn:aws:iam::1:role/r
+        source_profile = keys
+        [profile web]
+        role_arn = arn:aws:iam::1:role/r
+        web_identity_token_file = %s
+        [profile chained]
+        role_arn = arn:aws:iam::1:role/s
+        source_profile = web
+        [profile sso]
+        sso_session = absent
+        sso_account_id = 1
+        sso_role_name = r
+        [sso-session absent]
+        sso_region = here-1
+        sso_start_url = https://sso.test
+        """
+            .formatted(Files.writeString(folder.resolve("token"), "token"));
+    System.setProperty(
+        "aws.configFile", Files.writeString(folder.resolve("config"), profiles).toString());
+    System.setProperty("aws.sharedCredentialsFile", folder.resolve("none").toString());
+    System.setProperty("aws.disableEc2Metadata", "true");
+  }
+
+  @AfterEach
+  void restoreProperties() {
+    System.setProperties(original);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"role", "web", "chained"})
+  void roleForAPrivateBucketComesOnlyFromTheConfiguredSts(String profile) {
+    assertThatThrownBy(() -> resolve(profile)).hasMessageContaining("AWS_ENDPOINT_URL_STS");
+    assertThat(asked).isEmpty();
+
+    System.setProperty("aws.endpointUrlSts", "https://sts.test");
+
+    assertThatThrownBy(() -> resolve(profile)).hasMessageContaining("recorded");
+    assertThat(asked).containsOnly("sts.test");
+  }
+
+  @Test
+  void profileWithKeysNeedsNoSts() {
+    assertThat(resolve("keys").accessKeyId()).isEqualTo("a");
+  }
+
+  @Test
+  void identityCenterProfileLooksForItsCachedToken() {
+    assertThatThrownBy(() -> resolve("sso"))
+        .hasMessageNotContaining("class path")
+        .hasMessageContaining("SSO");
+  }
+
+  private AwsCredentials resolve(String profile) {
+    System.setProperty("aws.profile", profile);
+    SdkHttpClient http =
+        UrlConnectionHttpClient.create(url -> {
+          asked.add(url.getHost());
+          throw new IllegalStateException("recorded");
+        });
+    return CredentialChain.create(http, Region.of("here-1"), false).resolveCredentials();
+  }
+}
