@@ -17,7 +17,6 @@ import io.cairn.consensuspostgres.journal.Request;
 import io.cairn.consensuspostgres.journal.Response;
 import io.cairn.consensuspostgres.journal.Response.Verdict;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.List;
@@ -25,8 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The journal on real servers. Each test has its own schema. */
 final class JournalIT extends JournalContract {
@@ -122,39 +119,60 @@ final class JournalIT extends JournalContract {
   }
 
   @Test
-  void sessionThatStallsWithTheHeadLockedIsEnded() throws Exception {
-    Client client = client(1);
-    try (Connection stalled =
-            DriverManager.getConnection(
-                "jdbc:postgresql://" + server.address() + "/store",
-                "cairn",
-                PostgresServer.PASSWORD);
-        Statement statement = stalled.createStatement()) {
-      statement.execute("BEGIN; UPDATE " + schema + ".head SET term = term");
+  void copyOfTheDirectoryOfARunningMemberIsFenced() {
+    Client original = client(1);
+    Journal other = client(2).journal;
+    var _ = original.read();
 
-      failure(client.send(append("blocked"))).hasMessageContaining("holds a lock");
-
-      assertThat(get(client.send(append("free"))).head().index()).isEqualTo(1);
+    CompletableFuture<Response> copy = new Client(other, 1, 2).send(null).toCompletableFuture();
+    while (!copy.isDone()) {
+      assertThat(original.read().verdict()).isEqualTo(Verdict.ACCEPTED);
     }
+
+    assertThat(get(copy).verdict()).isEqualTo(Verdict.FENCED);
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"cairn", "pg_dump"})
-  void stalledReaderIsEndedOnlyIfItIsAMember(String application) throws Exception {
-    Journal journal = client(1).journal;
-    String url = "jdbc:postgresql://" + server.address() + "/store?ApplicationName=" + application;
-    try (Connection stalled = DriverManager.getConnection(url, "cairn", PostgresServer.PASSWORD);
-        Statement statement = stalled.createStatement()) {
-      statement.execute("BEGIN; SELECT FROM " + schema + ".snapshots");
+  @Test
+  void restartOfTheServerKeepsTheBranch() throws Exception {
+    Head before = client(1).write("old");
 
-      failure(journal.beginSnapshot(1)).hasMessageContaining("holds a lock");
+    server.crash();
+    server.restart();
 
-      if (application.equals("cairn")) {
-        get(journal.beginSnapshot(2));
-      } else {
-        failure(journal.beginSnapshot(2)).hasMessageContaining("holds a lock");
-      }
-    }
+    Head after = client(2).read().head();
+    assertThat(after.epoch()).isNotEqualTo(before.epoch());
+    assertThat(after.branch()).isEqualTo(before.branch());
+  }
+
+  @Test
+  void databaseFromATemplateHasItsOwnEpochAndBranch() throws Exception {
+    Client original = client(1);
+    Head before = original.write("shared");
+    original.journal.close();
+
+    server.execute("postgres", "CREATE DATABASE store_copy TEMPLATE store");
+
+    Head copied = new Client(open(PostgresServer.url(server.address()) + "_copy"), 2).read().head();
+    assertThat(copied.epoch()).isNotEqualTo(before.epoch());
+    assertThat(copied.branch()).isNotEqualTo(before.branch());
+  }
+
+  /** PostgreSQL warns in every transaction when transaction IDs are about to wrap around. */
+  @Test
+  void unrelatedWarningIsLoggedOnceAndFailsNoCommit() throws Exception {
+    Client client = client(1);
+    server.execute(
+        """
+        CREATE FUNCTION %1$s.warn() RETURNS trigger LANGUAGE plpgsql AS
+          $$ BEGIN RAISE WARNING 'vacuum soon: %%', txid_current(); RETURN NEW; END $$;
+        CREATE TRIGGER warn BEFORE UPDATE ON %1$s.members FOR EACH ROW EXECUTE FUNCTION %1$s.warn()
+        """
+            .formatted(schema));
+
+    var _ = client.write("one");
+
+    assertThat(client.write("two").index()).isEqualTo(2);
+    assertThat(journals.logged).singleElement().asString().contains("vacuum soon");
   }
 
   @Test

@@ -40,17 +40,20 @@ public final class Journals implements AutoCloseable, EventLog {
   }
 
   Journal open(String url, String inSchema, String password) {
-    Database database =
-        new Database(
-            DatabaseUrl.parse(url),
-            inSchema,
-            Optional.empty(),
-            Optional.of(password),
-            false,
-            TlsProvider.NONE);
-    Journal journal = new PostgresJournal(database, lanes, new SystemTime(), this);
+    Journal journal =
+        new PostgresJournal(database(url, inSchema, password), lanes, new SystemTime(), this);
     opened.add(journal);
     return journal;
+  }
+
+  static Database database(String url, String inSchema, String password) {
+    return new Database(
+        DatabaseUrl.parse(url),
+        inSchema,
+        Optional.empty(),
+        Optional.of(password),
+        false,
+        TlsProvider.NONE);
   }
 
   @Override

@@ -4,9 +4,11 @@ package io.cairn.consensuspostgres.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -133,7 +135,17 @@ public final class PostgresServer implements AutoCloseable {
         command(
             program("pg_dump"), "-n", schema, "-d", "postgresql://admin@" + address() + "/store");
     command.addAll(List.of(options));
-    return run(command);
+    // The meta-commands hold a random key, and would keep the script from being split.
+    return run(command).replaceAll("(?m)^\\\\(un)?restrict .*$", "");
+  }
+
+  /** Returns the dump of a store that the first release of this engine has written. */
+  public static String firstRevision(String schema) throws IOException {
+    try (InputStream dump =
+        Objects.requireNonNull(PostgresServer.class.getResourceAsStream("revision-1-dump.sql"))) {
+      return new String(dump.readAllBytes(), StandardCharsets.UTF_8)
+          .replaceAll("\\bcairn\\b", schema);
+    }
   }
 
   /** Runs a script with psql in the database {@code store}, under the role {@code cairn}. */
@@ -201,7 +213,7 @@ public final class PostgresServer implements AutoCloseable {
     execute("store", statement);
   }
 
-  private void execute(String database, String text) throws SQLException {
+  void execute(String database, String text) throws SQLException {
     try (Connection connection = connect(database);
         Statement statement = connection.createStatement()) {
       statement.execute(text);
@@ -250,6 +262,14 @@ public final class PostgresServer implements AutoCloseable {
   public Connection connect(String database) throws SQLException {
     return DriverManager.getConnection(
         "jdbc:postgresql://" + address() + "/" + database + "?sslmode=disable", "admin", "");
+  }
+
+  /** A connection to the database {@code store} that passes for the given application. */
+  Connection connectAs(String login, String application) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://" + address() + "/store?ApplicationName=" + application,
+        login,
+        PASSWORD);
   }
 
   /** Terminates all processes of the server without a checkpoint. */
