@@ -26,6 +26,12 @@
 
   <dependencies>
     <dependency>
+      <!-- Only for HttpModule, the former name of that plugin's module. -->
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-api-http</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-api-protos</artifactId>
     </dependency>
@@ -99,16 +105,6 @@
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <!-- The tests find the standard plugins on the class path. -->
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-api-grpc</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.cairn</groupId>
-      <artifactId>cairn-api-http</artifactId>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-archive-s3</artifactId>

@@ -70,7 +70,8 @@ public final class HttpPlugin implements ExtensionPlugin {
                 context.get(PluginRegistry.class))));
   }
 
-  private static HttpSettings read(Settings settings) {
+  /** Parses this plugin's settings. */
+  public static HttpSettings read(Settings settings) {
     return new HttpSettings(
         Set.copyOf(settings.words("cors")),
         Set.copyOf(settings.words("host-whitelist")),

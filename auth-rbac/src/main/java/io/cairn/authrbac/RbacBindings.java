@@ -9,12 +9,17 @@ import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.authrbac.login.PluginLogins;
 import io.cairn.authrbac.login.RbacAuthenticator;
 import io.cairn.authrbac.login.SecretSource;
+import io.cairn.authrbac.login.SimpleTokens;
 import io.cairn.authrbac.state.IssuedTokens;
 import io.cairn.authrbac.state.RbacAccess;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.tls.TlsProvider;
 import jakarta.inject.Singleton;
+import java.util.Optional;
 
 /**
  * The Dagger module for access control. A Dagger component that includes this module must provide
@@ -29,6 +34,21 @@ public interface RbacBindings {
   @Singleton
   static RbacAccess rbac(IssuedTokens tokens, LoginOptions options) {
     return new RbacAccess(tokens, options.heapBytes() / 6);
+  }
+
+  /** Provides the authenticator with the optional parts that this module declares. */
+  @Provides
+  @Singleton
+  static RbacAuthenticator rbacAuthenticator(
+      LoginOptions options,
+      SimpleTokens simple,
+      Optional<SecretSource> secrets,
+      Optional<PluginLogins> plugins,
+      Optional<TlsProvider> tls,
+      Scheduler scheduler,
+      TimeSource time,
+      EventLog log) {
+    return new RbacAuthenticator(options, simple, secrets, plugins, tls, scheduler, time, log);
   }
 
   /** Binds the access control, which manages users, roles and permissions. */

@@ -3,6 +3,7 @@ package io.cairn.authrbac;
 
 import dagger.BindsInstance;
 import dagger.Component;
+import io.cairn.authrbac.login.AuthOptions;
 import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.authrbac.login.PluginLogins;
 import io.cairn.spi.auth.AccessControl;
@@ -46,8 +47,7 @@ public final class RbacPlugin implements AccessPlugin {
 
   @Override
   public Parts create(PluginContext context) {
-    LoginOptions options =
-        new AuthOptions(context.settings()).resolve().withHeapBytes(context.heapBytes());
+    LoginOptions options = new LoginOptions(context);
     Wiring wiring =
         DaggerRbacPlugin_Wiring.factory()
             .create(

@@ -11,6 +11,7 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.ConsensusPlugin;
 import io.cairn.spi.consensus.StoppedMember;
+import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
@@ -22,6 +23,7 @@ import io.cairn.spi.transport.Transport;
 import io.cairn.spi.transport.TransportPlugin;
 import jakarta.inject.Inject;
 import jakarta.inject.Provider;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -69,9 +71,11 @@ final class BoundParts {
    * Returns all plugins of the Dagger component. The component may also bind a part, such as a
    * backend, directly. Such a part is wrapped in a plugin and included, unless another plugin
    * already provides it.
+   *
+   * @param available the plugins on the class path
    */
-  Plugins plugins() {
-    // Remove duplicates, because HttpModule and HttpApiModule list the same plugin.
+  Plugins plugins(Plugins available) {
+    // Remove duplicates, because several modules may list the same plugin.
     Map<String, Plugin> distinct = new TreeMap<>();
     listed
         .get()
@@ -92,10 +96,13 @@ final class BoundParts {
                   new BoundConsensus(consensus.get(), stoppedMember.orElse(_ -> true))));
     }
     if (all.all(Kind.AUTH).isEmpty() && (access.isPresent() || authenticator.isPresent())) {
-      all = all.with(Installed.builtIn(new BoundAccess(access, authenticator)));
+      all =
+          all.with(
+              Installed.builtIn(
+                  new BoundAccess(access, authenticator, options(available, Kind.AUTH))));
     }
     if (all.all(Kind.TLS).isEmpty() && tls.isPresent()) {
-      all = all.with(Installed.builtIn(new BoundTls(tls.get())));
+      all = all.with(Installed.builtIn(new BoundTls(tls.get(), options(available, Kind.TLS))));
     }
     return all;
   }
@@ -117,6 +124,11 @@ final class BoundParts {
    */
   static boolean isBound(Plugin plugin) {
     return plugin instanceof BoundTransport;
+  }
+
+  /** A bound part takes over the options of the plugin it replaces, whose classes it may use. */
+  private static List<Option> options(Plugins available, Kind kind) {
+    return available.all(kind).stream().flatMap(each -> each.options().stream()).toList();
   }
 
   private static PluginDescriptor describe(Kind kind, String... capabilities) {
@@ -152,7 +164,9 @@ final class BoundParts {
   }
 
   private record BoundAccess(
-      Optional<Lazy<AccessControl>> control, Optional<Lazy<Authenticator>> authenticator)
+      Optional<Lazy<AccessControl>> control,
+      Optional<Lazy<Authenticator>> authenticator,
+      List<Option> options)
       implements AccessPlugin {
     @Override
     public PluginDescriptor descriptor() {
@@ -167,7 +181,7 @@ final class BoundParts {
     }
   }
 
-  private record BoundTls(Lazy<TlsProvider> part) implements TlsPlugin {
+  private record BoundTls(Lazy<TlsProvider> part, List<Option> options) implements TlsPlugin {
     @Override
     public PluginDescriptor descriptor() {
       return describe(Kind.TLS);

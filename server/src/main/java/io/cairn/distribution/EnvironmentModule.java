@@ -100,6 +100,10 @@ public interface EnvironmentModule {
   @BindsOptionalOf
   StoppedMember stoppedMember();
 
+  /** Lets a module that binds the gRPC transport itself share the member's memory limit. */
+  @BindsOptionalOf
+  ClientMemory optionalMemory();
+
   /** Uses the real file system. */
   @Binds
   Disk disk(FileDisk disk);

@@ -3,11 +3,10 @@ package io.cairn.distribution;
 
 import dagger.Module;
 import dagger.Provides;
-import dagger.multibindings.IntoSet;
-import io.cairn.distribution.plugins.PluginException;
-import io.cairn.distribution.plugins.Plugins;
-import io.cairn.spi.plugin.Plugin;
-import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.apihttp.HttpApiModule;
+import io.cairn.apihttp.HttpPlugin;
+import io.cairn.apihttp.HttpSettings;
+import io.cairn.spi.plugin.PluginContext;
 
 /**
  * The former name of {@code io.cairn.apihttp.HttpApiModule}. New distributions should use that
@@ -16,17 +15,11 @@ import io.cairn.spi.plugin.PluginDescriptor;
  * <p>It is not annotated as deprecated, because a distribution that treats compiler warnings as
  * errors must still build.
  */
-@Module
+@Module(includes = HttpApiModule.class)
 public interface HttpModule {
-  /** Finds the HTTP API plugin on the class path. */
+  /** Configures the HTTP API of a transport that a module binds directly. */
   @Provides
-  @IntoSet
-  static Plugin http() {
-    Plugins present = Plugins.of(Plugins.find(HttpModule.class.getClassLoader()));
-    return present.all(PluginDescriptor.Kind.EXTENSION).stream()
-        .filter(each -> each.name().equals("http"))
-        .findFirst()
-        .orElseThrow(() -> new PluginException("HttpModule needs io.cairn:cairn-api-http"))
-        .plugin();
+  static HttpSettings settings(PluginContext server) {
+    return HttpPlugin.read(server.settings());
   }
 }

@@ -114,7 +114,8 @@ final class MemberParts implements PluginContext {
       settings =
           loaded.isPresent()
               ? values
-              : values.forPlugins(bound.plugins().withDropIns(values.path(DropIns.OPTION)));
+              : values.forPlugins(
+                  bound.plugins(values.plugins()).withDropIns(values.path(DropIns.OPTION)));
     }
     return settings;
   }

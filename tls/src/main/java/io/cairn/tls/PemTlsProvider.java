@@ -11,6 +11,8 @@ import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.tls.TlsOptions.Credentials;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +30,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 
 /** Provides TLS from the PEM files in the server's options, and reloads them when they change. */
+@Singleton
 public final class PemTlsProvider implements TlsProvider, MetricSource {
   private static final double SECONDS_PER_DAY = 86_400;
 
@@ -42,6 +45,7 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   private final Map<Role, ReloadingEngines> opened = new EnumMap<>(Role.class);
 
   /** Creates the provider. No file is read yet. */
+  @Inject
   public PemTlsProvider(TlsOptions options, Scheduler scheduler, EventLog log) {
     this.options = options;
     this.scheduler = scheduler;

@@ -11,8 +11,6 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -33,7 +31,6 @@ import org.jspecify.annotations.Nullable;
  * successful check is cached for a minute. If a thousand clients of one application log in at once,
  * only one check runs.
  */
-@Singleton
 @ThreadSafe
 final class Passwords {
   private static final int SALT_BYTES = 16;
@@ -59,7 +56,6 @@ final class Passwords {
   // Guarded by this.
   private final Mac fingerprints;
 
-  @Inject
   Passwords(
       LoginOptions options, Scheduler scheduler, TimeSource time, Optional<SecretSource> secrets) {
     this.random = secrets.map(SecretSource::random).orElseGet(SecureRandom::new);

@@ -38,16 +38,33 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
   private final @Nullable PluginLogins plugins;
   private final RefusalLog refusals;
 
+  /** Creates an authenticator without login plugins, for modules that bind it themselves. */
   @Inject
   RbacAuthenticator(
       LoginOptions options,
       SimpleTokens simple,
-      Passwords passwords,
+      Optional<SecretSource> secrets,
+      Scheduler scheduler,
+      TimeSource time,
+      EventLog log) {
+    this(options, simple, secrets, Optional.empty(), Optional.empty(), scheduler, time, log);
+  }
+
+  /**
+   * Creates an authenticator.
+   *
+   * @param tls verifies the certificate of a token issuer; without it, the JDK does
+   */
+  public RbacAuthenticator(
+      LoginOptions options,
+      SimpleTokens simple,
+      Optional<SecretSource> secrets,
       Optional<PluginLogins> plugins,
       Optional<TlsProvider> tls,
       Scheduler scheduler,
       TimeSource time,
       EventLog log) {
+    this.simple = simple;
     this.tokens =
         switch (options.tokens()) {
           case LoginOptions.TokenKind.None _ -> new NoTokens();
@@ -56,8 +73,7 @@ public final class RbacAuthenticator implements LoginAuthenticator, IssuedTokens
               new JwtTokens(jwt, LoginMemory.of(options).tokens(), scheduler, time);
         };
     this.plugins = plugins.filter(logins -> !logins.isEmpty()).orElse(null);
-    this.simple = simple;
-    this.passwords = passwords;
+    this.passwords = new Passwords(options, scheduler, time, secrets);
     this.issued =
         options
             .issuer()

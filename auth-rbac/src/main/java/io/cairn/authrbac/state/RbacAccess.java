@@ -21,6 +21,8 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Implements etcd's role-based access control, in which users have roles and roles have
  * permissions.
  */
+@Singleton
 @ThreadSafe
 public final class RbacAccess implements AccessControl {
   private static final ResponseHeader NO_HEADER = ResponseHeader.ofRevision(0);
@@ -40,9 +43,10 @@ public final class RbacAccess implements AccessControl {
   // Written by the apply lane, read by any thread. Each state is immutable.
   private volatile RbacState state = RbacState.empty();
 
-  /** Creates an instance with no memory limit for users and roles. */
+  /** Creates an instance whose users and roles may use a sixth of the JVM's heap. */
+  @Inject
   public RbacAccess(IssuedTokens tokens) {
-    this(tokens, Long.MAX_VALUE);
+    this(tokens, Runtime.getRuntime().maxMemory() / 6);
   }
 
   /**

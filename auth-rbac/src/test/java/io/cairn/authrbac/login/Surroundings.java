@@ -54,7 +54,7 @@ public final class Surroundings implements Scheduler, TimeSource {
         new RbacAuthenticator(
             options,
             simple,
-            new Passwords(options, this, this, Optional.empty()),
+            Optional.empty(),
             Optional.of(new PluginLogins(List.of(checks), options, this, this, log)),
             Optional.empty(),
             this,

@@ -90,6 +90,8 @@ final class ModuleRules {
                   "neither assemble nor are plugins",
                   type ->
                       !isPlugin(moduleNameOf(type)) && !ASSEMBLERS.contains(moduleNameOf(type))))
+          .and()
+          .haveNameNotMatching(".*\\.distribution\\.HttpModule(_.*)?") // A former name.
           .should(dependOnlyOnModulesWhere("are not plugins", (from, to) -> !isPlugin(to)))
           .because("what is chosen by configuration must not be wired in by name");
 

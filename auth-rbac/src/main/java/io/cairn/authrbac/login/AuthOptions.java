@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.authrbac;
+package io.cairn.authrbac.login;
 
 import static io.cairn.spi.plugin.Option.Type.TEXT;
 
-import io.cairn.authrbac.login.IssuerOptions;
 import io.cairn.authrbac.login.IssuerOptions.Claim;
-import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.authrbac.login.LoginOptions.TokenKind;
-import io.cairn.authrbac.login.SigningKey;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
 import java.io.IOException;
@@ -20,7 +17,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Resolves the authentication options. */
-final class AuthOptions {
+public final class AuthOptions {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final int COST_DEFAULT = 10;
   private static final String JWT_LIFETIME = "5m";
@@ -30,11 +27,13 @@ final class AuthOptions {
 
   private final Settings values;
 
-  AuthOptions(Settings values) {
+  /** Reads the options from {@code values}. */
+  public AuthOptions(Settings values) {
     this.values = values;
   }
 
-  static List<Option> all() {
+  /** The declarations of the options. */
+  public static List<Option> all() {
     return List.of(
         Option.of(
             "auth-token",
@@ -58,7 +57,7 @@ final class AuthOptions {
    * Parses the options into {@link LoginOptions}, and reads the key files that the options refer
    * to.
    */
-  LoginOptions resolve() {
+  public LoginOptions resolve() {
     long cost = values.number("bcrypt-cost");
     boolean isPossible = cost >= LoginOptions.COST_MIN && cost <= LoginOptions.COST_MAX;
     return new LoginOptions(
