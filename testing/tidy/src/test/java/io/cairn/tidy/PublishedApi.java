@@ -4,6 +4,7 @@ package io.cairn.tidy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Modifier;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -33,6 +34,7 @@ final class PublishedApi {
       List.of(
           "io.cairn.apigrpc.GrpcServices",
           "io.cairn.authrbac.RbacPlugin",
+          "io.cairn.authrbac.login.LoginOptions",
           "io.cairn.backendlmdb.LmdbBackend",
           "io.cairn.backendmemory.MemoryBackend",
           "io.cairn.backendrocksdb.RocksDbBackend",
@@ -46,11 +48,12 @@ final class PublishedApi {
           "io.cairn.distribution.StartException",
           "io.cairn.distribution.config.ConfigException",
           "io.cairn.distribution.plugins.DropIns",
-          "io.cairn.simulator.parts.Parts");
+          "io.cairn.simulator.parts.Parts",
+          "io.cairn.tls.TlsOptions");
 
   /**
-   * Programs name these classes but call none of their methods. The Dagger modules have methods
-   * that use internal types. The configuration is only passed through.
+   * Programs name these classes but call none of their methods. {@link Bindings} describes what the
+   * Dagger modules promise. The configuration is only passed through.
    */
   private static final List<String> NAMES =
       List.of(
@@ -76,7 +79,35 @@ final class PublishedApi {
   /** Dagger generates classes with these names. */
   private static final Pattern GENERATED = Pattern.compile(".*(\\.Dagger|_).*");
 
+  private static final Pattern WIRED =
+      Pattern.compile("import (dagger\\.Module|jakarta\\.inject\\.Inject);");
+
   private PublishedApi() {}
+
+  /** The {@linkplain Bindings bindings} of all public modules and public injectable classes. */
+  static SortedSet<String> bindingsOfThisBuild() {
+    Class<?> environment = load("io.cairn.distribution.EnvironmentModule");
+    SortedSet<String> lines = new TreeSet<>();
+    SourceTree.ofThisBuild().modules().stream()
+        .map(module -> module.resolve("src/main/java"))
+        .filter(Files::isDirectory)
+        .flatMap(sources -> wiredClasses(new SourceTree(sources)))
+        .forEach(type -> {
+          // The classes of the server can be injected only together with its module.
+          boolean isOfServer =
+              !type.isInterface() && type.getName().startsWith(environment.getPackageName());
+          lines.addAll(Bindings.of(type, isOfServer ? List.of(environment) : List.of()));
+        });
+    return lines;
+  }
+
+  private static Stream<Class<?>> wiredClasses(SourceTree sources) {
+    return sources.filesEndingIn(".java").stream()
+        .filter(file -> WIRED.matcher(SourceTree.read(file)).find())
+        .map(file -> load(sources.name(file).replace(".java", "").replace('/', '.')))
+        .filter(type -> Modifier.isPublic(type.getModifiers()))
+        .flatMap(type -> Stream.concat(Stream.of(type), Stream.of(type.getClasses())));
+  }
 
   /** The {@linkplain Signatures signatures} that this build offers. */
   static SortedSet<String> ofThisBuild() {
