@@ -80,7 +80,12 @@ record ReportedCase(String type, String name, double seconds, Outcome outcome, S
       }
     }
     double seconds = test.hasAttribute("time") ? Double.parseDouble(test.getAttribute("time")) : 0;
-    return new ReportedCase(
-        test.getAttribute("classname"), test.getAttribute("name"), seconds, outcome, message);
+    String type = test.getAttribute("classname");
+    if (type.contains("$")) {
+      // An inherited nested class has the name of the kit that declares it, not of the test class.
+      String suite = test.getOwnerDocument().getDocumentElement().getAttribute("name");
+      type = suite + type.substring(type.indexOf('$'));
+    }
+    return new ReportedCase(type, test.getAttribute("name"), seconds, outcome, message);
   }
 }

@@ -60,7 +60,7 @@ final class RunReportTest {
     plantClass("LongIT", "@Tag(\"soak\")\nfinal class LongIT {}");
     plantClass("Misnamed", "class Misnamed {\n  @Test");
     plantClass("MixedIT", "final class MixedIT {\n  @Tag(\"soak\")");
-    String cases = "<testcase classname='p.ATest$Inner' name='a'/>";
+    String cases = "<testcase classname='p.BaseTest$Inner' name='a'/>";
 
     assertThat(report(false, cases).complaints())
         .containsExactly("NOT RUN: p.InheritingIT", "NOT RUN: p.Misnamed", "NOT RUN: p.MixedIT");
@@ -76,7 +76,7 @@ final class RunReportTest {
   }
 
   private RunReport report(boolean soak, String cases) throws IOException {
-    plant("target/TEST-p.xml", "<testsuite>" + cases + "</testsuite>");
+    plant("target/TEST-p.xml", "<testsuite name='p.ATest'>" + cases + "</testsuite>");
     return new RunReport(new SourceTree(root), soak, ReportedCase.readAll(root));
   }
 
