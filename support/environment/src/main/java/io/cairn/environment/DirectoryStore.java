@@ -15,18 +15,22 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An object store in a directory, with one file for each object.
  *
  * <p>The directory itself must exist. It is usually a mount point. If this class created the
- * directory, an unmounted volume would go unnoticed. An object is written to a hidden file, synced
- * and renamed. Files are readable by their owner only.
+ * directory, an unmounted volume would go unnoticed. If a volume is mounted or unmounted while the
+ * store is open, one call fails, so that the caller checks what it knows of the objects. An object
+ * is written to a hidden file, synced and renamed. Files are readable by their owner only.
  */
 @ThreadSafe
 public final class DirectoryStore implements ObjectStore {
@@ -41,7 +45,15 @@ public final class DirectoryStore implements ObjectStore {
 
   private static final String TEMPORARY = ".upload-";
 
+  @FunctionalInterface
+  private interface Names {
+    void add(String name) throws IOException;
+  }
+
   private final Path root;
+
+  /** The device and inode that the root had at the last call of any thread. */
+  private final AtomicReference<@Nullable Object> rootKey = new AtomicReference<>();
 
   /** Creates a store in {@code root}. It does not touch the directory yet. */
   public DirectoryStore(Path root) {
@@ -121,7 +133,9 @@ public final class DirectoryStore implements ObjectStore {
   public void close() {}
 
   /**
-   * Visits the files below {@code directory}. Returns false once the visitor has returned false.
+   * Visits the files below {@code directory}. Most listings end within their first page. Each page
+   * takes a pass over the directory, so the rest of a long listing is sorted in temporary files
+   * where that is possible. Returns false once the visitor has returned false.
    */
   private boolean visit(String directory, String after, Predicate<String> visitor)
       throws IOException {
@@ -129,7 +143,7 @@ public final class DirectoryStore implements ObjectStore {
     while (true) {
       NavigableSet<String> page = page(directory, after, done);
       for (String name : page) {
-        if (!(name.endsWith("/") ? visit(name, after, visitor) : visitor.test(name))) {
+        if (!visitEntry(name, after, visitor)) {
           return false;
         }
       }
@@ -137,17 +151,53 @@ public final class DirectoryStore implements ObjectStore {
         return true;
       }
       done = page.last();
+      Path scratch = Path.of(System.getProperty("java.io.tmpdir"));
+      if (Files.isWritable(scratch)) {
+        page.clear();
+        try (SortedNames rest = new SortedNames(scratch, Scale.count(PAGE_NAMES))) {
+          scan(directory, after, done, _ -> true, rest::add);
+          String name = rest.poll();
+          while (name != null && visitEntry(name, after, visitor)) {
+            name = rest.poll();
+          }
+          return name == null;
+        }
+      }
     }
   }
 
-  /**
-   * Returns the next page of entries in {@code directory}, starting after the entry {@code done}. A
-   * file is included only if its name sorts after {@code after}. A subdirectory is included only if
-   * it could contain such a file.
-   */
+  private boolean visitEntry(String name, String after, Predicate<String> visitor)
+      throws IOException {
+    return name.endsWith("/") ? visit(name, after, visitor) : visitor.test(name);
+  }
+
+  /** Returns the first page of the entries that {@link #scan} finds. */
   private NavigableSet<String> page(String directory, String after, String done)
       throws IOException {
+    int size = Scale.count(PAGE_NAMES);
     NavigableSet<String> page = new TreeSet<>();
+    scan(
+        directory,
+        after,
+        done,
+        name -> page.size() < size || name.compareTo(page.last()) <= 0,
+        name -> {
+          page.add(name);
+          if (page.size() > size) {
+            page.removeLast();
+          }
+        });
+    return page;
+  }
+
+  /**
+   * Finds the {@code wanted} entries of {@code directory} after the entry {@code done}, in any
+   * order. A file is included only if its name sorts after {@code after}. A subdirectory is
+   * included only if it could contain such a file.
+   */
+  private void scan(
+      String directory, String after, String done, Predicate<String> wanted, Names found)
+      throws IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(root.resolve(directory))) {
       for (Path entry : entries) {
         String file = entry.getFileName().toString();
@@ -156,31 +206,35 @@ public final class DirectoryStore implements ObjectStore {
         // The test must also be right for a directory. A directory "a" sorts as "a/", and all its
         // files sort before "a0", because '0' comes right after '/'.
         boolean passed = (name + "0").compareTo(after) <= 0 || (name + "/").compareTo(done) <= 0;
-        boolean beyond = page.size() == Scale.count(PAGE_NAMES) && name.compareTo(page.last()) > 0;
-        if (passed || beyond || file.startsWith(".") || file.equals("lost+found")) {
+        if (passed || !wanted.test(name) || file.startsWith(".") || file.equals("lost+found")) {
           continue;
         }
-        boolean isDirectory = Files.isDirectory(entry);
-        if (isDirectory || (name.compareTo(after) > 0 && name.compareTo(done) > 0)) {
-          page.add(isDirectory ? name + "/" : name);
-          if (page.size() > Scale.count(PAGE_NAMES)) {
-            page.removeLast();
-          }
+        if (Files.isDirectory(entry)) {
+          found.add(name + "/");
+        } else if (name.compareTo(after) > 0 && name.compareTo(done) > 0) {
+          found.add(name);
         }
       }
     } catch (NoSuchFileException e) {
       // A missing directory counts as empty, because a directory exists only while it has objects.
-      return page;
+      if (!root.resolve(directory).toString().equals(e.getFile())) {
+        throw e;
+      }
     } catch (DirectoryIteratorException e) {
       throw new IOException(e.getMessage(), e);
     }
-    return page;
   }
 
   private void requireRoot() throws IOException {
     if (!Files.isDirectory(root)) {
       throw new IOException(
           "the archive directory '" + root + "' does not exist; create it, or mount its volume");
+    }
+    Object key = Files.readAttributes(root, BasicFileAttributes.class).fileKey();
+    Object former = rootKey.getAndSet(key);
+    if (former != null && !former.equals(key)) {
+      throw new IOException(
+          "the archive directory '" + root + "' was replaced, mounted or unmounted");
     }
   }
 

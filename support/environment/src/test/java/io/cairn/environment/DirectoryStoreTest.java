@@ -43,6 +43,46 @@ final class DirectoryStoreTest extends ArchiveConformance {
   }
 
   @Test
+  void replacedDirectoryFailsOneCall() throws IOException {
+    Path mount = Files.createDirectory(directory.resolve("mount"));
+    DirectoryStore store = new DirectoryStore(mount);
+    store.put("a/1", Bytes.utf8("x"));
+
+    Files.move(mount, directory.resolve("volume"));
+    Files.createDirectory(mount);
+
+    assertThatThrownBy(() -> store.put("a/2", Bytes.utf8("x"))).hasMessageContaining("unmounted");
+    assertThat(list(store, "")).isEmpty();
+  }
+
+  @Test
+  void longListingReadsTheDirectoryOnlyTwice() throws IOException {
+    for (char name = 'a'; name <= 'z'; name++) {
+      Files.createFile(directory.resolve(String.valueOf(name)));
+    }
+    List<String> listed = new ArrayList<>();
+
+    // A third pass would miss the deleted file.
+    new Scale(2, 1, 1)
+        .call(() -> {
+          try {
+            new DirectoryStore(directory)
+                .list(
+                    "",
+                    "",
+                    name ->
+                        listed.add(name)
+                            && (!name.equals("c") || directory.resolve("z").toFile().delete()));
+            return listed;
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+
+    assertThat(listed).hasSize(26).isSorted();
+  }
+
+  @Test
   void listingInPagesIsInByteOrder() throws IOException {
     List<String> names = List.of("a-b/1", "a.c", "a/1", "a/2", "a/3/1", "a/4", "a0", "b/1", "c");
     DirectoryStore store = new DirectoryStore(directory);
