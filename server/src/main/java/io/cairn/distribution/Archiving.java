@@ -60,11 +60,7 @@ final class Archiving {
             parts,
             settings.url(),
             ArchiveOptions.forHeap(
-                parts.heapBytes(),
-                store,
-                keys,
-                settings.retentionMillis(),
-                config.cluster().forceNew())));
+                parts.heapBytes(), store, keys, settings.policy(), config.cluster().forceNew())));
   }
 
   /** Attaches the archiver to a kernel that has not been started. */

@@ -226,6 +226,39 @@ final class ArchiveCommandsTest {
   }
 
   @Test
+  void secondRestoreUsesNoRevisionAgainAndMembersGetTheSameBump() throws Exception {
+    String timeline = "--timeline=" + archive.relativize(files(archive).getFirst()).getName(0);
+    String pair = "--initial-cluster=default=http://localhost:2380,other=http://localhost:2381";
+    assertThat(ok(restore("early", timeline, pair)).err())
+        .contains("--to-revision 2 --bump-revision 1000000000");
+    ok(restore("first", timeline));
+    try (var _ = start(directory.resolve("first"), archive)) {
+      awaitBases(archive, 2);
+    }
+
+    assertThat(ok(restore("second", timeline)).err()).contains("2000000002");
+    assertThat(error(restore("late", timeline, pair)))
+        .contains("1000000002", "--bump-revision 2000000000");
+    assertThat(ok(restore("late", timeline, pair, "--bump-revision=2000000000")).err())
+        .contains("2000000002")
+        .doesNotContain("highest-archived-revision");
+    assertThat(ok(restore("unbumped", timeline, "--bump-revision=0")).err())
+        .contains("highest-archived-revision");
+  }
+
+  private String[] restore(String data, String... options) {
+    return Stream.concat(
+            Stream.of(
+                "archive",
+                "restore",
+                "--to-revision=2",
+                "--backend=lmdb",
+                "--data-dir=" + directory.resolve(data)),
+            Stream.of(options))
+        .toArray(String[]::new);
+  }
+
+  @Test
   void damageIsNamedAndLeavesNothing() throws IOException {
     Path newest =
         files(archive).stream()
@@ -263,6 +296,8 @@ final class ArchiveCommandsTest {
     assertThat(error("archive", "list", "--archive-url=" + directory.resolve("absent")))
         .contains("does not exist");
     assertThat(error("archive", "list", "--archive-ulr=x")).contains("archive-ulr");
+    assertThat(error("archive", "list", "--archive-interval=1h"))
+        .contains("--archive-interval", "10m");
     assertThat(error("archive", "list", "--archive-url=s3://id:hunter2@bucket"))
         .contains("must not contain credentials")
         .doesNotContain("hunter2");

@@ -123,6 +123,16 @@ public final class ArchiveKeys {
     return keys.isEmpty() ? "none" : HexFormat.of().toHexDigits(keys.getFirst().id());
   }
 
+  /** Whether new objects are encrypted. */
+  public boolean encrypts() {
+    return !keys.isEmpty();
+  }
+
+  /** Whether one of the keys has the given ID. */
+  public boolean contains(long id) {
+    return find(id).isPresent();
+  }
+
   Optional<Key> findEncrypting() {
     return keys.stream().findFirst();
   }

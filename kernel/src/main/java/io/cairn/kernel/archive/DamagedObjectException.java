@@ -20,6 +20,13 @@ public final class DamagedObjectException extends IOException {
     this.object = object;
   }
 
+  /** Creates the exception for an object that was read intact but has invalid content. */
+  public static DamagedObjectException malformed(String object, Exception cause) {
+    var damage = new DamagedObjectException(object, "has invalid content: " + cause.getMessage());
+    damage.initCause(cause);
+    return damage;
+  }
+
   /** The name of the object in the object store. */
   public String object() {
     return object;

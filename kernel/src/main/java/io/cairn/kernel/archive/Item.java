@@ -24,6 +24,18 @@ public sealed interface Item {
    */
   record Reached(Point point, long millis, long compactRevision) implements Item {}
 
+  /**
+   * Says that the state at the preceding {@link Reached} item is known to have lasted until {@code
+   * millis}, by the clock of that item. Without this item, a state lasts until the time of the
+   * next.
+   */
+  record LastedUntil(long millis) implements Item {}
+
+  /**
+   * Says that this delta has all the content of the delta whose id has the number {@code random}.
+   */
+  record Replaces(long random) implements Item {}
+
   /** A part of a snapshot, in the format that members send to each other. */
   record SnapshotPart(Bytes part) implements Item {}
 

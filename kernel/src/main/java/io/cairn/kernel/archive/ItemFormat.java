@@ -21,6 +21,8 @@ public final class ItemFormat {
   private static final int REACHED = 6;
   private static final int SNAPSHOT_PART = 7;
   private static final int RECORD_PARTS = 8;
+  private static final int LASTED_UNTIL = 9;
+  private static final int REPLACES = 10;
 
   private ItemFormat() {}
 
@@ -41,6 +43,8 @@ public final class ItemFormat {
               .add(compactRevision);
       case Item.SnapshotPart(Bytes part) -> out.add(SNAPSHOT_PART).add(part);
       case Item.RecordParts(int count) -> out.add(RECORD_PARTS).add(count);
+      case Item.LastedUntil(long millis) -> out.add(LASTED_UNTIL).add(millis);
+      case Item.Replaces(long random) -> out.add(REPLACES).add(random);
     }
   }
 
@@ -79,6 +83,8 @@ public final class ItemFormat {
           new Item.Reached(new Point(in.varint(), in.varint()), in.varint(), in.varint());
       case SNAPSHOT_PART -> new Item.SnapshotPart(in.bytes());
       case RECORD_PARTS -> new Item.RecordParts(count(in));
+      case LASTED_UNTIL -> new Item.LastedUntil(in.varint());
+      case REPLACES -> new Item.Replaces(in.varint());
       default -> throw in.malformed("an item has an unknown type");
     };
   }

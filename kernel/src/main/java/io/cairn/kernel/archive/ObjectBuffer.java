@@ -49,11 +49,11 @@ final class ObjectBuffer {
   }
 
   /**
-   * Adds the header and trailer, and returns the finished object. The result is valid until {@link
-   * #clear} is called.
+   * Compresses the content, adds the header and trailer, and returns the finished object. The
+   * result is valid until {@link #clear} is called.
    */
   Bytes seal(String name, ArchiveKeys keys, Rng rng) {
-    return ObjectEnvelope.seal(name, array, end, keys, rng);
+    return ObjectEnvelope.seal(name, array, Compression.compress(array, START, end), keys, rng);
   }
 
   void clear() {
@@ -70,7 +70,7 @@ final class ObjectBuffer {
   }
 
   private void reserve(int count) {
-    int needed = end + count + ObjectEnvelope.TAG_BYTES;
+    int needed = end + count + Compression.tableBytes(length() + count) + ObjectEnvelope.TAG_BYTES;
     if (needed > array.length) {
       array = Arrays.copyOf(array, Math.max(needed, Math.min(2 * array.length, usualBytesMax)));
     }

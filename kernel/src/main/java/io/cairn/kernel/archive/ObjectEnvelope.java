@@ -7,7 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.HexFormat;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
+import java.util.zip.DataFormatException;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -25,10 +27,12 @@ final class ObjectEnvelope {
   static final int TAG_BYTES = 16;
 
   private static final Bytes MAGIC = Bytes.utf8("CAIRNARC");
-  private static final byte VERSION = 1;
+  private static final byte UNCOMPRESSED_VERSION = 1;
+  private static final byte VERSION = 2;
   private static final byte UNENCRYPTED = 0;
   private static final byte AES_GCM = 1;
   private static final int NONCE_BYTES = 12;
+  private static final int CIPHER_AT = 9;
   private static final int NONCE_AT = 18;
 
   /** The size of the header without the name. */
@@ -80,8 +84,21 @@ final class ObjectEnvelope {
     return Bytes.of(buffer, start, end - start + TAG_BYTES);
   }
 
-  /** Verifies the object that was stored under {@code name}, and returns its content. */
-  static Bytes open(String name, Bytes object, ArchiveKeys keys) throws DamagedObjectException {
+  /** Returns the id of the key that the header of {@code object} names, in any format version. */
+  static OptionalLong findKeyId(Bytes object) {
+    return object.length() >= NONCE_AT
+            && object.startsWith(MAGIC)
+            && object.byteAt(CIPHER_AT) != UNENCRYPTED
+        ? OptionalLong.of(object.slice(CIPHER_AT + 1, NONCE_AT).asByteBuffer().getLong())
+        : OptionalLong.empty();
+  }
+
+  /**
+   * Verifies the object that was stored under {@code name}, and returns its content. Compressed
+   * content may expand to {@code bytesMax}.
+   */
+  static Bytes open(String name, Bytes object, ArchiveKeys keys, long bytesMax)
+      throws DamagedObjectException {
     if (!object.startsWith(MAGIC) && !MAGIC.startsWith(object)) {
       throw new DamagedObjectException(name, "is not an object of a Cairn archive");
     }
@@ -90,9 +107,10 @@ final class ObjectEnvelope {
     }
     ByteBuffer header = object.slice(MAGIC.length(), FIXED_BYTES).asByteBuffer();
     int version = Byte.toUnsignedInt(header.get());
-    if (version != VERSION) {
+    if (version != VERSION && version != UNCOMPRESSED_VERSION) {
       throw new DamagedObjectException(
-          name, "has format version " + version + ", but this release reads version " + VERSION);
+          name,
+          "has format version " + version + ", but this release reads up to version " + VERSION);
     }
     boolean encrypted = header.get() != UNENCRYPTED;
     long keyId = header.getLong();
@@ -111,9 +129,15 @@ final class ObjectEnvelope {
       throw new DamagedObjectException(
           name, "does not belong here: it was written as '" + writtenAs + "'");
     }
-    return encrypted
-        ? decrypt(name, object, contentAt, requireKey(name, keys, keyId))
-        : verify(name, object, contentAt, keys);
+    Bytes stored =
+        encrypted
+            ? decrypt(name, object, contentAt, requireKey(name, keys, keyId))
+            : verify(name, object, contentAt, keys);
+    try {
+      return version == UNCOMPRESSED_VERSION ? stored : Compression.expand(stored, bytesMax);
+    } catch (DataFormatException e) {
+      throw DamagedObjectException.malformed(name, e);
+    }
   }
 
   private static ArchiveKeys.Key requireKey(String name, ArchiveKeys keys, long id)

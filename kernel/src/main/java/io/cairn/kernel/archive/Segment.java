@@ -17,7 +17,7 @@ import java.util.stream.LongStream;
  * @param from the point to which a delta applies; equal to {@code to} for a base and for a start
  *     marker
  * @param millis the time at which the cluster was at {@code to}
- * @param bytes the total content size of the segment's objects
+ * @param bytes the total content size of the segment's objects before compression
  * @param parts the number of objects before the final one
  */
 public record Segment(Kind kind, Point from, Point to, long millis, long bytes, int parts, Id id) {
@@ -35,6 +35,9 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
 
   /** The directory that holds the numbered parts of all segments. */
   public static final String PARTS = "parts/";
+
+  /** A merged delta replaces at most this many deltas, which are listed just before it. */
+  public static final int MERGED_MAX = 1000;
 
   private static final String NUMBER = "(\\d{1,19})-";
   private static final Pattern NAME =
@@ -140,6 +143,14 @@ public record Segment(Kind kind, Point from, Point to, long millis, long bytes, 
   /** Whether this delta can be applied to the state at {@code point} and produces a later state. */
   public boolean continues(Point point) {
     return from.index() <= point.index() && point.index() < to.index();
+  }
+
+  /** Whether this delta can restore every point that {@code other} can. */
+  public boolean covers(Segment other) {
+    return kind == Kind.CHANGES
+        && other.kind == Kind.CHANGES
+        && from.index() <= other.from.index()
+        && other.to.index() <= to.index();
   }
 
   private static String padded(long number, int digits) {

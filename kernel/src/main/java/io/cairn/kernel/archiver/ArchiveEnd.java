@@ -3,7 +3,6 @@ package io.cairn.kernel.archiver;
 
 import io.cairn.kernel.archive.DamagedObjectException;
 import io.cairn.kernel.archive.Item;
-import io.cairn.kernel.archive.ItemFormat;
 import io.cairn.kernel.archive.Point;
 import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.Timeline;
@@ -13,7 +12,6 @@ import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
-import io.cairn.spi.store.WireCursor;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -78,6 +76,11 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
         && !delta.to().isWithin(new Point(stored.appliedIndex(), stored.revision()))) {
       return false;
     }
+    if (delta != null
+        && delta.to().index() == stored.appliedIndex()
+        && delta.to().revision() != stored.revision()) {
+      return false;
+    }
     Item.KeyChange archived = record;
     if (archived == null) {
       return true;
@@ -96,18 +99,23 @@ record ArchiveEnd(@Nullable Segment delta, Item.@Nullable KeyChange record) {
 
   private static Item.@Nullable KeyChange findLastRecord(Timeline timeline, Segment delta)
       throws IOException {
-    Item.KeyChange last = null;
+    AtomicReference<Item.@Nullable KeyChange> found = new AtomicReference<>();
     try {
-      for (WireCursor items = new WireCursor(timeline.read(delta.name())); items.hasMore(); ) {
-        if (ItemFormat.read(items) instanceof Item.KeyChange change) {
-          last = change;
-        }
-      }
-    } catch (DamagedObjectException | IllegalArgumentException _) {
-      // The object may be encrypted with a key that is no longer configured. That must not stop
-      // archiving.
+      timeline
+          .withKeys(timeline.keys().withUnencrypted())
+          .readItems(
+              delta,
+              delta.parts(),
+              item -> {
+                if (item instanceof Item.KeyChange change) {
+                  found.set(change);
+                }
+              });
+    } catch (DamagedObjectException _) {
+      // Damage must not stop archiving, and KeyGuard decides about an unknown key.
       return null;
     }
+    Item.KeyChange last = found.get();
     return last == null ? null : new Item.KeyChange(last.at(), last.record().compact());
   }
 }

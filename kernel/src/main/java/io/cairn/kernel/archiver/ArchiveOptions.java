@@ -8,8 +8,8 @@ import io.cairn.spi.archive.ObjectStore;
  * The configuration of the archiver.
  *
  * @param store the object store; the caller closes it after the archiver has stopped
- * @param retentionMillis how long every revision stays restorable; 0 keeps all objects
- * @param objectBytes the size of an object. Each of the two lanes holds one object in memory
+ * @param objectBytes the size of an object. Each of the two uploading lanes holds one object in
+ *     memory
  * @param journalBytes the memory limit of the change journal
  * @param newTimeline whether the cluster's history may differ from the archived one, for example
  *     after a new cluster was forced
@@ -17,21 +17,31 @@ import io.cairn.spi.archive.ObjectStore;
 public record ArchiveOptions(
     ObjectStore store,
     ArchiveKeys keys,
-    long retentionMillis,
+    Policy policy,
     int objectBytes,
     long journalBytes,
     boolean newTimeline) {
-  /** Returns options that limit the archiver's memory to a sixteenth of {@code heapBytes}. */
+  /**
+   * The operator's choices.
+   *
+   * @param retentionMillis how long every revision stays restorable; 0 keeps all revisions
+   * @param intervalMillis the time between uploads of deltas
+   * @param mergeMillis the period that a merged delta of the lowest level spans; 0 merges nothing
+   * @param acceptsKeyLoss whether to continue an archive whose key this member lacks
+   */
+  public record Policy(
+      long retentionMillis, long intervalMillis, long mergeMillis, boolean acceptsKeyLoss) {
+    /** The usual value of {@link #mergeMillis}. */
+    public static final long MERGE_MILLIS = 30_000;
+  }
+
+  /** Returns options that limit the archiver's buffers to a sixteenth of {@code heapBytes}. */
   public static ArchiveOptions forHeap(
-      long heapBytes,
-      ObjectStore store,
-      ArchiveKeys keys,
-      long retentionMillis,
-      boolean newTimeline) {
+      long heapBytes, ObjectStore store, ArchiveKeys keys, Policy policy, boolean newTimeline) {
     return new ArchiveOptions(
         store,
         keys,
-        retentionMillis,
+        policy,
         (int) Math.min(heapBytes / 64, 16 << 20),
         Math.min(heapBytes / 32, 64 << 20),
         newTimeline);

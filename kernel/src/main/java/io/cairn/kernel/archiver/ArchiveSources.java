@@ -7,6 +7,7 @@ import io.cairn.kernel.state.ChangeJournal;
 import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.State;
+import io.cairn.spi.environment.EventLog;
 
 /**
  * The components from which the archiver reads a member's state.
@@ -25,5 +26,13 @@ public record ArchiveSources(
 
   long wallMillis() {
     return context.time().wallMillis();
+  }
+
+  long nanos() {
+    return context.time().nanos();
+  }
+
+  EventLog log() {
+    return context.log();
   }
 }

@@ -31,7 +31,8 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   enum Activity {
     DELTA,
     BASE,
-    RETENTION;
+    RETENTION,
+    MERGE;
 
     String label() {
       return name().toLowerCase(Locale.ROOT);
@@ -40,6 +41,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
 
   private final TimeSource time;
   private final EventLog log;
+  private final long intervalMillis;
 
   // All following fields are guarded by this object's lock.
 
@@ -69,9 +71,10 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
   private long baseMillis;
   private long verifiedMillis;
 
-  ArchiveStatus(TimeSource time, EventLog log) {
+  ArchiveStatus(TimeSource time, EventLog log, long intervalMillis) {
     this.time = time;
     this.log = log;
+    this.intervalMillis = intervalMillis;
   }
 
   @Override
@@ -85,7 +88,7 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
               "The leader cannot update the archive.",
               "Search the leader's log for 'cannot update the archive' to find the cause."));
     }
-    return leading && lagMillis() > HEALTHY_LAG_MILLIS_MAX
+    return leading && lagMillis() > HEALTHY_LAG_MILLIS_MAX + intervalMillis
         ? List.of(
             new Problem(
                 Severity.WARNING,
@@ -153,6 +156,11 @@ public final class ArchiveStatus implements MetricSource, HealthCheck {
 
   synchronized void verified(long millis) {
     verifiedMillis = millis;
+  }
+
+  /** The number of failures of all activities. */
+  synchronized long failureCount() {
+    return failures.values().stream().mapToLong(Long::longValue).sum();
   }
 
   /** Counts a failure. A failure that persists is logged once a minute. */

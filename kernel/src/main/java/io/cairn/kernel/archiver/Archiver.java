@@ -3,7 +3,7 @@ package io.cairn.kernel.archiver;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.kernel.archive.SegmentWriter;
+import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.Timeline;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.request.ServiceContext;
@@ -33,11 +33,17 @@ public final class Archiver {
   private final ArchiveStatus status;
   private final Lane lane;
   private final Lane baseLane;
+  private final KeyGuard keyGuard;
+  private final FreshnessCheck freshness;
+  private final RetentionClock retentionClock;
 
   // This state is accessed only on the archive lane.
   private @Nullable Term term;
   private boolean needsNewTimeline;
   private boolean stopped;
+
+  /** A timeline that is expected to be empty, because it is new or its loss has been reported. */
+  private long emptyId;
 
   /**
    * Creates the archiver and its lanes, and enables the change journal. Call this constructor
@@ -48,9 +54,13 @@ public final class Archiver {
     this.sources = sources;
     this.options = options;
     this.rng = rng;
-    this.status = new ArchiveStatus(context.time(), context.log());
+    this.status =
+        new ArchiveStatus(context.time(), context.log(), options.policy().intervalMillis());
     this.lane = context.scheduler().lane("archive");
     this.baseLane = context.scheduler().lane("archive-base");
+    this.keyGuard = new KeyGuard(options, context.log());
+    this.freshness = new FreshnessCheck(sources);
+    this.retentionClock = new RetentionClock(context.time(), options.policy().retentionMillis());
     this.needsNewTimeline = options.newTimeline();
     sources.journal().enable(options.journalBytes());
     context.memberStatus().listen(_ -> lane.execute(this::followLeadership));
@@ -70,6 +80,7 @@ public final class Archiver {
     CompletableFuture<Void> done = new CompletableFuture<>();
     lane.execute(() -> {
       stopped = true;
+      freshness.stop();
       if (term != null && term.deltas != null) {
         term.worker.run(term.deltas::catchUp);
       }
@@ -96,7 +107,8 @@ public final class Archiver {
 
   /**
    * The archiver's work during one term as leader. It finds the cluster's timeline and newest
-   * delta, and then starts the uploads.
+   * delta, and then starts the uploads. It begins again if the archive does not end where the
+   * uploads have left it.
    */
   @OnLane("archive")
   private final class Term {
@@ -112,6 +124,7 @@ public final class Archiver {
     }
 
     void begin() {
+      deltas = null;
       worker.when(flushCommitted(), this::readTimeline, this::begin);
     }
 
@@ -122,8 +135,14 @@ public final class Archiver {
     void end() {
       worker.end();
       records.close();
+      endBases();
+    }
+
+    private void endBases() {
       if (bases != null) {
         bases.end();
+        bases = null;
+        status.unbased();
       }
     }
 
@@ -135,20 +154,18 @@ public final class Archiver {
             List.of(Tables.ARCHIVE_TIMELINE),
             (_, value) -> id[0] = value.asByteBuffer().getLong());
       }
-      if (id[0] == 0 || needsNewTimeline) {
+      if (id[0] == 0 || !keyGuard.mayContinue(id[0]) || needsNewTimeline) {
         drawTimeline();
       } else {
-        findHead(
-            new Timeline(
-                options.store(),
-                Timeline.nameOf(sources.context().options().clusterId(), id[0]),
-                options.keys()));
+        findHead(id[0]);
       }
     }
 
     private void drawTimeline() {
+      endBases();
+      emptyId = keyGuard.drawId(rng);
       worker.when(
-          sources.context().proposer().propose(new Command.ArchiveTimeline(rng.next() >>> 1 | 1)),
+          sources.context().proposer().propose(new Command.ArchiveTimeline(emptyId)),
           () -> {
             needsNewTimeline = false;
             begin();
@@ -156,15 +173,41 @@ public final class Archiver {
           this::begin);
     }
 
-    private void findHead(Timeline timeline) throws IOException {
+    private void findHead(long id) throws IOException {
+      long branch = sources.context().consensus().branch();
+      Timeline timeline =
+          new Timeline(
+              options.store(),
+              Timeline.nameOf(sources.context().options().clusterId(), id ^ branch),
+              options.keys());
       ArchiveEnd end = ArchiveEnd.find(timeline, sources.state().appliedIndex());
+      try {
+        keyGuard.check(timeline, end.delta());
+        if (end.delta() == null) {
+          keyGuard.checkOtherTimelines();
+        }
+      } catch (KeyGuard.MissingKeyException e) {
+        endBases();
+        throw e;
+      }
+      if (end.delta() == null && id != emptyId) {
+        emptyId = id;
+        status.gap();
+        sources
+            .log()
+            .warn(
+                "the archive lacks this cluster's timeline, so earlier revisions cannot be restored"
+                    + " from it; starting the timeline. Unless the URL is new or the cluster is a"
+                    + " copy, check --archive-url and mount the archive's volume",
+                field("timeline", timeline.name()));
+      }
       // Wait for a read barrier first. It ensures that this member has applied all entries archived
       // by earlier leaders.
       worker.when(flushCommitted(), () -> resume(timeline, end), this::begin);
     }
 
     private void resume(Timeline timeline, ArchiveEnd end) {
-      EventLog log = sources.context().log();
+      EventLog log = sources.log();
       boolean continues;
       try (StorageView view = sources.flushed().engine().view()) {
         continues = end.isPartOf(view);
@@ -179,26 +222,49 @@ public final class Archiver {
         drawTimeline();
         return;
       }
-      log.info(
-          "archiving",
-          field("timeline", timeline.name()),
-          field("archived-revision", end.revision()),
-          field("key-id", options.keys().toString()));
-      BaseKeeper keeper =
-          new BaseKeeper(
-              sources, options, timeline, status, baseLane, rng.split("bases " + rng.next()));
+      if (bases != null && !bases.timeline().equals(timeline)) {
+        endBases();
+      }
+      BaseKeeper keeper = bases != null ? bases : startBases(timeline, end);
       bases = keeper;
-      keeper.start();
+      DeltaShipper.Listener listener =
+          new DeltaShipper.Listener() {
+            @Override
+            public void reached(Segment head, boolean mayNeedBase) {
+              emptyId = 0;
+              keeper.deltasReached(head, mayNeedBase);
+            }
+
+            @Override
+            public void lostHead() {
+              begin();
+            }
+          };
       deltas =
           new DeltaShipper(
-              sources,
-              new SegmentWriter(timeline, options.objectBytes(), rng),
-              records,
-              worker,
-              status,
-              keeper::wake,
-              end.delta());
+              sources, options, timeline, rng, records, worker, status, listener, end.delta());
       worker.run(deltas::round);
+    }
+
+    private BaseKeeper startBases(Timeline timeline, ArchiveEnd end) {
+      sources
+          .log()
+          .info(
+              "archiving",
+              field("timeline", timeline.name()),
+              field("archived-revision", end.revision()),
+              field("key-id", options.keys().toString()));
+      BaseKeeper keeper =
+          new BaseKeeper(
+              sources,
+              options,
+              timeline,
+              status,
+              retentionClock,
+              baseLane,
+              rng.split("bases " + rng.next()));
+      keeper.start();
+      return keeper;
     }
   }
 }

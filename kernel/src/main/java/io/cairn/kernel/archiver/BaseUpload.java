@@ -66,7 +66,7 @@ final class BaseUpload implements AutoCloseable {
     } catch (IllegalStateException e) {
       throw new IOException("cannot start a base snapshot, because " + e.getMessage(), e);
     }
-    this.progressNanos = sources.context().time().nanos();
+    this.progressNanos = sources.nanos();
     out.begin(sources.wallMillis());
   }
 
@@ -95,14 +95,18 @@ final class BaseUpload implements AutoCloseable {
     } else {
       readPart();
     }
-    progressNanos = sources.context().time().nanos();
+    progressNanos = sources.nanos();
     return null;
+  }
+
+  /** Whether the object store has accepted a part. */
+  boolean hasUploaded() {
+    return out.parts() > 0;
   }
 
   /** Whether a step that has failed should be repeated. */
   boolean mayRetry() {
-    return !broken
-        && sources.context().time().nanos() - progressNanos < Scale.nanos(RETRY_NANOS_MAX);
+    return !broken && sources.nanos() - progressNanos < Scale.nanos(RETRY_NANOS_MAX);
   }
 
   /**

@@ -7,10 +7,12 @@ import io.cairn.kernel.archive.Item;
 import io.cairn.kernel.archive.Point;
 import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.SegmentWriter;
+import io.cairn.kernel.archive.Timeline;
 import io.cairn.kernel.state.ChangeJournal;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
@@ -18,6 +20,7 @@ import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uploads deltas, twice a second while there are new entries.
+ * Uploads deltas, once per upload interval while there are new entries.
  *
  * <table>
  *   <caption>How the kind of the next delta is chosen. The head is the newest archived
@@ -38,15 +41,36 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("archive")
 final class DeltaShipper {
-  private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final long HEAD_CHECK_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int CHANGES_MAX = 10_000;
 
+  /** Receives the shipper's progress on its lane. */
+  interface Listener {
+    /** Reports the newest delta. */
+    void reached(Segment head, boolean mayNeedBase);
+
+    /**
+     * Reports that the archive ends elsewhere than the shipper has left it. The shipper has
+     * stopped.
+     */
+    void lostHead();
+  }
+
   private final ArchiveSources sources;
+  private final Timeline timeline;
+  private final long intervalNanos;
   private final SegmentWriter out;
   private final RecordFeed records;
   private final Worker worker;
   private final ArchiveStatus status;
-  private final Runnable wakeBases;
+  private final Listener listener;
+
+  private long dueNanos;
+
+  // The time and the number of failures at which a listing last showed the head.
+  private long checkedNanos;
+  private long checkedFailures;
 
   private @Nullable Segment head;
 
@@ -56,31 +80,89 @@ final class DeltaShipper {
    */
   private long cost = BaseKeeper.costBetweenSurveys();
 
-  /**
-   * Creates a shipper that resumes after {@code head}, the newest archived delta.
-   *
-   * @param wakeBases is called when a new base may be needed
-   */
+  /** Creates a shipper that resumes after {@code head}, the newest archived delta. */
   DeltaShipper(
       ArchiveSources sources,
-      SegmentWriter out,
+      ArchiveOptions options,
+      Timeline timeline,
+      Rng rng,
       RecordFeed records,
       Worker worker,
       ArchiveStatus status,
-      Runnable wakeBases,
+      Listener listener,
       @Nullable Segment head) {
     this.sources = sources;
-    this.out = out;
+    this.timeline = timeline;
+    this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(options.policy().intervalMillis());
+    this.out = new SegmentWriter(timeline, options.objectBytes(), rng);
     this.records = records;
     this.worker = worker;
     this.status = status;
-    this.wakeBases = wakeBases;
+    this.listener = listener;
     this.head = head;
+    this.dueNanos = sources.nanos();
+    this.checkedNanos = dueNanos;
+    this.checkedFailures = status.failureCount();
   }
 
-  /** Uploads one delta if there are new entries, and schedules the next upload. */
+  /** Uploads one delta if one is due, and schedules the next round. */
   void round() throws IOException {
-    long begunNanos = sources.context().time().nanos();
+    long begunNanos = sources.nanos();
+    if (begunNanos - dueNanos >= 0 || isUrgent()) {
+      if (!holdsHead()) {
+        listener.lostHead();
+        return;
+      }
+      dueNanos = begunNanos + shipAndReport();
+    }
+    worker.after(Math.clamp(dueNanos - sources.nanos(), 0, POLL_NANOS), this::round);
+  }
+
+  /** Uploads deltas up to the current state. */
+  void catchUp() throws IOException {
+    long applied = sources.state().appliedIndex();
+    boolean advanced = holdsHead();
+    while (advanced && (head == null || head.to().index() < applied)) {
+      advanced = shipNext();
+    }
+  }
+
+  /** Whether waiting for the interval could cause a gap. */
+  private boolean isUrgent() {
+    return head != null
+        && (sources.state().compactRevision() > head.to().revision()
+            || sources.journal().isCrowdedAfter(head.to().index()));
+  }
+
+  /**
+   * Whether the archive still ends at the head. It does not if a failed upload was stored after
+   * all, if a volume was mounted or unmounted, or if a copy of the cluster has written to the
+   * timeline.
+   */
+  private boolean holdsHead() throws IOException {
+    Segment last = head;
+    long failures = status.failureCount();
+    boolean hasNews = last == null || sources.state().appliedIndex() > last.to().index();
+    if (failures == checkedFailures
+        && (!hasNews || sources.nanos() - checkedNanos < HEAD_CHECK_NANOS)) {
+      return true;
+    }
+    List<Segment> listed =
+        timeline.listDeltas(last == null ? 0 : last.to().index(), Segment.MERGED_MAX);
+    if (last != null && listed.isEmpty()) {
+      status.failed(
+          ArchiveStatus.Activity.DELTA,
+          new IOException("the newest delta has disappeared: " + timeline.path(last.name())));
+    }
+    checkedFailures = failures;
+    checkedNanos = sources.nanos();
+    return last == null
+        ? listed.isEmpty()
+        : !listed.isEmpty() && listed.getLast().to().equals(last.to());
+  }
+
+  /** Uploads one delta if there are new entries, and returns the time until the next is due. */
+  private long shipAndReport() throws IOException {
     long begunMillis = sources.wallMillis();
     long applied = sources.state().appliedIndex();
     boolean advanced = shipNext();
@@ -88,21 +170,13 @@ final class DeltaShipper {
     boolean caughtUp = newest.to().index() >= applied;
     status.shipped(newest.to(), caughtUp ? begunMillis : newest.millis());
     worker.succeeded();
-    if (cost >= BaseKeeper.costBetweenSurveys()) {
-      cost = 0;
-      wakeBases.run();
+    boolean mayNeedBase = cost >= BaseKeeper.costBetweenSurveys();
+    cost = mayNeedBase ? 0 : cost;
+    listener.reached(newest, mayNeedBase);
+    if (!advanced) {
+      return Math.min(intervalNanos, POLL_NANOS);
     }
-    long elapsed = sources.context().time().nanos() - begunNanos;
-    worker.after(advanced && !caughtUp ? 0 : Math.max(0, INTERVAL_NANOS - elapsed), this::round);
-  }
-
-  /** Uploads deltas up to the current state. */
-  void catchUp() throws IOException {
-    long applied = sources.state().appliedIndex();
-    boolean advanced = true;
-    while (advanced && (head == null || head.to().index() < applied)) {
-      advanced = shipNext();
-    }
+    return caughtUp ? intervalNanos : 0;
   }
 
   /** Tries to upload the next delta, and returns whether one was uploaded. */
@@ -126,11 +200,10 @@ final class DeltaShipper {
     if (last != null && skipped) {
       status.gap();
       sources
-          .context()
           .log()
           .warn(
-              "the archive has a gap, because some revisions were compacted before this member"
-                  + " could upload them",
+              "the archive has a gap, because this member has restarted, or could not upload some"
+                  + " revisions in time",
               field("after-revision", last.to().revision()),
               field("before-revision", next.to().revision()));
     }
@@ -165,11 +238,13 @@ final class DeltaShipper {
       for (Mutation row : change.rows()) {
         add(new Item.RowChange(row));
       }
+      long millis =
+          reached == null
+              ? timeOf(change, last.to(), last.millis())
+              : timeOf(change, reached.point(), reached.millis());
       reached =
           new Item.Reached(
-              new Point(change.index(), change.revision()),
-              Math.max(change.millis(), last.millis()),
-              change.compactRevision());
+              new Point(change.index(), change.revision()), millis, change.compactRevision());
       out.add(reached);
     }
     return reached == null
@@ -178,11 +253,51 @@ final class DeltaShipper {
   }
 
   /**
+   * Returns the time to archive for {@code change}, and notes in the delta if that time is
+   * uncertain.
+   */
+  private long timeOf(ChangeJournal.Change change, Point before, long beforeMillis)
+      throws IOException {
+    ChangeJournal.Stamp stamp = change.stamp();
+    if (stamp.timing() == ChangeJournal.Timing.PROMPT) {
+      return ordered(change.index(), stamp.millis(), beforeMillis);
+    }
+    if (stamp.timing() == ChangeJournal.Timing.LATE
+        && change.revision() == before.revision()
+        && change.rows().isEmpty()) {
+      // Keys, leases and users are unchanged, as after an election, so the earlier time still
+      // holds.
+      return beforeMillis;
+    }
+    out.add(new Item.LastedUntil(stamp.earliestMillis()));
+    return ordered(change.index(), stamp.millis(), Math.max(beforeMillis, stamp.earliestMillis()));
+  }
+
+  /**
+   * Returns the time to archive for a point. Times ascend, except where a marker tells readers
+   * otherwise.
+   */
+  private long ordered(long index, long millis, long beforeMillis) throws IOException {
+    if (millis >= beforeMillis - ChangeJournal.SKEW_MILLIS_MAX) {
+      return Math.max(millis, beforeMillis);
+    }
+    timeline.markRewind(index);
+    sources
+        .log()
+        .warn(
+            "the archive has later times than this member's clock; a restore refuses times that"
+                + " occur twice. Check the clocks of all members",
+            field("archived-time", Instant.ofEpochMilli(beforeMillis)),
+            field("time", Instant.ofEpochMilli(millis)));
+    return millis;
+  }
+
+  /**
    * Uploads a delta of kind JUMP. It contains a full copy of the leases and users, plus the new key
    * records up to the engine's applied index.
    */
   private @Nullable Segment jump(Segment last) throws IOException {
-    long millis = Math.max(sources.wallMillis(), last.millis());
+    long now = sources.wallMillis();
     StoredNumbers stored;
     try (StorageView view = sources.flushed().engine().view()) {
       stored = StoredNumbers.of(view);
@@ -203,6 +318,7 @@ final class DeltaShipper {
       return abandon(outcome);
     }
     Point point = new Point(stored.appliedIndex(), stored.revision());
+    long millis = ordered(point.index(), now, last.millis());
     out.add(new Item.Reached(point, millis, stored.compactRevision()));
     return out.finish(Segment.Kind.JUMP, last.to(), point, millis);
   }
@@ -214,10 +330,12 @@ final class DeltaShipper {
   private Segment start() throws IOException {
     State state = sources.state();
     Point point = new Point(state.appliedIndex(), state.revision());
-    long millis = Math.max(sources.wallMillis(), head == null ? 0 : head.millis());
+    long millis = ordered(point.index(), sources.wallMillis(), head == null ? 0 : head.millis());
     out.begin(millis);
     out.add(new Item.Reached(point, millis, state.compactRevision()));
-    return out.finish(Segment.Kind.START, point, point, millis);
+    Segment start = out.finish(Segment.Kind.START, point, point, millis);
+    timeline.requireListed(start);
+    return start;
   }
 
   private void add(Item item) throws IOException {

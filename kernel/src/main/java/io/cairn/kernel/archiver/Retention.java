@@ -1,18 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.archiver;
 
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.archive.DamagedObjectException;
 import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.Timeline;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scale;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Deletes a timeline's expired objects. Every point in the retention period must stay restorable.
- * This class therefore keeps the last complete base backup taken before the period began, and all
+ * This class therefore keeps the last readable base backup taken before the period began, and all
  * later objects.
  */
 @OnLane("archive-base")
@@ -28,9 +34,16 @@ final class Retention {
   private static final long ORPHAN_MILLIS = TimeUnit.DAYS.toMillis(1);
 
   private final Timeline timeline;
+  private final RetentionClock clock;
+  private final EventLog log;
 
-  Retention(Timeline timeline) {
-    this.timeline = timeline;
+  /** Whether each base that has been read was intact. */
+  private final Map<Segment, Boolean> readable = new LinkedHashMap<>();
+
+  Retention(Timeline timeline, RetentionClock clock, EventLog log) {
+    this.timeline = timeline.withKeys(timeline.keys().withUnencrypted());
+    this.clock = clock;
+    this.log = log;
   }
 
   /** Whether all parts of {@code segment} exist. */
@@ -50,13 +63,11 @@ final class Retention {
    * Deletes a batch of expired objects, and returns whether more may remain.
    *
    * @param bases all bases, sorted by index
-   * @param horizonMillis the beginning of the retention period
    */
-  boolean deleteSome(List<Segment> bases, long horizonMillis) throws IOException {
-    // Stop at the first base that is within the retention period. All later bases are kept even if
-    // they look expired, because a member with a slow clock may have written them.
-    int kept = (int) bases.stream().takeWhile(base -> base.millis() <= horizonMillis).count() - 1;
-    while (kept >= 0 && !isComplete(bases.get(kept))) {
+  boolean deleteSome(List<Segment> bases) throws IOException {
+    readable.keySet().retainAll(bases);
+    int kept = clock.lastExpired(bases);
+    while (kept > 0 && !isReadable(bases.get(kept))) {
       kept--;
     }
     if (kept < 0) {
@@ -65,13 +76,52 @@ final class Retention {
     for (Segment base : bases.subList(0, kept)) {
       delete(base);
     }
-    if (deleteDeltas(bases.get(kept).to().index())) {
+    long index = bases.get(kept).to().index();
+    if (deleteDeltas(index)) {
       return true;
     }
     long begunMillis =
         bases.stream().skip(kept).mapToLong(base -> base.id().begunMillis()).min().orElseThrow();
-    return deleteBefore(Segment.PARTS, begunMillis - ORPHAN_MILLIS)
-        || deleteBefore(Timeline.VERIFIED, Math.min(horizonMillis, timeline.verifiedMillis()));
+    long verifiedMillis = Math.min(clock.horizonMillis(), timeline.verifiedMillis());
+    return deleteAll(listOrphans(begunMillis - ORPHAN_MILLIS))
+        || deleteAll(listBefore(Timeline.VERIFIED, Segment.timeText(verifiedMillis)))
+        || deleteAll(listBefore(Timeline.REWINDS, Segment.indexText(index)));
+  }
+
+  /** Reads a base once, because the older objects are the only way around damage in it. */
+  private boolean isReadable(Segment base) throws IOException {
+    if (!readable.containsKey(base)) {
+      try {
+        for (int number = 0; number <= base.parts(); number++) {
+          var _ = timeline.read(base, number);
+        }
+        readable.put(base, true);
+      } catch (DamagedObjectException e) {
+        readable.put(base, false);
+        log.warn(
+            "keeping expired objects of the archive, because the base that replaces them is"
+                + " unreadable",
+            field("error", String.valueOf(e.getMessage())));
+      }
+    }
+    return readable.getOrDefault(base, false);
+  }
+
+  /** Lists old parts that no delta needs. Their age alone may come from a wrong clock. */
+  private List<String> listOrphans(long begunMillis) throws IOException {
+    List<String> parts = listBefore(Segment.PARTS, Segment.timeText(begunMillis));
+    if (!parts.isEmpty()) {
+      timeline.listSegments(
+          Segment.DELTAS,
+          0,
+          delta -> {
+            if (delta.parts() > 0 && delta.id().begunMillis() < begunMillis) {
+              parts.removeIf(part -> part.startsWith(delta.id().directory()));
+            }
+            return !parts.isEmpty();
+          });
+    }
+    return parts;
   }
 
   /** Deletes deltas that end before {@code index}, except for the newest delta of the timeline. */
@@ -88,20 +138,22 @@ final class Retention {
     return deltas.size() > limit;
   }
 
-  /**
-   * Deletes the objects in {@code directory} whose names begin with a timestamp earlier than {@code
-   * millis}.
-   */
-  private boolean deleteBefore(String directory, long millis) throws IOException {
+  /** Lists a batch of the objects in {@code directory} whose names sort before {@code bound}. */
+  private List<String> listBefore(String directory, String bound) throws IOException {
     int limit = Scale.count(DELETIONS_MAX);
-    String end = directory + Segment.timeText(millis);
+    String end = directory + bound;
     List<String> names = new ArrayList<>();
     timeline.list(
         directory, "", name -> name.compareTo(end) < 0 && names.add(name) && names.size() < limit);
+    return names;
+  }
+
+  /** Deletes a batch of objects, and returns whether the batch was full. */
+  private boolean deleteAll(List<String> names) throws IOException {
     for (String name : names) {
       timeline.delete(name);
     }
-    return names.size() == limit;
+    return names.size() == Scale.count(DELETIONS_MAX);
   }
 
   /**

@@ -2,7 +2,6 @@
 package io.cairn.kernel.replay;
 
 import io.cairn.kernel.archive.DamagedObjectException;
-import io.cairn.kernel.archive.Item;
 import io.cairn.kernel.archive.Point;
 import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.Timeline;
@@ -12,17 +11,15 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If an object is damaged, the reader uses an older base or an overlapping delta instead, where
  * possible. Otherwise the reader's error names the damaged object and the last revision that could
- * be read. The reader either returns exactly the requested state or fails.
+ * be read. The reader either returns exactly the requested state or fails. It lists only the deltas
+ * that it needs, and tolerates that the leader merges them meanwhile.
  *
  * <p><b>Blocking.</b> Methods block on the object store. <b>Failure.</b> {@link ArchiveException}
  * if the archive lacks the state; other {@link IOException}s if the store cannot be reached.
@@ -38,6 +36,11 @@ import org.jspecify.annotations.Nullable;
 @OnLane("caller")
 public final class ArchiveReader {
   private static final int PROBLEMS_SHOWN = 3;
+
+  /**
+   * A listing that runs concurrently with a merge can lack deltas, so a failed search is repeated.
+   */
+  private static final int SEARCHES = 2;
 
   /** The approximate heap overhead for each key in a result, in addition to the key's record. */
   private static final long ENTRY_BYTES = 224;
@@ -57,50 +60,53 @@ public final class ArchiveReader {
     T read(Supplier<Replay> passes) throws IOException;
   }
 
+  private record Plan(Segment base, Chain chain) {
+    List<Segment> segments() {
+      return Stream.concat(Stream.of(base), chain.deltas().stream()).toList();
+    }
+  }
+
   private final Timeline timeline;
   private final Executor downloads;
   private final Progress progress;
-  private final Catalog listed;
+  private final Damage damage;
 
-  /** Maps the name of each damaged object found so far to a description of the damage. */
-  private final SequencedMap<String, String> damage = new LinkedHashMap<>();
-
-  private Catalog usable;
+  private @Nullable Segment newest;
 
   /**
-   * Creates a reader and lists the objects of {@code timeline}.
+   * Creates a reader, without contacting the object store.
    *
    * @param downloads the executor for downloads; the reader submits several at a time
    */
-  public ArchiveReader(Timeline timeline, Executor downloads, Progress progress)
-      throws IOException {
+  public ArchiveReader(Timeline timeline, Executor downloads, Progress progress) {
     this.timeline = timeline;
     this.downloads = downloads;
     this.progress = progress;
-    this.listed = Catalog.list(timeline);
-    this.usable = listed;
+    this.damage = new Damage(timeline);
   }
 
-  /** Returns the catalog of the timeline's objects. */
-  public Catalog catalog() {
-    return listed;
+  /** Lists all of the timeline's objects, and returns a summary. */
+  public Catalog catalog() throws IOException {
+    return Catalog.list(timeline);
   }
 
   /** Returns a one-sentence description of each damaged object that has been found so far. */
   public List<String> damage() {
-    return List.copyOf(damage.values());
+    return damage.problems();
   }
 
-  /** Returns the newest point in the archive. */
-  public Point newest() throws ArchiveException {
-    if (listed.segments().isEmpty()) {
-      throw new ArchiveException("timeline " + timeline.name() + " has no bases and no deltas");
-    }
-    return listed.segments().getLast().to();
+  /** Returns the newest point in the archive. The result stays the same while the archive grows. */
+  public Point newest() throws IOException {
+    return newestSegment().to();
+  }
+
+  /** Returns the time of {@link #newest}. */
+  public long newestMillis() throws IOException {
+    return newestSegment().millis();
   }
 
   /** Returns the last point in the archive at which the store's revision was {@code revision}. */
-  public Point atRevision(long revision) throws ArchiveException {
+  public Point atRevision(long revision) throws IOException {
     if (revision > newest().revision()) {
       throw new ArchiveException(
           "the archive ends at revision " + newest().revision() + ", before revision " + revision);
@@ -109,29 +115,28 @@ public final class ArchiveReader {
   }
 
   /**
-   * Returns the last point in the archive before the time {@code millis}. If the archive ends
+   * Returns the point at which the cluster was at the time {@code millis}. If the archive ends
    * before that time, returns its newest point.
+   *
+   * @param nowMillis the caller's clock; later times in the archive are not trusted
+   * @throws ArchiveException if the state at that time is unknown or ambiguous
    */
-  public Point atTime(long millis) throws IOException {
-    // Deltas have more precise timestamps than bases, so consider a base only if it is newer than
-    // the last delta.
-    long deltasEnd =
-        listed.segments().stream()
-            .filter(segment -> segment.kind() != Segment.Kind.BASE)
-            .mapToLong(delta -> delta.to().index())
-            .max()
-            .orElse(-1);
-    Segment before = null;
-    for (Segment segment : listed.segments()) {
-      if (segment.kind() == Segment.Kind.BASE && segment.to().index() <= deltasEnd) {
-        continue;
+  public Point atTime(long millis, long nowMillis) throws IOException {
+    for (int search = 1; ; search++) {
+      TimeSearch times = new TimeSearch(timeline, millis, nowMillis);
+      try {
+        return times.find();
+      } catch (ArchiveException e) {
+        if (search == SEARCHES) {
+          throw e;
+        }
+      } catch (DamagedObjectException e) {
+        if (search == SEARCHES) {
+          damage.add(e, List.of(times.examined()));
+          throw failure(times.examined().from());
+        }
       }
-      if (segment.millis() > millis) {
-        return within(segment, before, millis);
-      }
-      before = segment;
     }
-    return newest();
   }
 
   /**
@@ -155,110 +160,66 @@ public final class ArchiveReader {
 
   /**
    * Verifies every object of the timeline, and returns a description of each damaged one ({@link
-   * #damage}).
+   * #damage}). The {@code catalog} provides the total for the progress.
    */
-  public List<String> checkAllObjects() throws IOException {
-    LongConsumer counter = counter(listed.segments().stream().mapToLong(Segment::bytes).sum());
-    for (Segment segment : listed.segments()) {
-      for (int number = 0; number <= segment.parts(); number++) {
-        try {
-          counter.accept(timeline.read(segment.objectName(number)).length());
-        } catch (DamagedObjectException e) {
-          exclude(e);
-        }
-      }
-    }
-    Point end = null;
-    for (Segment segment : listed.segments()) {
-      if (end != null
-          && segment.kind() != Segment.Kind.BASE
-          && segment.from().index() > end.index()) {
-        findMissingBefore(segment);
-      }
-      end = segment.kind() != Segment.Kind.BASE ? segment.to() : end;
-    }
+  public List<String> checkAllObjects(Catalog catalog) throws IOException {
+    damage.checkAll(newest().index(), downloads, counter(catalog.bytes()));
     return damage();
   }
 
-  private Point within(Segment delta, @Nullable Segment before, long millis) throws IOException {
-    if (delta.kind() != Segment.Kind.CHANGES) {
-      if (before != null && before.to().revision() == delta.to().revision()) {
-        return before.to();
-      }
-      throw notArchived(millis, before, delta);
+  private Segment newestSegment() throws IOException {
+    if (newest == null) {
+      newest =
+          timeline
+              .findNewest()
+              .orElseThrow(() ->
+                  new ArchiveException(
+                      "timeline " + timeline.name() + " has no bases and no deltas"));
     }
-    Point point = null;
-    ItemStream items =
-        new ItemStream(
-            timeline, downloads, ItemStream.objects(delta, 0, delta.parts() + 1), _ -> {});
-    try {
-      for (Item item = items.next(); item != null; item = items.next()) {
-        if (item instanceof Item.Reached reached && reached.millis() <= millis) {
-          point = reached.point();
-        }
-      }
-    } catch (DamagedObjectException e) {
-      exclude(e);
-      throw failure(delta.from());
-    } catch (IllegalArgumentException e) {
-      exclude(ItemStream.malformed(timeline, delta.name(), e));
-      throw failure(delta.from());
-    }
-    if (point != null) {
-      return point;
-    }
-    if (before != null && before.to().index() >= delta.from().index()) {
-      return before.to();
-    }
-    // The start time of this delta is unknown, because the preceding delta has expired or is
-    // missing. If a base ends where this delta begins, use the base's timestamp as the start time.
-    boolean reachedEarlier =
-        listed.segments().stream()
-            .anyMatch(other -> other.to().equals(delta.from()) && other.millis() <= millis);
-    if (!reachedEarlier) {
-      throw notArchived(millis, before, delta);
-    }
-    return delta.from();
+    return newest;
   }
 
-  private static ArchiveException notArchived(
-      long millis, @Nullable Segment before, Segment after) {
-    return new ArchiveException(
-        "the archive does not cover the time %s: %s revision %d at %s"
-            .formatted(
-                Instant.ofEpochMilli(millis),
-                before == null
-                    ? "it begins with"
-                    : "it has a gap between revision %d at %s and"
-                        .formatted(before.to().revision(), Instant.ofEpochMilli(before.millis())),
-                after.to().revision(),
-                Instant.ofEpochMilli(after.millis())));
+  /**
+   * Selects the newest base before {@code target}, if there is one, and the deltas that lead from
+   * it towards the target. An older base would not get further, because it needs the same later
+   * deltas.
+   */
+  private @Nullable Plan plan(Point target) throws IOException {
+    for (Segment base : timeline.listBases().reversed()) {
+      if (base.to().isWithin(target) && damage.isUsable(base)) {
+        return new Plan(base, Chain.plan(timeline, base.to(), target, damage::isUsable));
+      }
+    }
+    return null;
   }
 
   private <T> T read(Point target, Reading<T> reading) throws IOException {
-    while (true) {
-      Chain chain = usable.plan(target).filter(Chain::reachesTarget).orElse(null);
-      if (chain == null) {
-        throw failure(target);
+    for (int failed = 0; failed < SEARCHES; ) {
+      Plan plan = plan(target);
+      if (plan == null || !plan.chain().reachesTarget()) {
+        failed++;
+        continue;
       }
       try {
-        return reading.read(() -> replay(chain));
+        return reading.read(() -> replay(plan));
       } catch (DamagedObjectException e) {
-        exclude(e);
+        damage.add(e, plan.segments());
       }
     }
+    throw failure(target);
   }
 
   /** Explains why {@code target} cannot be reached, after reading as far as possible. */
   private ArchiveException failure(Point target) throws IOException {
     Optional<Point> last = findLastReadable(target);
     List<String> reasons = new ArrayList<>();
-    if (damage.isEmpty() || last.isPresent()) {
+    if (damage().isEmpty() || last.isPresent()) {
       findBreak(last, target).ifPresent(reasons::add);
     }
-    reasons.addAll(0, damage.values().stream().limit(PROBLEMS_SHOWN).toList());
-    if (damage.size() > PROBLEMS_SHOWN) {
-      reasons.add((damage.size() - PROBLEMS_SHOWN) + " more objects cannot be used");
+    List<String> problems = damage();
+    reasons.addAll(0, problems.stream().limit(PROBLEMS_SHOWN).toList());
+    if (problems.size() > PROBLEMS_SHOWN) {
+      reasons.add((problems.size() - PROBLEMS_SHOWN) + " more objects cannot be used");
     }
     reasons.add(
         last.map(point -> "the last revision that can be restored is " + point.revision())
@@ -267,22 +228,19 @@ public final class ArchiveReader {
   }
 
   private Optional<Point> findLastReadable(Point target) throws IOException {
-    while (true) {
-      Chain chain = usable.plan(target).orElse(null);
-      if (chain == null) {
-        return Optional.empty();
-      }
+    for (Plan plan = plan(target); plan != null; plan = plan(target)) {
       try {
-        Replay replay = replay(chain);
+        Replay replay = replay(plan);
         boolean more = true;
         while (more) {
           more = replay.next();
         }
-        return Optional.of(chain.end());
+        return Optional.of(plan.chain().end());
       } catch (DamagedObjectException e) {
-        exclude(e);
+        damage.add(e, plan.segments());
       }
     }
+    return Optional.empty();
   }
 
   /**
@@ -290,67 +248,46 @@ public final class ArchiveReader {
    * a damaged object.
    */
   private Optional<String> findBreak(Optional<Point> last, Point target) throws IOException {
+    List<Segment> bases = timeline.listBases();
     if (last.isEmpty()) {
-      List<Catalog.Range> ranges = listed.ranges();
       return Optional.of(
-          ranges.isEmpty()
+          bases.isEmpty()
               ? "the archive has no complete base; its first upload has not finished, or the base"
                   + " was deleted"
               : "revision %d is older than the archive, which begins at revision %d"
-                  .formatted(target.revision(), ranges.getFirst().firstRevision()));
+                  .formatted(target.revision(), bases.getFirst().to().revision()));
     }
     Point end = last.get();
+    List<Segment> laterBases =
+        bases.stream().filter(base -> base.to().index() > end.index()).toList();
     Segment next =
-        listed.segments().stream()
-            .filter(segment -> segment.to().index() > end.index())
+        Stream.concat(timeline.listDeltas(end.index() + 1, 1).stream(), laterBases.stream())
             .findFirst()
             .orElse(null);
-    if (next == null || !usable.segments().contains(next)) {
+    if (next == null || end.equals(target) || !damage.isUsable(next)) {
       return Optional.empty();
     }
-    if (next.kind() == Segment.Kind.CHANGES
-        || (next.kind() == Segment.Kind.JUMP && !next.continues(end))) {
-      findMissingBefore(next);
+    boolean jumps = next.kind() == Segment.Kind.JUMP;
+    if (next.kind() == Segment.Kind.CHANGES || (jumps && !next.continues(end))) {
+      damage.checkGap(end.index(), next);
       return Optional.empty();
     }
     return Optional.of(
-        listed.ranges().stream()
-            .filter(range -> range.firstRevision() > end.revision())
-            .findFirst()
-            .map(range ->
-                "the archive has a gap after revision %d and continues at revision %d"
-                    .formatted(end.revision(), range.firstRevision()))
-            .orElse(
-                "the archive has a gap after revision %d, and no complete base follows it"
-                    .formatted(end.revision())));
+        jumps || !laterBases.isEmpty()
+            ? "the archive has a gap after revision %d and continues at revision %d"
+                .formatted(end.revision(), (jumps ? next : laterBases.getFirst()).to().revision())
+            : "the archive has a gap after revision %d, and no complete base follows it"
+                .formatted(end.revision()));
   }
 
-  /**
-   * Checks that the segment before {@code delta} is in the archive's listing. A missing segment is
-   * recorded as damage.
-   */
-  private void findMissingBefore(Segment delta) throws IOException {
-    try {
-      if (ItemStream.first(timeline, delta.objectName(0)) instanceof Item.Previous(String name)
-          && listed.segments().stream().noneMatch(segment -> segment.name().equals(name))) {
-        var missing = new DamagedObjectException(timeline.path(name), "is missing");
-        damage.put(missing.object(), String.valueOf(missing.getMessage()));
-      }
-    } catch (DamagedObjectException e) {
-      exclude(e);
-    }
-  }
-
-  private void exclude(DamagedObjectException damaged) {
-    damage.put(damaged.object(), String.valueOf(damaged.getMessage()));
-    String name = damaged.object().substring(timeline.path("").length());
-    usable =
-        usable.without(
-            segment -> name.startsWith(segment.id().directory()) || name.equals(segment.name()));
-  }
-
-  private Replay replay(Chain chain) {
-    return new Replay(timeline, downloads, chain, counter(chain.bytes()));
+  private Replay replay(Plan plan) {
+    return new Replay(
+        timeline,
+        downloads,
+        plan.base(),
+        plan.chain(),
+        damage::isUsable,
+        counter(plan.base().bytes() + plan.chain().bytes()));
   }
 
   private LongConsumer counter(long totalBytes) {

@@ -1,21 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.replay;
 
-import io.cairn.kernel.archive.Point;
 import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.Timeline;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Deque;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * The list of objects in an archive timeline. The catalog determines from the object names alone
- * which revisions can be restored.
+ * A summary of a timeline, made from the names of its objects. Its memory does not depend on the
+ * number of deltas.
  */
 public final class Catalog {
+  private static final int FOREIGN_MAX = 100;
+
   /**
    * Consecutive revisions that can be restored.
    *
@@ -24,115 +29,95 @@ public final class Catalog {
    */
   public record Range(long firstRevision, long firstMillis, long lastRevision, long lastMillis) {}
 
-  /** All segments, sorted by end index. A base precedes deltas with the same end index. */
-  private final List<Segment> segments;
+  private final List<Range> ranges = new ArrayList<>();
+  private final List<String> foreign = new ArrayList<>();
+  private final Map<Segment.Kind, Long> counts = new EnumMap<>(Segment.Kind.class);
+  private long bytes;
+  private long newestRevision;
+  private long reachedIndex = -1;
 
-  private final List<String> foreign;
-
-  private Catalog(List<Segment> segments, List<String> foreign) {
-    this.segments = segments;
-    this.foreign = foreign;
-  }
+  private Catalog() {}
 
   /** Lists the bases and deltas of {@code timeline}. */
   public static Catalog list(Timeline timeline) throws IOException {
-    List<Segment> segments = new ArrayList<>();
-    List<String> foreign = new ArrayList<>();
-    for (String directory : List.of(Segment.BASES, Segment.DELTAS)) {
-      timeline.list(
-          directory,
-          "",
-          name -> {
-            Segment.parse(name)
-                .ifPresentOrElse(segments::add, () -> foreign.add(timeline.path(name)));
-            return true;
-          });
-    }
-    segments.sort(Comparator.comparingLong(segment -> segment.to().index()));
-    return new Catalog(List.copyOf(segments), List.copyOf(foreign));
-  }
-
-  /** Returns all bases and deltas, sorted by the log index at which they end. */
-  public List<Segment> segments() {
-    return segments;
-  }
-
-  /**
-   * The objects in the base and delta directories that do not follow Cairn's naming format. These
-   * objects are ignored.
-   */
-  public List<String> foreign() {
-    return foreign;
+    Catalog catalog = new Catalog();
+    Deque<Segment> bases = new ArrayDeque<>();
+    catalog.visit(timeline, Segment.BASES, bases::add);
+    catalog.visit(
+        timeline,
+        Segment.DELTAS,
+        delta -> {
+          while (!bases.isEmpty() && bases.getFirst().to().index() <= delta.to().index()) {
+            catalog.add(bases.removeFirst());
+          }
+          catalog.add(delta);
+        });
+    bases.forEach(catalog::add);
+    return catalog;
   }
 
   /** Returns the ranges of restorable revisions in order, assuming that no object is damaged. */
   public List<Range> ranges() {
-    List<Range> ranges = new ArrayList<>();
-    long reachedIndex = -1;
-    for (Segment segment : segments) {
-      if (segment.kind() == Segment.Kind.BASE || segment.from().index() <= reachedIndex) {
-        reachedIndex = segment.to().index();
-        long revision = segment.to().revision();
-        Range range = new Range(revision, segment.millis(), revision, segment.millis());
-        long covered =
-            segment.kind() == Segment.Kind.CHANGES ? segment.from().revision() : revision;
-        // A CHANGES delta can be replayed in part, so its intermediate revisions are restorable
-        // too. Merge its revisions with any earlier range that overlaps or touches them.
-        while (!ranges.isEmpty()
-            && ranges.getLast().lastRevision() + 1
-                >= Math.min(covered + 1, range.firstRevision())) {
-          Range earlier = ranges.removeLast();
-          range =
-              new Range(
-                  earlier.firstRevision(),
-                  earlier.firstMillis(),
-                  revision,
-                  Math.max(earlier.lastMillis(), range.lastMillis()));
-        }
-        ranges.add(range);
-      }
+    return List.copyOf(ranges);
+  }
+
+  /** The first objects among the bases and deltas whose names do not follow Cairn's format. */
+  public List<String> foreign() {
+    return List.copyOf(foreign);
+  }
+
+  /** The number of segments of the given kinds. */
+  public long count(Segment.Kind... kinds) {
+    return Stream.of(kinds).mapToLong(kind -> counts.getOrDefault(kind, 0L)).sum();
+  }
+
+  /** The size of all content before compression. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** The revision at which the last segment ends, or 0 if there is none. */
+  public long newestRevision() {
+    return newestRevision;
+  }
+
+  private void visit(Timeline timeline, String directory, Consumer<Segment> sink)
+      throws IOException {
+    timeline.list(
+        directory,
+        "",
+        name -> {
+          Optional<Segment> segment = Segment.parse(name);
+          segment.ifPresent(sink);
+          if (segment.isEmpty() && foreign.size() < FOREIGN_MAX) {
+            foreign.add(timeline.path(name));
+          }
+          return true;
+        });
+  }
+
+  private void add(Segment segment) {
+    long revision = segment.to().revision();
+    counts.merge(segment.kind(), 1L, Long::sum);
+    bytes += segment.bytes();
+    newestRevision = revision;
+    if (segment.kind() != Segment.Kind.BASE && segment.from().index() > reachedIndex) {
+      return;
     }
-    return ranges;
-  }
-
-  /** Returns a copy of this catalog without the segments that match {@code unusable}. */
-  Catalog without(Predicate<Segment> unusable) {
-    return new Catalog(segments.stream().filter(unusable.negate()).toList(), foreign);
-  }
-
-  /**
-   * Selects the newest base before {@code target}, and the deltas that lead from that base towards
-   * the target. Starting from an older base would not get further, because the same later deltas
-   * would be needed.
-   *
-   * @param target the point to reach; an index of {@link Long#MAX_VALUE} selects the last state
-   *     with the target's revision
-   * @return nothing if there is no base before the target
-   */
-  Optional<Chain> plan(Point target) {
-    return segments.reversed().stream()
-        .filter(segment -> segment.kind() == Segment.Kind.BASE && segment.to().isWithin(target))
-        .findFirst()
-        .map(base -> plan(base, target));
-  }
-
-  private Chain plan(Segment base, Point target) {
-    List<Segment> chain = new ArrayList<>(List.of(base));
-    Point end = base.to();
-    for (Segment delta : segments) {
-      if (end.index() == target.index() || !delta.continues(end)) {
-        continue;
-      }
-      if (delta.to().isWithin(target)) {
-        chain.add(delta);
-        end = delta.to();
-      } else if (delta.kind() == Segment.Kind.CHANGES) {
-        chain.add(delta);
-        return new Chain(chain, target, true);
-      }
+    reachedIndex = segment.to().index();
+    Range range = new Range(revision, segment.millis(), revision, segment.millis());
+    long covered = segment.kind() == Segment.Kind.CHANGES ? segment.from().revision() : revision;
+    // A CHANGES delta can be replayed in part, so its intermediate revisions are restorable
+    // too. Merge its revisions with any earlier range that overlaps or touches them.
+    while (!ranges.isEmpty()
+        && ranges.getLast().lastRevision() + 1 >= Math.min(covered + 1, range.firstRevision())) {
+      Range earlier = ranges.removeLast();
+      long lastMillis =
+          earlier.lastRevision() == revision
+              ? Math.max(earlier.lastMillis(), range.lastMillis())
+              : range.lastMillis();
+      range = new Range(earlier.firstRevision(), earlier.firstMillis(), revision, lastMillis);
     }
-    boolean reaches =
-        target.index() == Long.MAX_VALUE ? end.revision() == target.revision() : end.equals(target);
-    return new Chain(chain, end, reaches);
+    ranges.add(range);
   }
 }

@@ -30,8 +30,13 @@ final class ItemStream {
   private static final int AHEAD_OBJECTS_MAX = 16;
   private static final long AHEAD_BYTES_MAX = 32 << 20;
 
-  /** The name and estimated size of an archive object. */
-  record Name(String name, long bytes) {}
+  /** An object of a segment. */
+  record Name(Segment segment, int number) {
+    /** The estimated size of the content. */
+    long bytes() {
+      return segment.bytes() / Math.max(1, segment.parts());
+    }
+  }
 
   private record Download(Name name, CompletableFuture<Bytes> content) {}
 
@@ -58,27 +63,23 @@ final class ItemStream {
 
   /** The objects of {@code segment} numbered {@code from} (inclusive) to {@code to} (exclusive). */
   static List<Name> objects(Segment segment, int from, int to) {
-    long bytes = segment.bytes() / Math.max(1, segment.parts());
-    return IntStream.range(from, to).mapToObj(i -> new Name(segment.objectName(i), bytes)).toList();
+    return IntStream.range(from, to).mapToObj(number -> new Name(segment, number)).toList();
   }
 
-  /** Reads the first item from the named archive object. */
-  static Item first(Timeline timeline, String name) throws IOException {
+  /** All objects of {@code segments}. */
+  static List<Name> objects(List<Segment> segments) {
+    return segments.stream()
+        .flatMap(segment -> objects(segment, 0, segment.parts() + 1).stream())
+        .toList();
+  }
+
+  /** Reads the first item from the object {@code number} of a segment. */
+  static Item first(Timeline timeline, Segment segment, int number) throws IOException {
     try {
-      return ItemFormat.read(new WireCursor(timeline.read(name)));
+      return ItemFormat.read(new WireCursor(timeline.read(segment, number)));
     } catch (IllegalArgumentException e) {
-      throw malformed(timeline, name, e);
+      throw DamagedObjectException.malformed(timeline.path(segment.objectName(number)), e);
     }
-  }
-
-  /** Creates the exception for an object that was read intact but has invalid content. */
-  static DamagedObjectException malformed(
-      Timeline timeline, String name, IllegalArgumentException cause) {
-    var damage =
-        new DamagedObjectException(
-            timeline.path(name), "has invalid content: " + cause.getMessage());
-    damage.initCause(cause);
-    return damage;
   }
 
   /**
@@ -88,19 +89,30 @@ final class ItemStream {
    */
   @Nullable Item next() throws IOException {
     while (!items.hasMore()) {
-      while (names.hasNext() && ahead.size() < AHEAD_OBJECTS_MAX && aheadBytes < AHEAD_BYTES_MAX) {
-        request(names.next());
-      }
-      Download download = ahead.poll();
-      if (download == null) {
+      if (!nextObject()) {
         return null;
       }
-      aheadBytes -= download.name().bytes();
-      Bytes content = await(download.content());
-      progress.accept(content.length());
-      items = new WireCursor(content);
     }
     return ItemFormat.read(items);
+  }
+
+  /**
+   * Opens the next object, if there is one. After a failure, the next call opens the following
+   * object.
+   */
+  boolean nextObject() throws IOException {
+    while (names.hasNext() && ahead.size() < AHEAD_OBJECTS_MAX && aheadBytes < AHEAD_BYTES_MAX) {
+      request(names.next());
+    }
+    Download download = ahead.poll();
+    if (download == null) {
+      return false;
+    }
+    aheadBytes -= download.name().bytes();
+    Bytes content = await(download.content());
+    progress.accept(content.length());
+    items = new WireCursor(content);
+    return true;
   }
 
   private void request(Name name) {
@@ -110,7 +122,7 @@ final class ItemStream {
 
   private Bytes download(Name name) {
     try {
-      return timeline.read(name.name());
+      return timeline.read(name.segment(), name.number());
     } catch (IOException e) {
       throw new CompletionException(e);
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.replay;
 
+import io.cairn.kernel.archive.DamagedObjectException;
 import io.cairn.kernel.archive.Item;
 import io.cairn.kernel.archive.Point;
 import io.cairn.kernel.archive.Segment;
@@ -15,12 +16,14 @@ import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +37,9 @@ import org.jspecify.annotations.Nullable;
 final class Replay {
   private final Timeline timeline;
   private final Executor downloads;
-  private final Chain chain;
+  private final Point end;
+  private final Predicate<Segment> usable;
   private final LongConsumer progress;
-  private final ItemStream deltaItems;
   private final Map<String, NavigableMap<Bytes, Bytes>> tables = new TreeMap<>();
 
   /**
@@ -47,8 +50,9 @@ final class Replay {
 
   private @Nullable SnapshotReader base;
 
-  /** The position of the current segment in the chain. */
-  private int position;
+  private Segment segment;
+  private Iterator<Segment> laterDeltas;
+  private ItemStream deltaItems;
 
   private boolean ended;
 
@@ -61,31 +65,31 @@ final class Replay {
   private long millis;
   private long compactRevision = -1;
 
-  Replay(Timeline timeline, Executor downloads, Chain chain, LongConsumer progress) {
+  Replay(
+      Timeline timeline,
+      Executor downloads,
+      Segment base,
+      Chain chain,
+      Predicate<Segment> usable,
+      LongConsumer progress) {
     this.timeline = timeline;
     this.downloads = downloads;
-    this.chain = chain;
+    this.end = chain.end();
+    this.usable = usable;
     this.progress = progress;
-    this.deltaItems =
-        new ItemStream(
-            timeline,
-            downloads,
-            chain.segments().stream()
-                .skip(1)
-                .flatMap(delta -> ItemStream.objects(delta, 0, delta.parts() + 1).stream())
-                .toList(),
-            progress);
-    this.entered = segment().to();
+    this.segment = base;
+    follow(chain);
+    this.entered = segment.to();
     this.revision = entered.revision();
-    this.millis = segment().millis();
+    this.millis = segment.millis();
   }
 
   /** Moves to the next record. Returns false after the last one. */
   boolean next() throws IOException {
     try {
-      return position == 0 ? nextOfBase() || nextOfDeltas() : nextOfDeltas();
+      return segment.kind() == Segment.Kind.BASE ? nextOfBase() || nextOfDeltas() : nextOfDeltas();
     } catch (IllegalArgumentException e) {
-      throw ItemStream.malformed(timeline, segment().name(), e);
+      throw DamagedObjectException.malformed(timeline.path(segment.name()), e);
     }
   }
 
@@ -117,8 +121,9 @@ final class Replay {
     return tables.computeIfAbsent(table.name(), _ -> new TreeMap<>());
   }
 
-  private Segment segment() {
-    return chain.segments().get(position);
+  private void follow(Chain chain) {
+    laterDeltas = chain.deltas().iterator();
+    deltaItems = new ItemStream(timeline, downloads, ItemStream.objects(chain.deltas()), progress);
   }
 
   private boolean nextOfBase() throws IOException {
@@ -142,8 +147,8 @@ final class Replay {
   }
 
   private SnapshotReader openBase() throws IOException {
-    Segment segment = segment();
-    if (!(ItemStream.first(timeline, segment.name()) instanceof Item.RecordParts(int count))
+    if (!(ItemStream.first(timeline, segment, segment.parts())
+            instanceof Item.RecordParts(int count))
         || count > segment.parts()) {
       throw new IllegalArgumentException("the object does not describe a base");
     }
@@ -152,7 +157,7 @@ final class Replay {
 
   private SnapshotReader.Parts parts(int from, int to) {
     ItemStream items =
-        new ItemStream(timeline, downloads, ItemStream.objects(segment(), from, to), progress);
+        new ItemStream(timeline, downloads, ItemStream.objects(segment, from, to), progress);
     return () ->
         switch (items.next()) {
           case null -> null;
@@ -166,7 +171,7 @@ final class Replay {
     while (!ended) {
       switch (nextItem()) {
         case Item.KeyChange change -> {
-          if (change.at().main() > chain.end().revision()) {
+          if (change.at().main() > end.revision()) {
             endWithinDelta();
           } else if (change.at().main() > entered.revision()) {
             advance(change);
@@ -175,7 +180,7 @@ final class Replay {
         }
         case Item.RowChange(Mutation row) -> pendingRows.add(row);
         case Item.Reached reached -> reach(reached);
-        case Item.Previous _ -> {}
+        case Item.Previous _, Item.LastedUntil _, Item.Replaces _ -> {}
         case Item.SnapshotPart _, Item.RecordParts _ ->
             throw new IllegalArgumentException("a delta contains an item that belongs in a base");
       }
@@ -184,12 +189,37 @@ final class Replay {
   }
 
   private Item nextItem() throws IOException {
-    Item item = deltaItems.next();
-    if (item == null) {
-      throw new IllegalArgumentException(
-          "the delta is truncated: it ends earlier than its name indicates");
+    while (true) {
+      try {
+        Item item = deltaItems.next();
+        if (item == null) {
+          throw new IllegalArgumentException(
+              "the delta is truncated: it ends earlier than its name indicates");
+        }
+        return item;
+      } catch (DamagedObjectException e) {
+        if (!followMerged()) {
+          throw e;
+        }
+      }
     }
-    return item;
+  }
+
+  /**
+   * Continues with other deltas if the leader has merged the current one since it was listed. Only
+   * deltas of one object are merged, so none of its items has been read.
+   */
+  private boolean followMerged() throws IOException {
+    if (segment.parts() > 0) {
+      return false;
+    }
+    Chain rest = Chain.plan(timeline, entered, end, usable);
+    if (!rest.reachesTarget() || rest.deltas().isEmpty() || rest.deltas().contains(segment)) {
+      return false;
+    }
+    follow(rest);
+    leaveSegment();
+    return true;
   }
 
   private void advance(Item.KeyChange change) {
@@ -207,7 +237,7 @@ final class Replay {
 
   private void reach(Item.Reached reached) {
     Point point = reached.point();
-    if (!point.isWithin(chain.end())) {
+    if (!point.isWithin(end)) {
       end(reached);
       return;
     }
@@ -220,7 +250,7 @@ final class Replay {
       millis = reached.millis();
     }
     pendingRows.clear();
-    if (point.equals(segment().to())) {
+    if (point.equals(segment.to())) {
       entered = point;
       leaveSegment();
     }
@@ -240,16 +270,16 @@ final class Replay {
    */
   private void end(Item.Reached next) {
     require(
-        revision == chain.end().revision(),
+        revision == end.revision(),
         "the last record does not have the revision that the object declares");
     millis = millis < 0 ? next.millis() : millis;
     ended = true;
   }
 
   private void leaveSegment() {
-    ended = position + 1 == chain.segments().size();
+    ended = !laterDeltas.hasNext();
     if (!ended) {
-      position++;
+      segment = laterDeltas.next();
     }
   }
 

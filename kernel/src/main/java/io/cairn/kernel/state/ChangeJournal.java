@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The journal records nothing until it is enabled. When it reaches its memory limit, it drops
  * the oldest changes.
+ *
+ * <p>Entries carry no time, so a change gets the time at which this member applies it. That is the
+ * time of the write only if the member is up to date, which {@link #confirm} establishes.
  *
  * <p><b>Threads.</b> The apply lane writes, and the archive lane reads.
  */
@@ -37,17 +41,49 @@ public final class ChangeJournal {
    */
   private static final long WINDOW_MILLIS = 100;
 
+  /** A smaller difference between two clocks, or a smaller step of one clock, is ignored. */
+  public static final long SKEW_MILLIS_MAX = 1000;
+
+  /** How long after a confirmation this member counts as up to date. */
+  private static final long CONFIRMED_MILLIS = 2000;
+
+  private static final long NEVER = Long.MIN_VALUE;
+
   /** The approximate heap size of a change or a row, without keys and values. */
-  private static final long OVERHEAD_BYTES = 128;
+  private static final long OVERHEAD_BYTES = 144;
+
+  /** How far the time of a change can be trusted. */
+  public enum Timing {
+    /** The member was up to date. */
+    PROMPT,
+    /** The member may have been catching up, or replaying its log. */
+    LATE,
+    /** The wall clock was set since the preceding change. */
+    STEPPED
+  }
+
+  /**
+   * The time of a change.
+   *
+   * @param millis the time at which this member applied the change
+   * @param earliestMillis the earliest time at which the write can have been acknowledged, by the
+   *     clock of the preceding change
+   */
+  public record Stamp(long millis, Timing timing, long earliestMillis) {}
+
+  /**
+   * Entries after {@code index} were acknowledged after {@code uptimeMillis} on the monotonic
+   * clock.
+   */
+  private record Confirmation(long index, long uptimeMillis) {}
 
   /**
    * The state after an applied log entry, and the rows that the entry changed.
    *
-   * @param millis the time at which this member applied the entry
    * @param rows the changes that the entry made to {@link #TABLES}
    */
   public record Change(
-      long index, long revision, long compactRevision, long millis, List<Mutation> rows) {}
+      long index, long revision, long compactRevision, Stamp stamp, List<Mutation> rows) {}
 
   private final TimeSource time;
 
@@ -59,7 +95,15 @@ public final class ChangeJournal {
   private final NavigableMap<Long, Change> changes = new TreeMap<>();
   private long startIndex;
   private long bytes;
-  private long millis;
+  private long lastIndex;
+
+  /** The wall clock minus the monotonic clock at the newest change. */
+  private long offsetMillis;
+
+  private long confirmedMillis = NEVER;
+
+  /** The newest confirmation. It takes effect when its entry has been recorded. */
+  private Confirmation offered = new Confirmation(0, NEVER);
 
   /**
    * The state at the end of the newest batch. A later change in the same time window replaces this
@@ -71,6 +115,8 @@ public final class ChangeJournal {
   public ChangeJournal(TimeSource time, long appliedIndex) {
     this.time = time;
     this.startIndex = appliedIndex;
+    this.lastIndex = appliedIndex;
+    this.offsetMillis = time.wallMillis() - TimeUnit.NANOSECONDS.toMillis(time.nanos());
   }
 
   /** Starts recording changes. Call this method before the first entry is applied. */
@@ -86,8 +132,7 @@ public final class ChangeJournal {
     if (bytesMax > 0) {
       List<Mutation> kept = rows.stream().filter(row -> TABLES.contains(row.table())).toList();
       synchronized (this) {
-        advanceTime();
-        add(new Change(index, revision, compactRevision, millis, kept));
+        add(new Change(index, revision, compactRevision, stamp(index), kept));
       }
     }
   }
@@ -96,18 +141,32 @@ public final class ChangeJournal {
   public void batchApplied(State state) {
     if (bytesMax > 0) {
       synchronized (this) {
-        advanceTime();
-        if (!changes.containsKey(state.appliedIndex())) {
+        if (state.appliedIndex() > lastIndex) {
           batchEnd =
               new Change(
                   state.appliedIndex(),
                   state.revision(),
                   state.compactRevision(),
-                  millis,
+                  stamp(state.appliedIndex()),
                   List.of());
         }
       }
     }
+  }
+
+  /**
+   * Records that no entry after {@code index} had been acknowledged at the monotonic time {@code
+   * nanos}.
+   */
+  public synchronized void confirm(long index, long nanos) {
+    acceptOffered();
+    offered = new Confirmation(index, TimeUnit.NANOSECONDS.toMillis(nanos));
+  }
+
+  /** Whether the changes after {@code index} take a quarter of the memory limit. */
+  public synchronized boolean isCrowdedAfter(long index) {
+    return changes.tailMap(index, false).values().stream().mapToLong(ChangeJournal::bytesOf).sum()
+        > bytesMax / 4;
   }
 
   /** Forgets everything, because a snapshot as of {@code appliedIndex} has been installed. */
@@ -116,6 +175,7 @@ public final class ChangeJournal {
     bytes = 0;
     batchEnd = null;
     startIndex = appliedIndex;
+    lastIndex = appliedIndex;
   }
 
   /**
@@ -142,15 +202,42 @@ public final class ChangeJournal {
   }
 
   /**
-   * Updates the journal's time from the wall clock, but never moves it backwards. If a time window
-   * has ended, adds that window's last batch to the journal.
+   * Returns the time of a change that ends at {@code index}. The change absorbs the preceding batch
+   * if their times are alike. Otherwise that batch is added to the journal.
    */
-  private void advanceTime() {
-    millis = Math.max(millis, time.wallMillis());
+  private Stamp stamp(long index) {
+    acceptOffered();
+    lastIndex = index;
+    Stamp now = readClocks();
     Change last = batchEnd;
     batchEnd = null;
-    if (last != null && last.millis() / WINDOW_MILLIS != millis / WINDOW_MILLIS) {
-      add(last);
+    if (last == null) {
+      return now;
+    }
+    if (last.stamp().timing() == now.timing()
+        && last.stamp().millis() / WINDOW_MILLIS == now.millis() / WINDOW_MILLIS) {
+      return new Stamp(now.millis(), now.timing(), last.stamp().earliestMillis());
+    }
+    add(last);
+    return now;
+  }
+
+  private Stamp readClocks() {
+    long uptime = TimeUnit.NANOSECONDS.toMillis(time.nanos());
+    long millis = time.wallMillis();
+    long formerOffset = offsetMillis;
+    offsetMillis = millis - uptime;
+    boolean late = confirmedMillis < uptime - CONFIRMED_MILLIS;
+    long earliest = confirmedMillis == NEVER ? 0 : formerOffset + (late ? confirmedMillis : uptime);
+    if (Math.abs(offsetMillis - formerOffset) > SKEW_MILLIS_MAX) {
+      return new Stamp(millis, Timing.STEPPED, earliest);
+    }
+    return new Stamp(millis, late ? Timing.LATE : Timing.PROMPT, earliest);
+  }
+
+  private void acceptOffered() {
+    if (offered.index() <= lastIndex) {
+      confirmedMillis = offered.uptimeMillis();
     }
   }
 

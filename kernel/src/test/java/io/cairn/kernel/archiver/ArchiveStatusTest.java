@@ -12,7 +12,7 @@ final class ArchiveStatusTest {
   /** A request to the object store can fail long after the member has stopped leading. */
   @Test
   void onlyTheLeaderReportsFailures() {
-    ArchiveStatus status = new ArchiveStatus(new VirtualTime(), new NoLog());
+    ArchiveStatus status = new ArchiveStatus(new VirtualTime(), new NoLog(), 500);
     status.leading(true);
     status.failed(ArchiveStatus.Activity.RETENTION, new IOException("timeout"));
     assertThat(status.problems()).hasSize(1);

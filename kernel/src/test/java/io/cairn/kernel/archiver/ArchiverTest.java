@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.archiver;
 
+import static io.cairn.kernel.archiver.ArchivingMember.keys;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.cairn.kernel.archive.ArchiveKeys;
 import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.Timeline;
 import io.cairn.kernel.replay.ArchiveReader;
@@ -51,18 +51,8 @@ final class ArchiverTest {
     member.close();
   }
 
-  private static ArchiveKeys keys(String... lines) {
-    return ArchiveKeys.parse(String.join("\n", lines).getBytes(StandardCharsets.UTF_8));
-  }
-
-  private void failAll() {
-    member.store.inject((_, _) -> {
-      throw new IOException("access denied");
-    });
-  }
-
   private List<Segment.Kind> kinds() throws IOException {
-    return member.reader().catalog().segments().stream().map(Segment::kind).toList();
+    return member.segments().stream().map(Segment::kind).toList();
   }
 
   private void overwrite(int times) {
@@ -100,7 +90,7 @@ final class ArchiverTest {
       assertThat(faulty.reader().catalog().ranges())
           .extracting(Catalog.Range::firstRevision, Catalog.Range::lastRevision)
           .containsExactly(tuple(1L, faulty.revision()));
-      assertThat(faulty.reader().catalog().segments())
+      assertThat(faulty.segments())
           .filteredOn(s -> s.kind() == Segment.Kind.BASE)
           .hasSizeGreaterThan(1);
       return faulty.assertRestoresAllListed(9);
@@ -121,6 +111,41 @@ final class ArchiverTest {
       assertThat(member.reader().newest().revision()).isEqualTo(member.revision());
       assertThat(member.metric("revision")).isEqualTo((double) member.revision());
     }
+  }
+
+  @Test
+  void longIntervalUploadsRarelyButAheadOfACompaction() throws IOException {
+    member.intervalMillis = 2 * MINUTE_MILLIS;
+    member.mergeMillis = 0;
+    member.objectBytes = 1 << 20;
+    member.start();
+    for (int second = 0; second < 350; second++) {
+      member.put("key", "value " + second);
+      member.settle();
+    }
+    assertThat(kinds()).filteredOn(Segment.Kind.CHANGES::equals).hasSize(2);
+    assertThat(member.archiver().status().problems()).isEmpty();
+
+    member.compact(member.revision());
+    member.settle();
+
+    member.assertRestores(member.reader(), member.revision());
+  }
+
+  @Test
+  void originalLeavesATimelineToWhichACopyHasWritten() throws IOException {
+    member.start().put("key", "common");
+    member.time.passMillis(MINUTE_MILLIS);
+    try (ArchivingMember copy = member.copy(2)) {
+      copy.start().put("key", "drill");
+      copy.settle();
+    }
+    Map<String, Bytes> before = new TreeMap<>(member.store.objects());
+
+    member.put("key", "live");
+    member.settle();
+
+    assertOnlyAnotherTimelineWasAdded(before);
   }
 
   @Test
@@ -206,7 +231,7 @@ final class ArchiverTest {
     member.start().work(20);
     member.settle();
     long before = member.revision();
-    failAll();
+    member.fail(".*");
     overwrite(40);
     member.compact(member.revision());
     member.time.passMillis(16 * MINUTE_MILLIS);
@@ -229,7 +254,7 @@ final class ArchiverTest {
   @Test
   void physicalCompactionDoesNotWaitForTheArchive() {
     member.start();
-    failAll();
+    member.fail(".*");
     overwrite(5);
 
     var compaction =
@@ -243,7 +268,7 @@ final class ArchiverTest {
   void crashLeavesAJumpAndNeedsNoBase() throws IOException {
     member.start().work(30);
     member.settle();
-    failAll();
+    member.fail(".*");
     overwrite(5);
     member.crash();
     member.store.heal();
@@ -260,7 +285,7 @@ final class ArchiverTest {
   void fullJournalLeavesAJump() throws IOException {
     member.journalBytes = 2_000;
     member.start();
-    failAll();
+    member.fail(".*");
     // A grant would change the last archived revision without reaching the archive.
     member.put("first", "value");
     member.work(200);
@@ -297,7 +322,7 @@ final class ArchiverTest {
     member.delete(KeyRange.ALL);
     member.settle();
 
-    assertThat(member.reader().catalog().segments().getLast().parts()).isGreaterThan(5);
+    assertThat(member.segments().getLast().parts()).isGreaterThan(5);
     assertThat(member.store.objects().values())
         .allMatch(object -> object.length() < ArchivingMember.OBJECT_BYTES + 300);
     member.assertRestores(member.reader(), member.revision());
@@ -329,10 +354,7 @@ final class ArchiverTest {
 
     member.assertRestoresAllListed(7);
     assertThat(member.store.objects())
-        .hasSize(
-            member.reader().catalog().segments().stream()
-                .mapToInt(segment -> segment.parts() + 1)
-                .sum());
+        .hasSize(member.segments().stream().mapToInt(segment -> segment.parts() + 1).sum());
   }
 
   @ParameterizedTest
@@ -393,10 +415,8 @@ final class ArchiverTest {
     member.delete(KeyRange.ALL);
     member.time.passMillis(16 * MINUTE_MILLIS);
 
-    ArchiveReader reader = member.reader();
-
-    assertThat(reader.atTime(member.time.wallMillis()).revision()).isEqualTo(3);
-    assertThatThrownBy(() -> reader.atTime(beforeDeletion))
+    assertThat(member.atTime(member.time.wallMillis()).revision()).isEqualTo(3);
+    assertThatThrownBy(() -> member.atTime(beforeDeletion))
         .hasMessageContaining("a gap between revision 2");
   }
 
@@ -461,7 +481,7 @@ final class ArchiverTest {
       }
       member.settle();
       Map<String, Bytes> before = new TreeMap<>(member.store.objects());
-      failAll();
+      member.fail(".*");
       copy.start().put("key", "diverged");
       copy.put("key", "ahead");
       member.store.heal();
@@ -493,11 +513,11 @@ final class ArchiverTest {
 
     ArchiveReader reader = member.reader();
     for (Map.Entry<Long, Long> expected : revisionAt.entrySet()) {
-      try (ArchivedState state = reader.open(reader.atTime(expected.getKey()))) {
+      try (ArchivedState state = reader.open(member.atTime(expected.getKey()))) {
         assertThat(state.revision()).isEqualTo(expected.getValue());
       }
     }
-    assertThatThrownBy(() -> reader.atTime(revisionAt.firstKey() - MINUTE_MILLIS))
+    assertThatThrownBy(() -> member.atTime(revisionAt.firstKey() - MINUTE_MILLIS))
         .hasMessageContaining("it begins with revision 1");
   }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.environment.SplitMixRng;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.archive.ArchiveKeys;
+import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.Timeline;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.command.Command;
@@ -29,6 +31,7 @@ import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.RoleRecord;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Probe;
+import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageView;
@@ -47,12 +50,14 @@ import io.cairn.virtualtime.VirtualObjectStore;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,6 +92,13 @@ final class ArchivingMember implements AutoCloseable {
   long retentionMillis;
   long journalBytes = 1 << 20;
   boolean newTimeline;
+  long intervalMillis = 500;
+  long mergeMillis = ArchiveOptions.Policy.MERGE_MILLIS;
+  int objectBytes = OBJECT_BYTES;
+  boolean acceptsKeyLoss;
+
+  /** How far the member's wall clock is ahead. A change takes effect at once. */
+  long clockErrorMillis;
 
   private final Random random;
   private CrashingEngine engine = new CrashingEngine();
@@ -107,6 +119,10 @@ final class ArchivingMember implements AutoCloseable {
     this.life = time.newLife();
   }
 
+  static ArchiveKeys keys(String... lines) {
+    return ArchiveKeys.parse(Bytes.utf8(String.join("\n", lines)).toByteArray());
+  }
+
   /** Starts the member, and waits until it has archived its state. */
   ArchivingMember start() {
     life = time.newLife();
@@ -115,7 +131,13 @@ final class ArchivingMember implements AutoCloseable {
     archiver =
         opened.archiveTo(
             new ArchiveOptions(
-                store, keys, retentionMillis, OBJECT_BYTES, journalBytes, newTimeline));
+                store,
+                keys,
+                new ArchiveOptions.Policy(
+                    retentionMillis, intervalMillis, mergeMillis, acceptsKeyLoss),
+                objectBytes,
+                journalBytes,
+                newTimeline));
     var _ = opened.start();
     // A lease without keys expires without a new revision.
     opened
@@ -145,6 +167,39 @@ final class ArchivingMember implements AutoCloseable {
     consensus = new InlineConsensus(KernelWorld.MEMBER, consensus.log());
   }
 
+  /** Kills the member, and starts it with an empty engine, so that it replays its whole log. */
+  void replayLog() {
+    crash();
+    engine = new CrashingEngine();
+    start();
+  }
+
+  void restart() {
+    crash();
+    start();
+  }
+
+  /**
+   * Writes in every upload interval of an hour. Only the last state is remembered, and a restart is
+   * impossible afterwards.
+   */
+  void writeForAnHour() {
+    for (int i = 0; i < 7200; i++) {
+      var _ =
+          kernel()
+              .kv()
+              .put(
+                  Caller.LOCAL,
+                  PutRequest.of(
+                      Bytes.utf8("/leases/node-" + i % 10),
+                      Bytes.utf8("renewed at " + time.wallMillis())));
+      time.passMillis(500);
+    }
+    compact(revision() - 1);
+    engine.forget();
+    consensus.forget();
+  }
+
   /** Returns an unstarted member with a copy of this member's current data. */
   ArchivingMember copy(long seed) {
     done(kernel().flusher().flush());
@@ -152,6 +207,29 @@ final class ArchivingMember implements AutoCloseable {
     copy.engine = engine.crash(engine.commits());
     copy.consensus = new InlineConsensus(KernelWorld.MEMBER, consensus.log());
     return copy;
+  }
+
+  InlineConsensus consensus() {
+    return consensus;
+  }
+
+  /** Makes the given steps of the object store fail, such as {@code put|list}. */
+  void fail(String steps) {
+    store.inject((step, _) -> {
+      if (step.matches(steps)) {
+        throw new IOException("access denied");
+      }
+    });
+  }
+
+  /** Runs {@code action} once, before the object store takes the step {@code wanted}. */
+  void beforeNext(String wanted, Runnable action) {
+    store.inject((step, _) -> {
+      if (step.equals(wanted)) {
+        store.heal();
+        action.run();
+      }
+    });
   }
 
   Kernel kernel() {
@@ -214,6 +292,18 @@ final class ArchivingMember implements AutoCloseable {
     List<String> names = Timeline.listNames(store);
     assertThat(names).hasSize(1);
     return new Timeline(store, names.getFirst(), keys);
+  }
+
+  /** All bases and deltas, sorted by their end. */
+  List<Segment> segments() throws IOException {
+    return Stream.concat(
+            timeline().listBases().stream(), timeline().listDeltas(0, Integer.MAX_VALUE).stream())
+        .sorted(Comparator.comparingLong(segment -> segment.to().index()))
+        .toList();
+  }
+
+  Point atTime(long millis) throws IOException {
+    return reader().atTime(millis, time.wallMillis());
   }
 
   ArchiveReader reader() throws IOException {
@@ -392,7 +482,7 @@ final class ArchivingMember implements AutoCloseable {
             guard.authenticator()),
         new Kernel.Environment(
             new BlockingLanes(life),
-            time,
+            new WallClock(),
             new SplitMixRng(random.nextLong()),
             new Log(),
             Probe.NONE,
@@ -400,6 +490,18 @@ final class ArchivingMember implements AutoCloseable {
             KernelOptions.Warnings.NONE,
             time,
             SpareMemory.NONE));
+  }
+
+  private final class WallClock implements TimeSource {
+    @Override
+    public long nanos() {
+      return time.nanos();
+    }
+
+    @Override
+    public long wallMillis() {
+      return time.wallMillis() + clockErrorMillis;
+    }
   }
 
   private final class Log implements EventLog {

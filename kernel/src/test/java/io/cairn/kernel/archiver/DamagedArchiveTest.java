@@ -37,7 +37,7 @@ final class DamagedArchiveTest {
           new Damage(
               "extended", object -> Arrays.copyOf(object, object.length + 1), "has been altered"),
           new Damage("altered", object -> flipped(object, object.length - 20), "has been altered"),
-          new Damage("newer", object -> flipped(object, 8), "has format version 3"),
+          new Damage("newer", object -> flipped(object, 8), "has format version 6"),
           new Damage("misplaced", object -> flipped(object, 40), "does not belong here"),
           new Damage(
               "replaced",
@@ -52,7 +52,7 @@ final class DamagedArchiveTest {
   }
 
   private static byte[] flipped(byte[] object, int at) {
-    object[at] ^= 2;
+    object[at] ^= 4;
     return object;
   }
 
@@ -73,7 +73,7 @@ final class DamagedArchiveTest {
     return member
         .timeline()
         .path(
-            member.reader().catalog().segments().stream()
+            member.segments().stream()
                 .filter(segment -> segment.to().revision() == 4)
                 .findFirst()
                 .orElseThrow()
@@ -118,7 +118,10 @@ final class DamagedArchiveTest {
 
     assertNewestFails("object '" + name + "' is missing", "that can be restored is 3");
     ArchiveReader reader = member.reader();
-    assertThat(reader.checkAllObjects()).containsExactly("object '" + name + "' is missing");
+    assertThat(reader.checkAllObjects(reader.catalog()))
+        .singleElement()
+        .asString()
+        .startsWith("object '" + name + "' is missing");
   }
 
   @Test
@@ -127,7 +130,7 @@ final class DamagedArchiveTest {
     try (ArchivingMember other = new ArchivingMember(2).start()) {
       other.work(60);
       other.settle();
-      String name = other.reader().catalog().segments().getLast().name();
+      String name = other.segments().getLast().name();
 
       member
           .store

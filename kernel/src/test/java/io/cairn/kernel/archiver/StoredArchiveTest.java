@@ -52,10 +52,10 @@ final class StoredArchiveTest {
       restored.add(describe(reader, range.lastRevision()));
     }
 
-    assertThat(reader.checkAllObjects()).isEmpty();
-    assertThat(reader.catalog().segments())
-        .extracting(Segment::kind)
-        .contains(Segment.Kind.values());
+    assertThat(reader.checkAllObjects(reader.catalog())).isEmpty();
+    for (Segment.Kind kind : Segment.Kind.values()) {
+      assertThat(reader.catalog().count(kind)).isPositive();
+    }
     assertThat(restored)
         .containsExactly(
             "revision 1, compacted at -1, 0 keys, hash 1084519789, leases [], 0 rows of users",

@@ -34,6 +34,11 @@ public final class CrashingEngine implements ForwardingEngine {
             .open(new StorageOptions(Path.of("unused"), Tables.ALL, 1 << 20, Path.of("unused")));
   }
 
+  /** Frees the commits in a long run. The engine must not crash afterwards. */
+  public synchronized void forget() {
+    commits.clear();
+  }
+
   /** The number of commits. */
   public synchronized int commits() {
     return commits.size();

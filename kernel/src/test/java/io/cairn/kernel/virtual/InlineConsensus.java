@@ -15,6 +15,7 @@ import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.store.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,6 +55,11 @@ public final class InlineConsensus implements Consensus {
   /** Returns all committed entries. */
   public synchronized List<Entry> log() {
     return List.copyOf(log);
+  }
+
+  /** Frees the entries in a long run. The log cannot be replayed afterwards. */
+  public synchronized void forget() {
+    Collections.fill(log, log.getLast());
   }
 
   /** Pauses or resumes the application of committed entries. */

@@ -5,6 +5,7 @@ import io.cairn.distribution.plugins.Installed;
 import io.cairn.environment.DirectoryStore;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.archive.ArchiveKeys;
+import io.cairn.kernel.archiver.ArchiveOptions;
 import io.cairn.spi.archive.ArchivePlugin;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.plugin.Option;
@@ -14,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +28,9 @@ public final class ArchiveSettings {
   private static final String URL = "archive-url";
   private static final String KEY_FILE = "archive-key-file";
   private static final String RETENTION = "archive-retention";
+  private static final String INTERVAL = "archive-interval";
+  private static final String MERGE = "archive-merge";
+  private static final String ACCEPT_KEY_LOSS = "archive-accept-key-loss";
   private static final String FILE = "file";
   private static final int KEY_FILE_BYTES_MAX = 1 << 20;
 
@@ -34,6 +39,9 @@ public final class ArchiveSettings {
    * wrong unit. Accepting such a value would delete the backup.
    */
   private static final long RETENTION_NANOS_MIN = TimeUnit.HOURS.toNanos(1);
+
+  private static final long INTERVAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long INTERVAL_NANOS_MAX = TimeUnit.MINUTES.toNanos(10);
 
   private final Configuration values;
   private final URI url;
@@ -59,7 +67,14 @@ public final class ArchiveSettings {
             RETENTION,
             Option.Type.DURATION,
             "72h",
-            "How long revisions stay restorable; 0 keeps them forever.");
+            "How long revisions stay restorable; 0 keeps them forever.")
+        .add(INTERVAL, Option.Type.DURATION, "500ms", "Time between uploads of changes.")
+        .add(MERGE, Option.Type.BOOL, "true", "Merge old changes into fewer objects.")
+        .add(
+            ACCEPT_KEY_LOSS,
+            Option.Type.BOOL,
+            "false",
+            "Continue an encrypted archive without its key: with another key, or unencrypted.");
   }
 
   /**
@@ -77,7 +92,7 @@ public final class ArchiveSettings {
    */
   public static Optional<ArchiveSettings> of(Configuration values) {
     if (values.text(URL).isEmpty()) {
-      for (String option : List.of(KEY_FILE, RETENTION)) {
+      for (String option : List.of(KEY_FILE, RETENTION, INTERVAL, MERGE, ACCEPT_KEY_LOSS)) {
         if (values.isGiven(option) && !values.text(option).isEmpty()) {
           throw ConfigException.invalid("--" + option + " has no effect without --" + URL);
         }
@@ -87,6 +102,10 @@ public final class ArchiveSettings {
     if (values.nanos(RETENTION) != 0 && values.nanos(RETENTION) < RETENTION_NANOS_MIN) {
       throw ConfigException.invalid(
           "--" + RETENTION + " must be at least 1h, or 0 to keep everything");
+    }
+    if (values.nanos(INTERVAL) < INTERVAL_NANOS_MIN
+        || values.nanos(INTERVAL) > INTERVAL_NANOS_MAX) {
+      throw ConfigException.invalid("--" + INTERVAL + " must be between 100ms and 10m");
     }
     ArchiveSettings settings = new ArchiveSettings(values, parse(values.text(URL)));
     if (!settings.url.getScheme().equals(FILE) && settings.findPlugin().isEmpty()) {
@@ -109,9 +128,13 @@ public final class ArchiveSettings {
     return url;
   }
 
-  /** The retention period; 0 keeps everything. */
-  public long retentionMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(values.nanos(RETENTION));
+  /** When the leader uploads, merges and deletes. */
+  public ArchiveOptions.Policy policy() {
+    return new ArchiveOptions.Policy(
+        TimeUnit.NANOSECONDS.toMillis(values.nanos(RETENTION)),
+        TimeUnit.NANOSECONDS.toMillis(values.nanos(INTERVAL)),
+        values.isTrue(MERGE) ? ArchiveOptions.Policy.MERGE_MILLIS : 0,
+        values.isTrue(ACCEPT_KEY_LOSS));
   }
 
   /**

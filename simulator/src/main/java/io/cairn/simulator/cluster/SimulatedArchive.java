@@ -2,6 +2,8 @@
 package io.cairn.simulator.cluster;
 
 import io.cairn.kernel.archive.ArchiveKeys;
+import io.cairn.kernel.archive.Item;
+import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.Timeline;
 import io.cairn.kernel.archiver.ArchiveOptions;
 import io.cairn.kernel.replay.ArchiveReader;
@@ -11,7 +13,6 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.EventQueue;
 import io.cairn.virtualtime.VirtualObjectStore;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -44,10 +45,23 @@ public final class SimulatedArchive {
     return new ArchiveOptions(
         store,
         keys,
-        retentionMillis,
+        new ArchiveOptions.Policy(
+            retentionMillis, 100L << dice.below(4), 500L << dice.below(3), false),
         512 << dice.below(8),
         dice.below(4) == 0 ? 4096 : 1 << 20,
         false);
+  }
+
+  /** The number of deltas that the archive's merged deltas name as their sources. */
+  public long mergedDeltas() throws IOException {
+    long[] count = {0};
+    for (String name : Timeline.listNames(store)) {
+      Timeline timeline = new Timeline(store, name, keys);
+      for (Segment delta : timeline.listDeltas(0, Integer.MAX_VALUE)) {
+        timeline.readItems(delta, 0, item -> count[0] += item instanceof Item.Replaces ? 1 : 0);
+      }
+    }
+    return count[0];
   }
 
   /** Stops injecting faults into the object store. */
@@ -56,17 +70,12 @@ public final class SimulatedArchive {
   }
 
   /** Opens a reader for each timeline in the archive. */
-  public List<ArchiveReader> readers() {
-    try {
-      List<ArchiveReader> readers = new ArrayList<>();
-      for (String name : Timeline.listNames(store)) {
-        readers.add(
-            new ArchiveReader(new Timeline(store, name, keys), Runnable::run, (_, _) -> {}));
-      }
-      return readers;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  public List<ArchiveReader> readers() throws IOException {
+    List<ArchiveReader> readers = new ArrayList<>();
+    for (String name : Timeline.listNames(store)) {
+      readers.add(new ArchiveReader(new Timeline(store, name, keys), Runnable::run, (_, _) -> {}));
     }
+    return readers;
   }
 
   private void misbehave(String step) throws IOException {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.run;
 
+import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.replay.ArchiveReader;
 import io.cairn.kernel.replay.Catalog;
 import io.cairn.simulator.check.ArchiveCheck;
@@ -10,6 +11,7 @@ import io.cairn.simulator.cluster.SimulatedCluster;
 import io.cairn.simulator.cluster.SimulatedMember;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
@@ -40,6 +42,15 @@ final class ArchiveReview {
 
   static List<Violation> run(SimulatedCluster cluster, SimulatedArchive archive, Rng dice) {
     archive.heal();
+    try {
+      return review(cluster, archive, dice);
+    } catch (IOException e) {
+      return List.of(new Violation("A1", "the archive is unreadable: " + e.getMessage()));
+    }
+  }
+
+  private static List<Violation> review(
+      SimulatedCluster cluster, SimulatedArchive archive, Rng dice) throws IOException {
     SimulatedMember leader = cluster.leader();
     long revision = leader == null ? 1 : leader.kernel().published().state().revision();
     for (int second = 0; !reaches(archive, revision); second++) {
@@ -48,14 +59,15 @@ final class ArchiveReview {
       }
       cluster.run(SECOND);
     }
+    cluster.reached().add("archived deltas merged", archive.mergedDeltas());
     List<Violation> violations = new ArrayList<>();
     for (ArchiveReader reader : archive.readers()) {
       cluster.reached().count("archive timelines");
-      reader
-          .catalog()
-          .segments()
-          .forEach(segment -> cluster.reached().count("archived " + segment.kind()));
-      NavigableSet<Long> revisions = sample(reader.catalog().ranges(), dice);
+      Catalog catalog = reader.catalog();
+      for (Segment.Kind kind : Segment.Kind.values()) {
+        cluster.reached().add("archived " + kind, catalog.count(kind));
+      }
+      NavigableSet<Long> revisions = sample(catalog.ranges(), dice);
       cluster.reached().add("archived revisions restored", revisions.size());
       violations.addAll(
           ArchiveCheck.run(
@@ -64,10 +76,13 @@ final class ArchiveReview {
     return violations;
   }
 
-  private static boolean reaches(SimulatedArchive archive, long revision) {
-    return archive.readers().stream()
-        .flatMap(reader -> reader.catalog().ranges().stream())
-        .anyMatch(range -> range.lastRevision() >= revision);
+  private static boolean reaches(SimulatedArchive archive, long revision) throws IOException {
+    for (ArchiveReader reader : archive.readers()) {
+      if (reader.catalog().ranges().stream().anyMatch(range -> range.lastRevision() >= revision)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static NavigableSet<Long> sample(List<Catalog.Range> ranges, Rng dice) {

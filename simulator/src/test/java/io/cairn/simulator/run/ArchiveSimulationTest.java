@@ -54,6 +54,7 @@ final class ArchiveSimulationTest {
             "log: finished scheduled compaction",
             "changes of users and roles");
     assertThat(outcome.reached().get("leaders elected")).isGreaterThan(2);
+    assertThat(outcome.reached().get("archived deltas merged")).isPositive();
     assertThat(outcome.reached().get("archived revisions restored")).isGreaterThanOrEqualTo(100);
   }
 }

@@ -45,7 +45,7 @@ final class ArchiveListCommand implements Command {
         archive -> {
           List<String> entries = new ArrayList<>();
           for (Timeline timeline : archive.timelines()) {
-            Catalog catalog = archive.reader(timeline).catalog();
+            Catalog catalog = archive.catalog(timeline);
             long verified = timeline.verifiedMillis();
             entries.add(
                 json ? json(timeline, catalog, verified) : text(timeline, catalog, verified));
@@ -57,16 +57,14 @@ final class ArchiveListCommand implements Command {
   }
 
   private static String text(Timeline timeline, Catalog catalog, long verifiedMillis) {
-    long bases =
-        catalog.segments().stream().filter(segment -> segment.kind() == Segment.Kind.BASE).count();
     StringBuilder text =
         new StringBuilder(
             "timeline %s: %d MiB, bases: %d, deltas: %d, last verified: %s\n"
                 .formatted(
                     timeline.name(),
-                    Math.ceilDiv(bytes(catalog), 1 << 20),
-                    bases,
-                    catalog.segments().size() - bases,
+                    Math.ceilDiv(catalog.bytes(), 1 << 20),
+                    catalog.count(Segment.Kind.BASE),
+                    catalog.count(Segment.Kind.CHANGES, Segment.Kind.JUMP, Segment.Kind.START),
                     verifiedMillis == 0 ? "never" : Instant.ofEpochMilli(verifiedMillis)));
     long last = 0;
     for (Catalog.Range range : catalog.ranges()) {
@@ -84,8 +82,8 @@ final class ArchiveListCommand implements Command {
     }
     if (last == 0) {
       text.append("  nothing can be restored, because there is no complete base\n");
-    } else if (newest(catalog) > last) {
-      text.append(gap(last + 1, newest(catalog)));
+    } else if (catalog.newestRevision() > last) {
+      text.append(gap(last + 1, catalog.newestRevision()));
     }
     return text.toString();
   }
@@ -98,8 +96,8 @@ final class ArchiveListCommand implements Command {
     return "{\"timeline\":\"%s\",\"bytes\":%d,\"newestRevision\":%d,\"verified\":%s,\"ranges\":[%s]}"
         .formatted(
             timeline.name(),
-            bytes(catalog),
-            newest(catalog),
+            catalog.bytes(),
+            catalog.newestRevision(),
             verifiedMillis == 0 ? "null" : "\"" + Instant.ofEpochMilli(verifiedMillis) + "\"",
             catalog.ranges().stream()
                 .map(ArchiveListCommand::json)
@@ -113,13 +111,5 @@ final class ArchiveListCommand implements Command {
             Instant.ofEpochMilli(range.firstMillis()),
             range.lastRevision(),
             Instant.ofEpochMilli(range.lastMillis()));
-  }
-
-  private static long bytes(Catalog catalog) {
-    return catalog.segments().stream().mapToLong(Segment::bytes).sum();
-  }
-
-  private static long newest(Catalog catalog) {
-    return catalog.segments().isEmpty() ? 0 : catalog.segments().getLast().to().revision();
   }
 }

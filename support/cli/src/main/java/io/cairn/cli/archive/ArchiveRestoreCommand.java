@@ -10,6 +10,7 @@ import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.cli.member.RestoredMember;
+import io.cairn.kernel.archive.Timeline;
 import io.cairn.kernel.replay.ArchiveReader;
 import io.cairn.kernel.replay.ArchivedState;
 import io.cairn.kernel.restore.Restoration;
@@ -43,7 +44,8 @@ final class ArchiveRestoreCommand implements Command {
                 BUMP,
                 "N",
                 "Raise the revision by N and compact the history, so that watchers and caches start"
-                    + " again; default one billion. 0 keeps revision and history."));
+                    + " again; default one billion, or more if the archive has those revisions."
+                    + " 0 keeps revision and history."));
   }
 
   @Override
@@ -56,16 +58,29 @@ final class ArchiveRestoreCommand implements Command {
         archive -> {
           RestoredMember member =
               new RestoredMember(arguments, backends, founding, archive.log(), archive.progress());
-          ArchiveReader reader = archive.reader(archive.timeline());
+          Timeline timeline = archive.timeline();
+          ArchiveReader reader = archive.reader(timeline);
           OpenArchive.Selection selected = archive.select(reader, OpenArchive.Selectors.TO);
+          long revision = selected.point().revision();
+          long highest =
+              Math.max(reader.newest().revision(), archive.highestRevisionBesides(timeline));
+          long bump =
+              givenBump >= 0 ? givenBump : defaultBump(revision, highest, member.founders().size());
+          if (bump < highest - revision) {
+            archive
+                .log()
+                .warn(
+                    "with this "
+                        + BUMP
+                        + ", the restored cluster uses archived revisions again; restart all"
+                        + " clients that watch",
+                    field("revision", revision + bump),
+                    field("highest-archived-revision", highest));
+          }
           archive.progress().plan(3);
           try (ArchivedState state =
               archive.step("checking", () -> reader.open(selected.point()))) {
             archive.reportDamage(reader);
-            long bump =
-                givenBump >= 0
-                    ? givenBump
-                    : bumpBeyond(reader.newest().revision() - state.revision());
             Restoration restoration =
                 new Restoration(
                     bump == 0 ? state.withHistory() : state.withoutHistory(),
@@ -89,19 +104,26 @@ final class ArchiveRestoreCommand implements Command {
             archive
                 .log()
                 .info(
-                    "use this option to restore the other members to the same state",
-                    field("option", selected.option()));
+                    "use these options to restore the other members to the same state",
+                    field("option", selected.option() + " " + BUMP + " " + bump));
           }
         });
   }
 
   /**
-   * Returns a revision bump that is greater than {@code laterRevisions}. All members need the same
-   * bump. However, if the archive is still growing, members that are restored at different times
-   * see different values of {@code laterRevisions}. Rounding up to a multiple of {@link #BUMP_STEP}
-   * hides this difference.
+   * Returns a bump that raises {@code revision} well above {@code highest}. All members need the
+   * same bump, but the archive changes between their restores, for example when the first of them
+   * start. A cluster of several members therefore never gets a bump that depends on the archive.
    */
-  private static long bumpBeyond(long laterRevisions) {
-    return Math.ceilDiv(laterRevisions + BUMP_STEP / 10, BUMP_STEP) * BUMP_STEP;
+  private static long defaultBump(long revision, long highest, int members) throws ToolException {
+    long bump = Math.ceilDiv(highest - revision + BUMP_STEP / 10, BUMP_STEP) * BUMP_STEP;
+    if (bump > BUMP_STEP && members > 1) {
+      throw new ToolException(
+          ("the archive has revisions up to %d, which a restore of revision %d could use again;"
+                  + " restore every member with %s %d. If other members of the new cluster are"
+                  + " restored already, use the %s that their restore printed")
+              .formatted(highest, revision, BUMP, bump, BUMP));
+    }
+    return bump;
   }
 }

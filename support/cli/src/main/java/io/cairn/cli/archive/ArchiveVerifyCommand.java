@@ -73,7 +73,11 @@ final class ArchiveVerifyCommand implements Command {
             result = result(state, state.hashKv(view));
           }
           List<String> damage =
-              all ? archive.step("checking all objects", reader::checkAllObjects) : reader.damage();
+              all
+                  ? archive.step(
+                      "checking all objects",
+                      () -> reader.checkAllObjects(archive.catalog(timeline)))
+                  : reader.damage();
           if (!damage.isEmpty()) {
             archive.reportDamage(reader);
             throw new ToolException(

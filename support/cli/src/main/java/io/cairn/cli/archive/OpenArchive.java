@@ -13,8 +13,10 @@ import io.cairn.environment.FileFailure;
 import io.cairn.environment.SystemTime;
 import io.cairn.kernel.archive.ArchiveKeys;
 import io.cairn.kernel.archive.Point;
+import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.Timeline;
 import io.cairn.kernel.replay.ArchiveReader;
+import io.cairn.kernel.replay.Catalog;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
@@ -23,6 +25,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -170,16 +173,29 @@ final class OpenArchive implements AutoCloseable {
     return all.getFirst();
   }
 
-  /**
-   * Creates a reader for {@code timeline}, and warns about objects that do not belong to the
-   * archive.
-   */
-  ArchiveReader reader(Timeline timeline) throws IOException {
-    ArchiveReader reader = new ArchiveReader(timeline, downloads, this::advance);
-    for (String name : reader.catalog().foreign()) {
+  ArchiveReader reader(Timeline timeline) {
+    return new ArchiveReader(timeline, downloads, this::advance);
+  }
+
+  /** Lists all of {@code timeline}, and warns about objects that do not belong to the archive. */
+  Catalog catalog(Timeline timeline) throws IOException {
+    Catalog catalog = Catalog.list(timeline);
+    for (String name : catalog.foreign()) {
       log.warn("ignoring an object that does not belong to the archive", field("object", name));
     }
-    return reader;
+    return catalog;
+  }
+
+  /** The highest revision of any timeline except {@code own}, or 0. */
+  long highestRevisionBesides(Timeline own) throws IOException {
+    long highest = 0;
+    for (String name : Timeline.listNames(archive.store())) {
+      if (!name.equals(own.name())) {
+        Optional<Segment> newest = new Timeline(archive.store(), name, archive.keys()).findNewest();
+        highest = Math.max(highest, newest.map(segment -> segment.to().revision()).orElse(0L));
+      }
+    }
+    return highest;
   }
 
   /**
@@ -198,8 +214,8 @@ final class OpenArchive implements AutoCloseable {
     }
     if (arguments.hasMatchedOption(names.time())) {
       Instant time = time(names.time());
-      Point point = reader.atTime(time.toEpochMilli());
-      long endMillis = reader.catalog().segments().getLast().millis();
+      Point point = reader.atTime(time.toEpochMilli(), System.currentTimeMillis());
+      long endMillis = reader.newestMillis();
       if (endMillis < time.toEpochMilli()) {
         log.warn(
             "the archive has no change after this time; the cluster was idle, or it stopped"
