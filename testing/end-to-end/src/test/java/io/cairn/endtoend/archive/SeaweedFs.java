@@ -135,7 +135,7 @@ public final class SeaweedFs implements AutoCloseable {
   }
 
   /** Opens a store. Tests never let the SDK look for an instance metadata service. */
-  static ObjectStore open(String url, List<String> flags) {
+  public static ObjectStore open(String url, List<String> flags) {
     System.setProperty("aws.disableEc2Metadata", "true");
     Configuration settings = Configuration.read(flags, Map.of());
     TlsProvider tls =
