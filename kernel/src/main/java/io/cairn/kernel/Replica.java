@@ -218,7 +218,7 @@ final class Replica implements AutoCloseable {
   /** Stops compaction, and makes all applied entries durable in the engine. */
   void stop() {
     compactor.stop();
-    flush.close();
+    flush.makeDurable();
     imageKeeper.ifPresent(ImageKeeper::stop);
   }
 

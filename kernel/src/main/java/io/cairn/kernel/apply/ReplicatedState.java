@@ -280,6 +280,11 @@ public final class ReplicatedState implements StateMachine {
   }
 
   @Override
+  public void makeDurable() {
+    flush.makeDurable();
+  }
+
+  @Override
   public boolean appliesBeforeLogged() {
     return flush.canHoldMore();
   }
@@ -296,7 +301,8 @@ public final class ReplicatedState implements StateMachine {
   }
 
   /** Returns the store's revision. The compactor uses it to estimate the write rate. */
-  synchronized long revision() {
+  @Override
+  public synchronized long revision() {
     return keys.revision();
   }
 

@@ -363,8 +363,8 @@ public final class EngineFlusher implements FlushedEngine {
     release(sequence);
   }
 
-  /** Commits everything and makes it durable. Must be the last call. */
-  public void close() {
+  /** Commits everything and makes it durable, on the calling thread. */
+  public void makeDurable() {
     flushNow();
     barrierNow();
   }

@@ -145,6 +145,11 @@ final class ObservedConsensus implements Consensus {
   }
 
   @Override
+  public void distrustSnapshot() {
+    consensus.distrustSnapshot();
+  }
+
+  @Override
   public long silentNanos(long other) {
     return consensus.silentNanos(other);
   }
@@ -281,6 +286,16 @@ final class ObservedConsensus implements Consensus {
           sink.close();
         }
       };
+    }
+
+    @Override
+    public void makeDurable() {
+      machine.makeDurable();
+    }
+
+    @Override
+    public long revision() {
+      return machine.revision();
     }
 
     @Override

@@ -110,6 +110,13 @@ public interface Consensus {
   }
 
   /**
+   * Reports that the data of a member has diverged. If a shared log holds a snapshot, that member
+   * may have stored it, so the leader must replace the snapshot before any member loads one. This
+   * method may be called before {@link #start}. Other engines ignore the call.
+   */
+  default void distrustSnapshot() {}
+
+  /**
    * Registers a handler for the case that the engine learns from other members that this member has
    * {@linkplain ConsensusException#isLogLost lost its log}. Without a handler, the engine
    * terminates the process. Call this method before {@link #start}. If {@code takesOver} returns

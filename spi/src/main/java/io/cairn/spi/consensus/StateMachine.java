@@ -59,6 +59,18 @@ public interface StateMachine {
   long durableIndex();
 
   /**
+   * Makes all applied entries durable, and blocks until then. An engine with a shared log calls
+   * this when the member may hold the last copy of these entries. The default does nothing, which
+   * suits a state machine that keeps nothing across restarts.
+   */
+  default void makeDurable() {}
+
+  /** The revision of the applied state as clients see it, or 0 if the state has no revisions. */
+  default long revision() {
+    return 0;
+  }
+
+  /**
    * Whether this state machine currently accepts committed commands before they are durable in this
    * member's log (C1). If so, the state machine stores its state only up to the index passed to
    * {@link #logged}. The engine calls this method often, so the call must be cheap.
