@@ -3,6 +3,7 @@ package io.cairn.consensuspostgres;
 
 import io.cairn.consensuspostgres.engine.JournalConsensus;
 import io.cairn.consensuspostgres.engine.JournalOpening;
+import io.cairn.consensuspostgres.engine.SeenFile;
 import io.cairn.consensuspostgres.jdbc.Database;
 import io.cairn.consensuspostgres.jdbc.DatabaseUrl;
 import io.cairn.consensuspostgres.jdbc.PostgresJournal;
@@ -10,7 +11,7 @@ import io.cairn.consensuspostgres.journal.Journal;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
-import io.cairn.spi.consensus.SharedLogPlugin;
+import io.cairn.spi.consensus.SeedableLogPlugin;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Rng;
@@ -20,12 +21,15 @@ import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.tls.TlsProvider;
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Consensus based on PostgreSQL, with the log in a schema that all members share. */
-public final class PostgresPlugin implements SharedLogPlugin {
+public final class PostgresPlugin implements SeedableLogPlugin {
   private static final String NAME = "postgres";
   private static final String URL = "postgres-url";
   private static final String SCHEMA = "postgres-schema";
@@ -71,10 +75,32 @@ public final class PostgresPlugin implements SharedLogPlugin {
 
   @Override
   public long openCluster(PluginContext context, CompletableFuture<?> stopRequested) {
+    return await(context, stopRequested, opening -> opening.open(stopRequested));
+  }
+
+  @Override
+  public OptionalLong findCluster(PluginContext context, CompletableFuture<?> stopRequested) {
+    return await(context, stopRequested, opening -> opening.find(stopRequested));
+  }
+
+  @Override
+  public Optional<Seen> findSeen(Disk disk) throws IOException {
+    return SeenFile.find(disk);
+  }
+
+  @Override
+  public void detach(Disk disk, Seen seed) throws IOException {
+    SeenFile.reset(disk, seed);
+  }
+
+  private static <T> T await(
+      PluginContext context,
+      CompletableFuture<?> stopRequested,
+      Function<JournalOpening, CompletableFuture<T>> query) {
     Rng rng = context.get(Rng.class);
     try (Journal journal = journal(context)) {
-      CompletableFuture<Long> cluster =
-          new JournalOpening(journal, context.scheduler(), context.log(), rng).open(stopRequested);
+      CompletableFuture<T> cluster =
+          query.apply(new JournalOpening(journal, context.scheduler(), context.log(), rng));
       var _ = CompletableFuture.anyOf(cluster, stopRequested).join();
       if (!cluster.isDone()) {
         throw new ConsensusException(ConsensusException.Kind.STOPPED, "a stop was requested");
@@ -88,6 +114,7 @@ public final class PostgresPlugin implements SharedLogPlugin {
     return new JournalConsensus(
         options,
         JournalConsensus.SEGMENT_BYTES_MIN,
+        context.settings().isTrue("accept-data-loss"),
         journal(context),
         new JournalConsensus.Environment(
             context.get(Disk.class),

@@ -29,6 +29,7 @@ final class Applier {
   private static final int ENTRY_BYTES = 96;
 
   private final StateMachine machine;
+  private final SeenFile seen;
   private final Lane lane;
   private final Runnable wake;
   private final long queuedBytesMax = Scale.bytes(QUEUED_BYTES_MAX);
@@ -45,7 +46,8 @@ final class Applier {
    * Creates the applier. It calls {@code wake} when the queue can accept entries again, or when the
    * term or the membership has changed.
    */
-  Applier(StateMachine machine, Lane lane, Runnable wake) {
+  Applier(StateMachine machine, SeenFile seen, Lane lane, Runnable wake) {
+    this.seen = seen;
     this.machine = machine;
     this.lane = lane;
     this.wake = wake;
@@ -73,7 +75,10 @@ final class Applier {
     queuedBytes.addAndGet(bytes);
     lane.execute(() -> {
       long term = point.term();
+      // Clients get their responses while the entries are applied, so the index is recorded first.
+      seen.raise(entries.getLast().index(), 0);
       apply(entries, changes);
+      seen.raise(point.index(), machine.revision());
       boolean wasFull = queuedBytes.getAndAdd(-bytes) >= queuedBytesMax;
       if (wasFull || !changes.isEmpty() || point.term() != term) {
         wake.run();
@@ -90,13 +95,19 @@ final class Applier {
     lane.execute(() -> {
       sink.install();
       point = at;
+      seen.raise(at.index(), machine.revision());
       done.run();
     });
   }
 
-  /** Runs {@code task} on the apply lane after all queued work has finished. */
-  void afterQueued(Runnable task) {
-    lane.execute(task);
+  /** Makes the state durable after the queued entries have been applied. */
+  void makeDurable() {
+    lane.execute(machine::makeDurable);
+  }
+
+  /** Runs {@code next} after all queued work has finished. No more work may be queued. */
+  void stop(Runnable next) {
+    lane.execute(() -> seen.close(next));
   }
 
   private void apply(List<CommittedEntry> entries, Map<Long, ConfigurationChange> changes) {

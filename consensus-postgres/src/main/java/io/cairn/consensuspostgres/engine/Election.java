@@ -27,6 +27,7 @@ final class Election {
 
   private final long self;
   private final Attendance attendance;
+  private final Reachability reachability;
   private final long electionNanos;
 
   /**
@@ -50,9 +51,11 @@ final class Election {
    */
   private long transferIndex;
 
-  Election(long self, Attendance attendance, long electionNanos, Rng rng) {
+  Election(
+      long self, Attendance attendance, Reachability reachability, long electionNanos, Rng rng) {
     this.self = self;
     this.attendance = attendance;
+    this.reachability = reachability;
     this.electionNanos = electionNanos;
     this.timeoutNanos = electionNanos + electionNanos / 100 * rng.below(50);
   }
@@ -94,7 +97,10 @@ final class Election {
         head.leader() == self
             ? head.term() <= spentTerm
             : !members.isVoter(head.leader())
-                || attendance.silentNanos(head.leader()) > timeoutNanos;
+                || attendance.silentNanos(head.leader()) > timeoutNanos
+                // A leader that has restarted without its state may wait for another's snapshot.
+                || (head.isSnapshotDistrusted() && attendance.held(head.leader()) < head.start())
+                || reachability.isBetterPlaced(head.term());
     return vacant ? nextTerm(head, self) : null;
   }
 

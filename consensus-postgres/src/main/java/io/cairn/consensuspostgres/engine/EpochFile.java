@@ -21,12 +21,21 @@ import java.util.regex.Pattern;
  *     recorded so that the loss is still detected after a restart
  */
 record EpochFile(long epoch, long seen) {
-  private static final String DIRECTORY = "member";
+  static final String DIRECTORY = "member";
   static final String PATH = DIRECTORY + "/EPOCH";
   private static final String NEXT = PATH + ".next";
   private static final Pattern FORMAT =
       Pattern.compile("epoch ([0-9a-f]{1,16})\nseen (\\d{1,18})\n");
   private static final int BYTES_MAX = 64;
+
+  /** The file can be read, but its content is malformed. */
+  static final class Damaged extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    private Damaged() {
+      super("the file '" + PATH + "' is damaged");
+    }
+  }
 
   static EpochFile read(Disk disk) throws IOException {
     if (!disk.exists(PATH)) {
@@ -38,7 +47,7 @@ record EpochFile(long epoch, long seen) {
     }
     Matcher found = FORMAT.matcher(Bytes.of(content.array(), 0, content.position()).toUtf8());
     if (!found.matches()) {
-      throw new IOException("the file is damaged");
+      throw new Damaged();
     }
     // Sync the directory, because an earlier process may have been killed between renaming the file
     // and syncing.

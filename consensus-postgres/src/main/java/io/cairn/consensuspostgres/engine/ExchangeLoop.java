@@ -22,6 +22,7 @@ import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +45,9 @@ final class ExchangeLoop {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
   final Attendance attendance;
+  final Housekeeping housekeeping;
   final Outage outage;
+  final Reachability reachability;
 
   private final ConsensusOptions options;
   private final Journal journal;
@@ -61,7 +64,6 @@ final class ExchangeLoop {
   private final Lineage lineage;
   private final Election election;
   private final Snapshots snapshots;
-  private final Housekeeping housekeeping;
 
   private long sequence;
   private boolean inFlight;
@@ -71,6 +73,9 @@ final class ExchangeLoop {
   private long hintedIndex;
   private long confirmedNanos;
 
+  /** Whether the state has been made durable since the last confirmed exchange. */
+  private boolean isSaved;
+
   // The journal lane writes these two fields. Their values are immutable, so any thread may read
   // them. When a response arrives, `leadership` is updated before any waiting reads are completed
   // (C16).
@@ -79,13 +84,14 @@ final class ExchangeLoop {
 
   ExchangeLoop(
       ConsensusOptions options,
-      long segmentBytesMin,
+      SnapshotPolicy policy,
       Journal journal,
       JournalConsensus.Environment environment,
       Lane lane,
       Inbox inbox,
       JournalMetrics metrics,
-      StateMachine machine) {
+      StateMachine machine)
+      throws IOException {
     this.options = options;
     this.journal = journal;
     this.environment = environment;
@@ -97,34 +103,35 @@ final class ExchangeLoop {
         new Request.Sender(
             options.clusterId(), options.memberId(), options.boot(), environment.rng().next());
     gate = PeerGate.install(environment.network(), sender.run());
-    applier = new Applier(machine, scheduler.lane("apply"), () -> lane.execute(this::applied));
+    Lane snapshotLane = scheduler.lane("snapshot");
+    SeenFile seen = new SeenFile(environment, snapshotLane);
+    applier =
+        new Applier(machine, seen, scheduler.lane("apply"), () -> lane.execute(this::applied));
     AppliedPoint recovered = applier.point();
     leadership = new Leadership(recovered.term(), 0, false);
     mustSeed = options.forceNewCluster() && recovered.index() > 0;
-    lineage = new Lineage(environment, journal.location(), recovered.index(), mustSeed);
+    lineage =
+        new Lineage(
+            environment, journal.location(), Math.max(recovered.index(), seen.index()), mustSeed);
     proposals = new Proposals(inbox);
     delivery = new Delivery(proposals, applier);
     attendance = new Attendance(electionNanos);
     outage = new Outage(environment.log(), journal.location());
-    election = new Election(options.memberId(), attendance, electionNanos, environment.rng());
+    reachability = new Reachability(options.memberId(), attendance, environment, electionNanos);
+    election =
+        new Election(
+            options.memberId(), attendance, reachability, electionNanos, environment.rng());
     snapshots =
         new Snapshots(
             journal,
             machine,
             applier,
             environment,
-            scheduler.lane("snapshot"),
+            snapshotLane,
             options.snapshotBytesPerSecondMax());
     housekeeping =
         new Housekeeping(
-            journal,
-            snapshots,
-            attendance,
-            delivery,
-            environment,
-            lane,
-            segmentBytesMin,
-            electionNanos);
+            journal, snapshots, attendance, delivery, environment, lane, policy, electionNanos);
   }
 
   @OnLane("any")
@@ -157,8 +164,14 @@ final class ExchangeLoop {
       // may have elected a new leader.
       if (now - confirmedNanos > 2 * electionNanos) {
         announce(election.resign(leadership.term()));
+        // The database may never return, and this member may be killed while it waits.
+        if (!isSaved) {
+          isSaved = true;
+          applier.makeDurable();
+        }
       }
     }
+    reachability.tick(leadership, applier.point().configuration(), now);
     heartbeatDue = true;
     advance();
     var _ =
@@ -289,9 +302,9 @@ final class ExchangeLoop {
                       + " cluster %x; specify the right database and schema, or start with an empty"
                       + " data directory")
                   .formatted(response.head().cluster(), options.clusterId()));
-      case LOST -> throw fail(lineage.lost());
+      case LOST -> exit(lineage.lost());
       case FENCED ->
-          throw fail(
+          exit(
               "another process has used the journal in %s as member %x: this data directory is a copy, or it has been copied; start with an empty data directory"
                   .formatted(journal.location(), options.memberId()));
     }
@@ -301,6 +314,7 @@ final class ExchangeLoop {
     Head confirmed = response.head();
     lineage.follow(confirmed);
     head = confirmed;
+    isSaved = false;
     confirmedNanos = environment.time().nanos();
     proposals.settle(response.receipt());
     // While the database's disk is full, an exchange that appends nothing may still succeed. So the
@@ -313,9 +327,11 @@ final class ExchangeLoop {
     try {
       delivery.deliver(response.batches());
     } catch (IllegalArgumentException damaged) {
-      throw fail(
-          "the batch after index %d in %s is damaged (%s); check the database, and restore the store from a backup or from another member"
-              .formatted(delivery.held(), journal.location(), damaged.getMessage()));
+      exit(
+          "the batch after index %d in %s is damaged (%s); check the database, and stop all members. Restore a backup, or continue with a member that has applied the batch. %s"
+              .formatted(
+                  delivery.held(), journal.location(), damaged.getMessage(), Lineage.HOW_TO_SEED));
+      return;
     }
     reads.complete(confirmed.index());
     if (response.receipt().sequence() == sequence) {
@@ -351,8 +367,12 @@ final class ExchangeLoop {
     }
   }
 
-  private Error fail(String message) {
-    return environment.exit().fail(message, new ConsensusException(Kind.LOG, message));
+  /** Terminates the process once the state is durable, because it may be the last copy. */
+  private void exit(String message) {
+    applier.makeDurable();
+    stop(() -> {
+      throw environment.exit().fail(message, new ConsensusException(Kind.LOG, message));
+    });
   }
 
   /**
@@ -365,6 +385,6 @@ final class ExchangeLoop {
     proposals.stop();
     reads.stop();
     election.failTransfer(Kind.STOPPED, "the member has stopped");
-    snapshots.stop(() -> applier.afterQueued(ended));
+    snapshots.stop(() -> applier.stop(ended));
   }
 }

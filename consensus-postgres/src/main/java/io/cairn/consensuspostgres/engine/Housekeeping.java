@@ -19,6 +19,9 @@ import java.util.function.Consumer;
  * <p>The leader repeats three steps. It closes the current segment when the segment is large
  * enough, stores a snapshot that covers the segment, and drops the segment. The journal's head
  * shows which step is next, so a new leader can continue the sequence.
+ *
+ * <p>After a member has diverged, the snapshot is distrusted, because that member may have stored
+ * it. The leader then replaces it, and members that need a snapshot wait.
  */
 @OnLane("journal")
 final class Housekeeping {
@@ -30,7 +33,7 @@ final class Housekeeping {
   private final Delivery delivery;
   private final JournalConsensus.Environment environment;
   private final Lane lane;
-  private final long segmentBytesMin;
+  private final SnapshotPolicy policy;
   private final UploadPacer pacer = new UploadPacer();
 
   /**
@@ -48,6 +51,11 @@ final class Housekeeping {
    */
   private long nextStoreNanos;
 
+  private int unreportedDivergences;
+
+  /** Whether the next head may have been read before the snapshot was marked as distrusted. */
+  private boolean mayBeStale;
+
   private int storePauses = 1;
   private String lastFailure = "";
 
@@ -58,7 +66,7 @@ final class Housekeeping {
       Delivery delivery,
       JournalConsensus.Environment environment,
       Lane lane,
-      long segmentBytesMin,
+      SnapshotPolicy policy,
       long pauseNanos) {
     this.journal = journal;
     this.snapshots = snapshots;
@@ -66,10 +74,15 @@ final class Housekeeping {
     this.delivery = delivery;
     this.environment = environment;
     this.lane = lane;
-    this.segmentBytesMin = segmentBytesMin;
+    this.policy = policy;
     this.pauseNanos = pauseNanos;
     this.nextStepNanos = environment.time().nanos();
     this.nextStoreNanos = nextStepNanos;
+  }
+
+  /** Marks the journal's snapshot as distrusted before any other step. */
+  void distrustSnapshot() {
+    unreportedDivergences++;
   }
 
   /**
@@ -84,9 +97,30 @@ final class Housekeeping {
     }
     // The database may hold the old snapshot, the segment and the new snapshot at the same time.
     // This threshold keeps their total below three times the size of the state.
-    boolean full = head.segmentBytes() > Math.max(segmentBytesMin, head.snapshot().bytes() / 4 * 3);
-    if (delivery.held() < head.start()) {
-      if (head.isComplete()) {
+    boolean full =
+        head.segmentBytes() > Math.max(policy.segmentBytesMin(), head.snapshot().bytes() / 4 * 3);
+    if (unreportedDivergences > 0) {
+      int reported = unreportedDivergences;
+      run(
+          "mark the snapshot as distrusted",
+          journal.distrustSnapshot(),
+          _ -> {
+            unreportedDivergences -= reported;
+            mayBeStale = true;
+          });
+    } else if (mayBeStale) {
+      mayBeStale = false;
+    } else if (delivery.held() < head.start()) {
+      if (!head.isComplete()) {
+        explainWait(
+            "the database has no snapshot yet, so this member waits; the member that was started"
+                + " with --force-new-cluster must run until it has stored one");
+      } else if (head.isSnapshotDistrusted() && !policy.loadsDistrusted()) {
+        explainWait(
+            "the snapshot in the database may come from a member with diverged data, so this member"
+                + " waits until the leader has replaced it; start a voter that has its data. If"
+                + " none is left, restore a backup, or load the snapshot with --accept-data-loss");
+      } else {
         delivery.awaitSnapshot(head.start());
         load(head.snapshot());
       }
@@ -94,16 +128,23 @@ final class Housekeeping {
       store(head);
     } else if (!leads) {
       return;
+    } else if (head.isSnapshotDistrusted() || head.snapshot().index() < head.boundary()) {
+      if (applied >= head.boundary() && environment.time().nanos() - nextStoreNanos >= 0) {
+        store(head);
+      }
     } else if (head.boundary() == head.start()) {
       if (full) {
         run("close a segment of the log", journal.rotate(), _ -> {});
       }
-    } else if (head.snapshot().index() < head.boundary()) {
-      if (applied >= head.boundary() && environment.time().nanos() - nextStoreNanos >= 0) {
-        store(head);
-      }
     } else if (full || !attendance.isNeeded(head.boundary())) {
       run("trim the log", journal.trim(), _ -> {});
+    }
+  }
+
+  private void explainWait(String message) {
+    if (!message.equals(lastFailure)) {
+      lastFailure = message;
+      environment.log().warn(message, field("journal", journal.location()));
     }
   }
 

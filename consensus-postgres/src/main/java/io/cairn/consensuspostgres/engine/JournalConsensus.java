@@ -26,6 +26,7 @@ import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.plugin.HealthCheck;
 import io.cairn.spi.store.Bytes;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,8 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
   /** The minimum size that a log segment must reach before the server stores a snapshot. */
   public static final long SEGMENT_BYTES_MIN = 16 << 20;
 
+  private static final String LANE = "journal";
+
   /** The environment in which the engine runs. The disk is the member's data directory. */
   public record Environment(
       Disk disk,
@@ -54,12 +57,13 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
       PeerNetwork network) {}
 
   private final ConsensusOptions options;
-  private final long segmentBytesMin;
+  private final SnapshotPolicy policy;
   private final Journal journal;
   private final Environment environment;
   private final Lane lane;
   private final Inbox inbox;
   private final JournalMetrics metrics = new JournalMetrics();
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   // The highest log index that peers have announced. A task on the journal lane picks up the value.
@@ -69,39 +73,75 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
   // The start method sets this field once. Any thread may read it.
   private volatile @Nullable ExchangeLoop loop;
 
+  // Set when the journal lane fails or the engine stops. Any thread may read it.
+  private volatile boolean hasLoopEnded;
+
   /** Creates an engine that owns {@code journal}. */
   public JournalConsensus(
       ConsensusOptions options, long segmentBytesMin, Journal journal, Environment given) {
+    this(options, segmentBytesMin, false, journal, given);
+  }
+
+  /**
+   * Creates an engine that owns {@code journal}.
+   *
+   * @param acceptsDataLoss whether the member may load a distrusted snapshot
+   */
+  public JournalConsensus(
+      ConsensusOptions options,
+      long segmentBytesMin,
+      boolean acceptsDataLoss,
+      Journal journal,
+      Environment given) {
     this.options = options;
-    this.segmentBytesMin = segmentBytesMin;
+    this.policy = new SnapshotPolicy(segmentBytesMin, acceptsDataLoss);
     this.journal = journal;
     this.environment =
         new Environment(
             given.disk(),
-            new WatchedScheduler(given.scheduler(), () -> ended.complete(null)),
+            new WatchedScheduler(given.scheduler(), this::laneFailed),
             given.time(),
             given.rng().split("journal"),
             given.log(),
             given.exit(),
             given.network());
-    this.lane = environment.scheduler().lane("journal");
+    this.lane = environment.scheduler().lane(LANE);
     this.inbox = new Inbox(options, () -> onLoop(ExchangeLoop::advance));
   }
 
   @Override
   public void start(StateMachine machine) {
-    loop =
-        new ExchangeLoop(
-            options, segmentBytesMin, journal, environment, lane, inbox, metrics, machine);
-    environment.network().receive(PeerNetwork.Channel.CONSENSUS, (_, message) -> hinted(message));
+    try {
+      loop = new ExchangeLoop(options, policy, journal, environment, lane, inbox, metrics, machine);
+    } catch (IOException e) {
+      throw new ConsensusException(
+          ConsensusException.Kind.LOG,
+          "cannot use the data directory: %s; check the disk, or start with a new data directory, which is filled from the database"
+              .formatted(e.getMessage()),
+          e);
+    }
+    environment.network().receive(PeerNetwork.Channel.CONSENSUS, this::received);
+    started.complete(null);
     onLoop(ExchangeLoop::tick);
   }
 
-  private void hinted(Bytes message) {
+  private void received(long from, Bytes message) {
+    if (message.length() == Reachability.REPORT_BYTES) {
+      Objects.requireNonNull(loop).reachability.received(from, message);
+      return;
+    }
     long index = message.length() == Long.BYTES ? message.asByteBuffer().getLong() : 0;
     if (index > 0 && hint.getAndAccumulate(index, Math::max) == 0) {
       lane.execute(() -> Objects.requireNonNull(loop).hinted(hint.getAndSet(0)));
     }
+  }
+
+  /** The loop outlives a failure of another lane, so that the member can transfer leadership. */
+  private void laneFailed(String name) {
+    if (name.equals(LANE)) {
+      hasLoopEnded = true;
+    }
+    ended.complete(null);
   }
 
   private void onLoop(Consumer<ExchangeLoop> task) {
@@ -156,7 +196,7 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
 
   @Override
   public CompletionStage<Void> transferLeadership(long member) {
-    if (loop == null || ended.isDone()) {
+    if (loop == null || hasLoopEnded) {
       return notRunning();
     }
     CompletableFuture<Void> done = new CompletableFuture<>();
@@ -196,6 +236,11 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
     return head == null ? 0 : head.branch();
   }
 
+  @Override
+  public void distrustSnapshot() {
+    var _ = started.thenRun(() -> onLoop(running -> running.housekeeping.distrustSnapshot()));
+  }
+
   private boolean isAvailable() {
     ExchangeLoop running = loop;
     return running != null && running.outage.isAvailable();
@@ -203,6 +248,14 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
 
   @Override
   public List<Problem> problems() {
+    ExchangeLoop running = loop;
+    if (running != null && running.reachability.isCutOff()) {
+      return List.of(
+          new Problem(
+              Severity.FAILURE,
+              "This member cannot reach the leader, so it cannot renew leases.",
+              "Check the network between the members, and the leader's peer URLs."));
+    }
     return isAvailable()
         ? List.of()
         : List.of(
@@ -221,6 +274,7 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
 
   @Override
   public void stop() {
+    hasLoopEnded = true;
     inbox.close();
     if (loop != null) {
       onLoop(running -> running.stop(() -> ended.complete(null)));

@@ -8,8 +8,11 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Looks up a journal's cluster ID for a new member. The query is retried until the database
@@ -25,7 +28,6 @@ public final class JournalOpening {
   private final Outage outage;
   private final long clusterIfNew;
   private final long epochIfNew;
-  private final CompletableFuture<Long> cluster = new CompletableFuture<>();
 
   /**
    * Prepares to open the journal. Generates a random cluster ID and epoch, which are used if the
@@ -45,23 +47,33 @@ public final class JournalOpening {
    */
   @OnLane("any")
   public CompletableFuture<Long> open(CompletableFuture<?> stop) {
+    CompletableFuture<Long> cluster = new CompletableFuture<>();
+    ask(() -> journal.create(clusterIfNew, 0, 1, epochIfNew), cluster, stop);
+    return cluster;
+  }
+
+  /** Like {@link #open}, but the result is empty if the journal does not exist. */
+  @OnLane("any")
+  public CompletableFuture<OptionalLong> find(CompletableFuture<?> stop) {
+    CompletableFuture<OptionalLong> cluster = new CompletableFuture<>();
+    ask(journal::findCluster, cluster, stop);
+    return cluster;
+  }
+
+  private <T> void ask(
+      Supplier<CompletionStage<T>> query, CompletableFuture<T> result, CompletableFuture<?> stop) {
     var _ =
-        journal
-            .create(clusterIfNew, 0, 1, epochIfNew)
+        query
+            .get()
             .whenComplete((found, failure) ->
                 lane.execute(() -> {
                   if (failure == null) {
                     outage.ended(true);
-                    cluster.complete(found);
+                    result.complete(found);
                   } else if (!stop.isDone()) {
                     outage.failed(JournalException.describe(failure));
-                    var _ = scheduler.after(RETRY_NANOS, lane, () -> retry(stop));
+                    var _ = scheduler.after(RETRY_NANOS, lane, () -> ask(query, result, stop));
                   }
                 }));
-    return cluster;
-  }
-
-  private void retry(CompletableFuture<?> stop) {
-    var _ = open(stop);
   }
 }

@@ -2,7 +2,6 @@
 package io.cairn.consensuspostgres.engine;
 
 import io.cairn.consensuspostgres.journal.Head;
-import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import java.io.IOException;
@@ -13,6 +12,12 @@ import java.io.IOException;
  */
 @OnLane("journal")
 final class Lineage {
+  /** The advice for a journal that cannot be used any more. */
+  static final String HOW_TO_SEED =
+      "To keep the data of a member, start it once with --force-new-cluster and a new"
+          + " --postgres-schema, and then start the others on that schema with new data"
+          + " directories and --initial-cluster-state=existing";
+
   private final JournalConsensus.Environment environment;
   private final String location;
 
@@ -22,26 +27,19 @@ final class Lineage {
   /**
    * Reads the member's {@link EpochFile}.
    *
+   * @param reached the highest index that the member has applied, in this run or an earlier one
    * @param seeds whether the member may initialize a new journal with the member's own data
-   * @throws ConsensusException if the file cannot be read
    */
-  Lineage(JournalConsensus.Environment environment, String location, long applied, boolean seeds) {
+  Lineage(JournalConsensus.Environment environment, String location, long reached, boolean seeds)
+      throws IOException {
     this.environment = environment;
     this.location = location;
-    try {
-      EpochFile file = EpochFile.read(environment.disk());
-      epoch = file.epoch();
-      seen = seeds ? applied : Math.max(applied, file.seen());
-      if (seeds && epoch == 0) {
-        epoch = environment.rng().next() | 1;
-        new EpochFile(epoch, 0).write(environment.disk());
-      }
-    } catch (IOException e) {
-      throw new ConsensusException(
-          ConsensusException.Kind.LOG,
-          "cannot use '%s' in the data directory: %s; check the disk, or start with an empty data directory, which is filled from the database"
-              .formatted(EpochFile.PATH, e.getMessage()),
-          e);
+    EpochFile file = EpochFile.read(environment.disk());
+    epoch = file.epoch();
+    seen = Math.max(reached, file.seen());
+    if (seeds && epoch == 0) {
+      epoch = environment.rng().next() | 1;
+      new EpochFile(epoch, 0).write(environment.disk());
     }
   }
 
@@ -76,10 +74,10 @@ final class Lineage {
     record(new EpochFile(epoch, seen));
     return ("the journal in %s lacks entries that this member has seen, up to index %d: the"
             + " database has lost commits in a fail-over or a restore, or it holds a different"
-            + " history. Stop all members. To keep this member's data, start it once with"
-            + " --force-new-cluster on a new schema. To accept the loss, keep the schema. Start"
-            + " all other members with empty data directories, and restart clients that watch")
-        .formatted(location, seen);
+            + " history. Stop all members, and keep their data directories. %s. To accept the loss"
+            + " instead, start one member with a new data directory and without clients, stop it"
+            + " when it is ready, and keep the data of that member")
+        .formatted(location, seen, HOW_TO_SEED);
   }
 
   private void record(EpochFile file) {

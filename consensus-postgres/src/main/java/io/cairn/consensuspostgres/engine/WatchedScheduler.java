@@ -4,17 +4,18 @@ package io.cairn.consensuspostgres.engine;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
+import java.util.function.Consumer;
 
 /**
- * A scheduler that calls {@code failed} when a task throws. The task's lane runs nothing afterwards
- * (X3), so shutdown must not wait for that lane. This matters in an embedded server, where the
- * failure does not terminate the process.
+ * A scheduler that calls {@code failed} with the lane's name when a task throws. The task's lane
+ * runs nothing afterwards (X3), so shutdown must not wait for that lane. This matters in an
+ * embedded server, where the failure does not terminate the process.
  */
 @ThreadSafe
-record WatchedScheduler(Scheduler scheduler, Runnable failed) implements Scheduler {
+record WatchedScheduler(Scheduler scheduler, Consumer<String> failed) implements Scheduler {
   @Override
   public Lane lane(String name) {
-    return new WatchedLane(scheduler.lane(name), failed);
+    return new WatchedLane(scheduler.lane(name), () -> failed.accept(name));
   }
 
   @Override
