@@ -9,6 +9,7 @@ import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.Repair;
 import io.cairn.kernel.directory.Repairs;
+import io.cairn.kernel.maintenance.DamagedStorage;
 import io.cairn.kernel.repair.EngineRebuild;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.StoppedMember;
@@ -95,7 +96,12 @@ final class AutoRepair {
         && EngineRebuild.isPossibleWith(consensus)) {
       source = () -> !consensus.needsMajority() || stopped.hasMetOthers(disk);
     }
-    return rebuild.isDue(engines, consensus, source != null);
+    boolean isDue = rebuild.isDue(engines, consensus, source != null);
+    // The leader reports a divergence too, but this member may have been the leader.
+    if (repairs.findPending().map(Repair::cause).filter(DamagedStorage::isDivergence).isPresent()) {
+      consensus.distrustSnapshot();
+    }
+    return isDue;
   }
 
   /**

@@ -44,6 +44,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final int RETRIES_PER_REMINDER = 30;
+  private static final String DIVERGENCE =
+      "this member's data differs from the majority's at revision ";
 
   private final MemberStatus member;
   private final Consensus consensus;
@@ -156,8 +158,12 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
    * majority's.
    */
   public static StorageException.Damaged divergence(long revision) {
-    return new StorageException.Damaged(
-        "this member's data differs from the majority's at revision " + revision);
+    return new StorageException.Damaged(DIVERGENCE + revision);
+  }
+
+  /** Whether the recorded cause of a rebuild is a {@link #divergence}. */
+  public static boolean isDivergence(String cause) {
+    return cause.startsWith(DIVERGENCE);
   }
 
   /**

@@ -72,6 +72,10 @@ public final class HistoryComparison {
   private long reportedRevision;
   private final Set<Long> reportedMembers = new TreeSet<>();
 
+  // The last term in which this member distrusted the snapshot of a shared log. Only the leader
+  // stores snapshots, so once per term is enough. Only the lane accesses this field.
+  private long distrustedTerm;
+
   /** Creates the task, which begins comparing members once {@link #start} is called. */
   public HistoryComparison(
       ServiceContext context,
@@ -378,8 +382,36 @@ public final class HistoryComparison {
     }
   }
 
+  /** Makes a member of the majority replace the snapshot in a shared log. */
+  private void protectSnapshot(Hashes hashes) {
+    List<Long> atFault = hashes.atFault();
+    long term = context.memberStatus().leadership().term();
+    if (atFault.contains(context.options().memberId())) {
+      long successor =
+          hashes.voters().stream()
+              .filter(voter -> hashes.known().containsKey(voter) && !atFault.contains(voter))
+              .findFirst()
+              .orElseThrow();
+      // A rebuild transfers leadership anyway. The next comparison repeats a failed transfer.
+      var _ =
+          damage
+              .canRebuild()
+              .thenAccept(rebuilds -> {
+                if (!rebuilds) {
+                  var _ = context.consensus().transferLeadership(successor);
+                }
+              });
+    } else if (!atFault.isEmpty() && !atFault.contains(UNKNOWN_MEMBER) && term != distrustedTerm) {
+      distrustedTerm = term;
+      context.consensus().distrustSnapshot();
+    }
+  }
+
   /** Tells each member whose hash differs from the majority's to rebuild its engine. */
   private void contradict(long revision, Hashes hashes) {
+    if (!context.consensus().needsMajority()) {
+      context.background().execute(() -> protectSnapshot(hashes));
+    }
     for (long member : hashes.atFault()) {
       if (member == context.options().memberId()) {
         damage.contradicted(revision);
