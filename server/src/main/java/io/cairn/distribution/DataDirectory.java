@@ -14,6 +14,7 @@ import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.ConsensusPlugin;
+import io.cairn.spi.consensus.SeedableLogPlugin;
 import io.cairn.spi.consensus.SharedLogPlugin;
 import io.cairn.spi.consensus.StoppedMember;
 import io.cairn.spi.consensus.StoppedMember.LogOwner;
@@ -28,6 +29,7 @@ import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,7 @@ final class DataDirectory implements AutoCloseable {
   private final EventLog log;
   private final Repairs repairs;
   private final AutoRejoin rejoin;
+  private final SharedLogIdentity sharedLog;
   private @Nullable DirectoryLock lock;
   private @Nullable MemberIdentity identity;
 
@@ -68,7 +71,9 @@ final class DataDirectory implements AutoCloseable {
       Rng rng,
       EventLog log,
       Repairs repairs,
-      AutoRejoin rejoin) {
+      AutoRejoin rejoin,
+      SharedLogIdentity sharedLog) {
+    this.sharedLog = sharedLog;
     this.rejoin = rejoin;
     this.config = config;
     this.disk = disk;
@@ -84,6 +89,7 @@ final class DataDirectory implements AutoCloseable {
    * @param backend the name of the storage backend
    * @param durable whether the storage backend keeps its data across restarts
    * @param context used to ask the consensus plugin for the cluster's id if the log is shared
+   * @param engines opens the storage engine if it has to seed a shared log
    * @throws StartException naming the directory and what is wrong with it
    */
   void open(
@@ -91,7 +97,8 @@ final class DataDirectory implements AutoCloseable {
       String backend,
       boolean durable,
       ConsensusPlugin consensus,
-      PluginContext context)
+      PluginContext context,
+      SharedLogIdentity.EngineOpener engines)
       throws StartException {
     String shown = config.dataDir().toString();
     StoppedMember stoppedMember = consensus.stoppedMember();
@@ -143,9 +150,15 @@ final class DataDirectory implements AutoCloseable {
       }
       if (consensus instanceof SharedLogPlugin shared) {
         if (found.isPresent()) {
-          identity = directory.boot(found.get(), backend);
+          MemberIdentity known = found.get();
+          directory.requireBackend(known, backend);
+          if (config.cluster().forceNew() && shared instanceof SeedableLogPlugin seedable) {
+            OptionalLong cluster = seedable.findCluster(context, founding.stopRequested());
+            known = sharedLog.force(known, cluster, seedable, engines, durable);
+          }
+          identity = directory.boot(sharedLog.renewIfRemoved(known), backend);
         } else {
-          long cluster = shared.openCluster(context, founding.stopRequested());
+          long cluster = sharedLog.clusterToJoin(shared, context, founding.stopRequested());
           unstarted = directory.createUnstarted(backend, cluster, rng.next() | 1, rng.next());
           identity = unstarted.nextBoot();
         }
@@ -230,6 +243,15 @@ final class DataDirectory implements AutoCloseable {
     log.info("this member has been removed; at its next start it joins again as a new member");
   }
 
+  /** Records the id under which an operator has added this member to a shared log. */
+  void adopt(long id) throws StartException {
+    try {
+      sharedLog.adopt(identity(), id);
+    } catch (IOException e) {
+      throw unusable(e);
+    }
+  }
+
   private StartException unusable(IOException cause) {
     return new StartException(
         "cannot use the data directory '%s': %s"
@@ -264,13 +286,6 @@ final class DataDirectory implements AutoCloseable {
     if (found.boot() == 0) {
       log.warn(
           "the first start of this member failed; retrying with the current options",
-          field("data-dir", config.dataDir().toString()));
-      return true;
-    }
-    if (marks().isRemoved()) {
-      log.info(
-          "this member was removed from its cluster; discarding its data and joining as a new"
-              + " member",
           field("data-dir", config.dataDir().toString()));
       return true;
     }

@@ -79,25 +79,32 @@ final class KernelFactory {
   EngineDirectories engines(
       StorageBackend backend, MemoryPlan plan, FileDescriptorBudget descriptors)
       throws IOException {
-    disk.createDirectories(NATIVES);
-    Path natives = disk.resolve(NATIVES);
+    EngineDirectories.Opener opener = opener(backend, plan, descriptors);
     EngineDirectories engines =
         new EngineDirectories(
             disk,
-            directory ->
-                metrics.measured(
-                    backend.open(
-                        new StorageOptions(
-                            disk.resolve(directory),
-                            Tables.ALL,
-                            plan.engineBytes(),
-                            natives,
-                            descriptors.engineFiles()))),
+            directory -> metrics.measured(opener.open(directory)),
             parts.consensus()::truncatedIndex);
     if (backend.descriptor().offers(StorageBackend.DURABLE)) {
       engines.keepIndexImage(home.identity());
     }
     return engines;
+  }
+
+  /** Returns a function that opens engines with the member's options. */
+  EngineDirectories.Opener opener(
+      StorageBackend backend, MemoryPlan plan, FileDescriptorBudget descriptors)
+      throws IOException {
+    disk.createDirectories(NATIVES);
+    Path natives = disk.resolve(NATIVES);
+    return directory ->
+        backend.open(
+            new StorageOptions(
+                disk.resolve(directory),
+                Tables.ALL,
+                plan.engineBytes(),
+                natives,
+                descriptors.engineFiles()));
   }
 
   /**

@@ -12,6 +12,7 @@ import io.cairn.environment.FileFailure;
 import io.cairn.environment.ProcessLimits;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.kernel.Kernel;
+import io.cairn.kernel.cluster.IdAssignedException;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberIdentity;
@@ -151,7 +152,7 @@ public final class Server {
     }
     // Log the failure before stopping the started parts, because an error during the stop could
     // terminate the process.
-    if (repair.isFetched()) {
+    if (repair.isFetched() || failure.getCause() instanceof IdAssignedException) {
       log.info(failure.getMessage());
     } else if (repair.repairsAtNextStart(failure)) {
       log.error(
@@ -175,6 +176,7 @@ public final class Server {
    */
   boolean startsAgainAfter(StartException failure) {
     return repair.isFetched()
+        || failure.getCause() instanceof IdAssignedException
         || repair.repairsAtNextStart(failure)
         || (failure.isLogLost()
             && rejoin.isEnabled()
@@ -256,6 +258,11 @@ public final class Server {
     }
     clients.checkFiles(tls);
     clients.listen(descriptors.clients(), started);
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    MemoryPlan plan =
+        backend.descriptor().offers(StorageBackend.DURABLE)
+            ? MemoryPlan.of(heapBytes, config.memoryBytes())
+            : MemoryPlan.withDataOnHeap(heapBytes, config.memoryBytes());
     try {
       home.open(
           new InitialClusterResolver(
@@ -263,7 +270,8 @@ public final class Server {
           backendName,
           backend.descriptor().offers(StorageBackend.DURABLE),
           consensus,
-          parts);
+          parts,
+          directory -> opening.opener(backend, plan, descriptors).open(directory));
     } catch (StartException e) {
       if (stopRequested.isDone()) {
         return List.of(); // A stop was requested while waiting for peers.
@@ -280,7 +288,6 @@ public final class Server {
         field("data-dir", config.dataDir().toString()),
         field("backend", self.backend()),
         field("boot", self.boot()));
-    long heapBytes = Runtime.getRuntime().maxMemory();
     if (MemoryPlan.isHeapSmallFor(heapBytes, config.memoryBytes())) {
       log.warn(
           "the Java heap is less than half of --memory-budget; the launcher reads the "
@@ -288,10 +295,6 @@ public final class Server {
           field("heap-bytes", heapBytes),
           field("memory-budget-bytes", config.memoryBytes()));
     }
-    MemoryPlan plan =
-        backend.descriptor().offers(StorageBackend.DURABLE)
-            ? MemoryPlan.of(heapBytes, config.memoryBytes())
-            : MemoryPlan.withDataOnHeap(heapBytes, config.memoryBytes());
     EngineDirectories engines = opening.engines(backend, plan, descriptors);
     if (repair.isDue(engines, parts.consensus(), consensus.stoppedMember())) {
       fetchEngine(engines, network, stopRequested);
@@ -461,6 +464,10 @@ public final class Server {
       var _ = CompletableFuture.anyOf(announced, departed, stopping).get();
       return announced.isDone() && !departed.isDone();
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof IdAssignedException assigned) {
+        home.adopt(assigned.id());
+        throw new StartException(assigned.getMessage(), assigned);
+      }
       throw new StartException("the member could not publish its attributes: " + e.getCause(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

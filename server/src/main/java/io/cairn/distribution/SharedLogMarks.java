@@ -46,6 +46,15 @@ record SharedLogMarks(Disk disk, String shownPath) {
     SmallFile.replace(disk, REMOVED, "");
   }
 
+  void clearRemoval() throws IOException {
+    disk.remove(REMOVED);
+    disk.syncDirectory(MemberDirectory.MEMBER);
+  }
+
+  boolean hasUsedSharedLog() throws IOException {
+    return disk.exists(ENGINE);
+  }
+
   boolean isRemoved() throws IOException {
     return disk.exists(REMOVED);
   }

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  * unresponsive member has the same peer URL, the new member takes its place. The leader removes
  * voters that have been unresponsive for a long time.
  *
- * <p>A member that replaces a learner becomes a learner itself. This rule lets the operator add a
- * learner in the same way as with Raft. It also ensures that a learner remains a learner after
+ * <p>A member that an operator has added takes the id that the operator was given, as with Raft. A
+ * member that replaces a learner becomes a learner itself, so a learner remains a learner after
  * losing its data. The leader does not remove an unresponsive learner: if that learner came back,
  * it would add itself as a voter.
  */
@@ -53,7 +53,7 @@ final class SelfRegistration {
 
   /**
    * Starts the registration. The returned future completes when the membership includes this member
-   * with its peer URLs.
+   * with its peer URLs. It may fail with {@link IdAssignedException}.
    */
   @OnLane("any")
   CompletableFuture<Void> start() {
@@ -82,7 +82,14 @@ final class SelfRegistration {
     Member present = now.findMember(self).orElse(null);
     Member rival = findRival(now).orElse(null);
     if (rival != null && silentNanos(rival) < REPLACEMENT_ELECTIONS * electionNanos) {
-      awaitSilence(rival);
+      if (present != null && !present.peerUrls().isEmpty() && sharesUrl(rival)) {
+        // Give up the former URLs first. The rival may have moved too, and be waiting for them.
+        change(MemberChange.update(self, List.of()));
+      } else {
+        awaitSilence(rival);
+      }
+    } else if (present == null && rival != null && rival.name().isEmpty() && sharesUrl(rival)) {
+      registered.completeExceptionally(new IdAssignedException(rival.id()));
     } else if (present == null && rival != null && rival.learner() && sharesUrl(rival)) {
       change(MemberChange.add(self, List.of(), true, now.learners().size() + 1));
     } else if (present == null) {

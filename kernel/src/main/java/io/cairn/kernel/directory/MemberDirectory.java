@@ -157,11 +157,7 @@ public final class MemberDirectory {
    * @throws IllegalStateException if another backend wrote the directory
    */
   public MemberIdentity boot(MemberIdentity identity, String backend) throws IOException {
-    if (!identity.backend().equals(backend)) {
-      throw new IllegalStateException(
-          "the data directory '%s' was written by backend '%s' and cannot be opened with backend '%s'; 'cairnutl migrate' converts it"
-              .formatted(shownPath, identity.backend(), backend));
-    }
+    requireBackend(identity, backend);
     if (identity.boot() == 0 && !listing.hasCurrent()) {
       useFirstEngine(); // The creation of the directory was interrupted.
     }
@@ -170,6 +166,23 @@ public final class MemberDirectory {
     SmallFile.replace(disk, FORMAT, text(next));
     settleCurrent();
     return next;
+  }
+
+  /** Throws {@link IllegalStateException} unless {@code backend} wrote the directory. */
+  public void requireBackend(MemberIdentity identity, String backend) {
+    if (!identity.backend().equals(backend)) {
+      throw new IllegalStateException(
+          "the data directory '%s' was written by backend '%s' and cannot be opened with backend '%s'; 'cairnutl migrate' converts it"
+              .formatted(shownPath, identity.backend(), backend));
+    }
+  }
+
+  /**
+   * Gives the directory other ids, and keeps its data. This is allowed only with a shared log,
+   * where no other member relies on the directory.
+   */
+  public void reidentify(MemberIdentity identity) throws IOException {
+    SmallFile.replace(disk, FORMAT, text(identity));
   }
 
   /**

@@ -19,7 +19,13 @@ public record MemberIdentity(
     return withBoot(boot + 1);
   }
 
-  MemberIdentity withBoot(long other) {
+  /** Returns this identity with other ids. */
+  public MemberIdentity withIds(long cluster, long member) {
+    return new MemberIdentity(backend, cluster, member, incarnation, boot);
+  }
+
+  /** Returns this identity with another boot counter. */
+  public MemberIdentity withBoot(long other) {
     return new MemberIdentity(backend, clusterId, memberId, incarnation, other);
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
+import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Member;
 import java.time.Duration;
@@ -59,7 +60,11 @@ final class SelfRegistrationTest {
   @Test
   void memberThatReplacesALearnerIsALearner() {
     add(MemberChange.ofInitialMember(VOTER, "voter", List.of("http://127.0.0.3:2380")));
-    registerAfter(MemberChange.add(OTHER, PEER, true, 1));
+    registerAfter(
+        new MemberChange(
+            ConfigurationChange.Kind.ADD_LEARNER,
+            new Member(OTHER, "other", PEER, List.of(), true),
+            1));
 
     world.consensus().silence(OTHER, Duration.ofSeconds(4));
     world.time.passMillis(1_000);
@@ -80,6 +85,21 @@ final class SelfRegistrationTest {
     assertThat(members())
         .extracting(Member::id, Member::learner)
         .containsExactly(tuple(KernelWorld.MEMBER, false), tuple(OTHER, true));
+  }
+
+  @Test
+  void membersCanSwapTheirUrls() {
+    List<String> former = List.of("http://127.0.0.2:2380");
+    add(MemberChange.ofInitialMember(KernelWorld.MEMBER, "m5", former));
+    registerAfter(PEER);
+    world.time.passMillis(1_000);
+
+    add(MemberChange.update(OTHER, former));
+    world.time.passMillis(1_000);
+
+    assertThat(members())
+        .extracting(Member::id, Member::peerUrls)
+        .containsExactly(tuple(KernelWorld.MEMBER, PEER), tuple(OTHER, former));
   }
 
   private void registerAfter(List<String> otherUrls) {

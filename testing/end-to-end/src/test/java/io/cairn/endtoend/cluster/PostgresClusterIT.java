@@ -140,6 +140,13 @@ final class PostgresClusterIT {
       long revision = cluster.write(Cluster.PATIENCE, cluster.members());
       int hash = hash(member, revision);
 
+      member.kill();
+      member.flags(flags(primary, primary.address()));
+      member.flags("--force-new-cluster");
+      assertThat(refusal(member)).contains("may hold later writes", "snapshot save");
+      member.flags("--force-new-cluster=false", "--consensus=raft", "--postgres-url=");
+      member.start();
+
       restore(member, "snapshot", "restore", backUp(member));
       member.flags(flags(primary, primary.address()));
       assertThat(refusal(member)).contains("start once with --force-new-cluster");
@@ -273,12 +280,12 @@ final class PostgresClusterIT {
     assertThat(restore.exitCode()).as("%s", restore.lines()).isZero();
   }
 
-  private static String refusal(ClusterMember member) throws Exception {
+  static String refusal(ClusterMember member) throws Exception {
     member.launch();
     return awaitFailure(member);
   }
 
-  private static String awaitFailure(ClusterMember member) throws Exception {
+  static String awaitFailure(ClusterMember member) throws Exception {
     ServerProcess.Ended ended = member.process().awaitEnd(Cluster.PATIENCE.toSeconds());
     assertThat(ended.exitCode()).isNotZero();
     return String.join("\n", ended.lines());

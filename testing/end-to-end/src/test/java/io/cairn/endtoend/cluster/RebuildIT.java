@@ -205,6 +205,37 @@ final class RebuildIT {
     }
   }
 
+  @Test
+  void snapshotOfADivergedLeaderIsReplacedBeforeTheRebuild() throws Exception {
+    try (PostgresServer database = PostgresServer.start();
+        Cluster cluster =
+            Cluster.prepare(
+                "rebuild-postgres-diverged",
+                3,
+                scratch,
+                PostgresClusterIT.flags(database, database.address()))) {
+      ClusterMember leader = cluster.members().getFirst();
+      leader.flags("--backend=lmdb", "--corrupt-check-time=1s");
+      leader.start();
+      cluster.start();
+      putValue(cluster);
+      cluster.awaitAgreement();
+      // A comparison finds nothing while the others are down, and they need no snapshot later.
+      for (ClusterMember other : cluster.without(leader)) {
+        other.stop();
+      }
+      flipBit(leader, 0, true);
+      PostgresRecoveryIT.replaceLogWithSnapshot(database);
+
+      for (ClusterMember other : cluster.without(leader)) {
+        other.launch();
+      }
+
+      awaitRepairs(cluster, leader, 1);
+      assertThat(Set.copyOf(cluster.hashes().values())).hasSize(1);
+    }
+  }
+
   private Path auditLog(ClusterMember member) {
     return scratch.resolve(member.name() + ".audit");
   }
