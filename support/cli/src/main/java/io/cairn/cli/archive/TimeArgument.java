@@ -9,6 +9,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,7 +37,7 @@ final class TimeArgument {
    * @throws IllegalArgumentException if the time is invalid or after {@code now}. The message gives
    *     the reason
    */
-  static Instant parse(String given, Instant now, ZoneId zone) {
+  static Instant parse(String given, Instant now, Supplier<ZoneId> zone) {
     String text = given.replaceAll("[\\s\\p{Z}]+", " ").strip();
     Instant instant;
     if (text.equalsIgnoreCase("now")) {
@@ -51,6 +52,10 @@ final class TimeArgument {
           instant + " is in the future; check the date and the time zone");
     }
     return instant;
+  }
+
+  static Instant parse(String given, Instant now, ZoneId zone) {
+    return parse(given, now, () -> zone);
   }
 
   private static long millis(String amounts) {
@@ -81,7 +86,7 @@ final class TimeArgument {
     };
   }
 
-  private static Instant absolute(String text, ZoneId local) {
+  private static Instant absolute(String text, Supplier<ZoneId> local) {
     Matcher fields = ABSOLUTE.matcher(text);
     if (!fields.matches()) {
       throw new IllegalArgumentException(defect(text) + "; " + FORMS);
@@ -93,7 +98,7 @@ final class TimeArgument {
     } catch (DateTimeException e) {
       throw new IllegalArgumentException("there is no such date or time of day", e);
     }
-    ZoneId zone = fields.group(3).isEmpty() ? local : zone(fields.group(3));
+    ZoneId zone = fields.group(3).isEmpty() ? local.get() : zone(fields.group(3));
     List<ZoneOffset> offsets = zone.getRules().getValidOffsets(time);
     if (offsets.isEmpty()) {
       throw new IllegalArgumentException("the clocks in " + zone + " skipped this time");

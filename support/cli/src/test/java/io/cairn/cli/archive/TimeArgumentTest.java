@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class TimeArgumentTest {
   private static Instant parse(String text) {
     return TimeArgument.parse(
-        text, Instant.parse("2026-12-26T15:00:00Z"), ZoneId.of("Europe/Berlin"));
+        text, Instant.parse("2026-12-26T15:00:00Z"), () -> ZoneId.of("Europe/Berlin"));
   }
 
   @ParameterizedTest
