@@ -3,6 +3,7 @@ package io.cairn.distribution.config;
 
 import io.cairn.distribution.config.Configuration.Notice;
 import io.cairn.environment.FileFailure;
+import io.cairn.environment.TypedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -14,9 +15,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
 import org.snakeyaml.engine.v2.constructor.StandardConstructor;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.MappingNode;
 import org.snakeyaml.engine.v2.nodes.Node;
@@ -57,6 +62,7 @@ final class ConfigDocument {
       Node first = documents.next();
       warnOfRepeatedKeys(first, "", notices);
       if (hasMore(documents)) {
+        refuseUnreadKey(text, first, path);
         notices.add(
             new Notice(
                 true,
@@ -75,10 +81,38 @@ final class ConfigDocument {
           "cannot read the configuration file '" + path + "': " + FileFailure.describe(e));
     } catch (YamlEngineException e) {
       throw ConfigException.invalid(
-          "the configuration file '"
-              + path
-              + "' is not valid YAML: "
-              + String.valueOf(e.getMessage()).replace('\n', ' '));
+          "the configuration file '" + path + "' is not valid YAML" + describe(e));
+    }
+  }
+
+  /** Describes a syntax error without the library's message, which quotes the file. */
+  private static String describe(YamlEngineException error) {
+    String where = "";
+    if (error instanceof MarkedYamlEngineException marked) {
+      where =
+          marked.getProblemMark().map(mark -> " at " + position(mark)).orElse("")
+              + marked
+                  .getContextMark()
+                  .map(mark -> ", in the item that begins at " + position(mark))
+                  .orElse("");
+    }
+    return where
+        + "; indent with spaces, put a space after each key's colon, and quote values that have"
+        + " special characters";
+  }
+
+  private static String position(Mark mark) {
+    return "line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1);
+  }
+
+  /** Refuses an archive key that only a later document sets, because the archive would lack it. */
+  private static void refuseUnreadKey(String text, Node first, Path path) {
+    int end = text.offsetByCodePoints(0, first.getEndMark().orElseThrow().getIndex());
+    Matcher key = Pattern.compile("(?m)^[ \"']*" + Protection.ARCHIVE_KEY).matcher(text);
+    if (key.find() && key.start() >= end) {
+      throw ConfigException.invalid(
+          "only the first YAML document of '%s' is read; move '%s' into it"
+              .formatted(path, Protection.ARCHIVE_KEY));
     }
   }
 
@@ -114,7 +148,7 @@ final class ConfigDocument {
                   true,
                   "key is repeated in the configuration file; only its last value is used",
                   "key",
-                  section + name));
+                  TypedText.name(section + name)));
         }
         if (section.isEmpty()) {
           warnOfRepeatedKeys(entry.getValueNode(), name + ".", notices);

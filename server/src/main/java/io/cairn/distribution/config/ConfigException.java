@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import java.util.function.UnaryOperator;
+
 /** A configuration error. The message is one line that names the option and the valid values. */
 public final class ConfigException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -34,6 +36,11 @@ public final class ConfigException extends RuntimeException {
    */
   ConfigException asInvalid() {
     return invalid(String.valueOf(getMessage()));
+  }
+
+  /** Returns a copy of this error whose message has passed through {@code filter}. */
+  ConfigException filtered(UnaryOperator<String> filter) {
+    return new ConfigException(exitCode, filter.apply(String.valueOf(getMessage())));
   }
 
   /** The exit code of the process. */

@@ -4,6 +4,7 @@ package io.cairn.distribution.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.distribution.config.Configuration.Notice;
+import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
 import java.math.BigDecimal;
 import java.nio.file.Path;
@@ -21,10 +22,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads etcd's configuration file: YAML, and therefore JSON too.
  *
- * <p>Keys are the names of options, without regard to case; a null value keeps the default, and
- * durations are numbers of nanoseconds. Unknown keys are ignored with a warning, because a member
- * must be able to start with the file of another release. However, a key that resembles a security
- * setting is refused, because a mistyped {@code cert-file} must not leave the member unprotected.
+ * <p>Keys are the names of options, without regard to case; a null value keeps the default, and a
+ * duration without a unit is in nanoseconds. Unknown keys are ignored with a warning, because a
+ * member must be able to start with the file of another release. However, a key that resembles a
+ * security setting is refused, because a mistyped {@code cert-file} must not leave the member
+ * unprotected.
  */
 final class ConfigFile {
   /** Options that cannot be set in a file. */
@@ -82,6 +84,9 @@ final class ConfigFile {
   /** The alternative key names that were found in the file's security sections. */
   private final List<Synonym> synonyms = new ArrayList<>();
 
+  /** The keys that have no effect. A key in a section has the form {@code section.key}. */
+  private final List<String> ignored = new ArrayList<>();
+
   private record Synonym(String key, Option option, Object value) {}
 
   private ConfigFile(Path path, OptionTable table, List<Notice> notices) {
@@ -101,6 +106,11 @@ final class ConfigFile {
     ConfigFile file = new ConfigFile(path, table, notices);
     entries.forEach((key, value) -> file.errors.check(() -> file.take(name(key), value)));
     file.synonyms.forEach(synonym -> file.errors.check(() -> file.take(synonym)));
+    Protection protection = new Protection(table, file.values);
+    for (String key : file.ignored) {
+      String what = "the key '%s' in '%s'".formatted(TypedText.name(key), path);
+      file.errors.check(() -> protection.check(key.replaceFirst("^etcd[-_]", ""), what));
+    }
     file.errors.throwIfAny();
     return file.values;
   }
@@ -152,6 +162,9 @@ final class ConfigFile {
       withoutTls(key, value);
     } else if (option == null) {
       unknown(key);
+      if (value instanceof Map<?, ?> entries) {
+        entries.keySet().forEach(inner -> ignored.add(key + "." + name(inner)));
+      }
     } else if (FLAGS_ONLY.contains(key)) {
       ignored(key, "key in the configuration file has no effect; set it with a command-line flag");
     } else {
@@ -188,7 +201,8 @@ final class ConfigFile {
       List<String> known =
           Stream.concat(names.keySet().stream(), names.values().stream()).sorted().toList();
       if (NearestName.of(key, known) != null) {
-        throw wrong("'%s' has no key '%s'%s".formatted(section, key, meant(key, known)));
+        throw wrong(
+            "'%s' has no key '%s'%s".formatted(section, TypedText.name(key), meant(key, known)));
       }
     }
     ignored(section + "." + key, UNKNOWN + meant(key, names.keySet()));
@@ -249,13 +263,16 @@ final class ConfigFile {
             .toList();
     String near = NearestName.of(key, known);
     if (near != null && (SECURITY.containsKey(near) || SecurityOptions.contains(near))) {
-      throw wrong("unknown key '" + key + "'" + meant(key, known));
+      throw wrong("unknown key '" + TypedText.name(key) + "'" + meant(key, known));
     }
     ignored(key, UNKNOWN + meant(key, known));
   }
 
   private void ignored(String key, String why) {
-    notices.add(new Notice(true, why, "key", key));
+    if (!RETIRED.contains(key)) {
+      ignored.add(key);
+    }
+    notices.add(new Notice(true, why, "key", TypedText.name(key)));
   }
 
   private static String meant(String key, Collection<String> known) {
@@ -282,13 +299,7 @@ final class ConfigFile {
 
   private String text(Option option, Object value) {
     return switch (option.type()) {
-      case DURATION -> {
-        if (value instanceof Number nanos) {
-          yield scalar(nanos) + "ns";
-        }
-        throw wrong(
-            "'%s' must be a number of nanoseconds, not '%s'".formatted(option.name(), value));
-      }
+      case DURATION -> value instanceof Number ? scalar(value) + "ns" : scalar(value);
       case BOOL -> {
         String word = String.valueOf(value);
         yield SWITCHES.getOrDefault(word.toLowerCase(Locale.ROOT), word);

@@ -15,7 +15,6 @@ import io.cairn.spi.transport.TransportOptions;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -365,17 +364,16 @@ final class ConfigResolver {
 
   private long size(String option) {
     String text = values.text(option);
-    String upper = text.toUpperCase(Locale.ROOT);
-    try {
-      if (upper.matches("[0-9]+[MG]")) {
-        long number = Long.parseLong(upper.substring(0, upper.length() - 1));
-        return Math.multiplyExact(number, 1L << (upper.endsWith("M") ? 20 : 30));
-      }
-    } catch (NumberFormatException | ArithmeticException e) {
-      // Falls through to the error below.
-    }
-    throw ConfigException.invalid(
-        "--" + option + " must be a number followed by M or G, such as 512M, not \"" + text + "\"");
+    // Less than a megabyte means that the unit was forgotten.
+    return Units.bytes(text)
+        .filter(bytes -> bytes == 0 || bytes >= 1 << 20)
+        .orElseThrow(() ->
+            ConfigException.invalid(
+                "--"
+                    + option
+                    + " must be a size with a unit such as M or G, as in 512M or 2Gi, not \""
+                    + text
+                    + "\""));
   }
 
   private long atLeast(long least, long bytes) {

@@ -6,6 +6,7 @@ import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.environment.GoDuration;
+import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.tls.ListenAddress;
@@ -18,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -84,7 +86,12 @@ public final class Configuration implements Settings {
     OptionTable table = table(directory, plugins);
     Map<String, String> flags = FlagParser.parse(arguments, table);
     if (flags.containsKey("version") || file.isEmpty()) {
-      return new Configuration(table, merge(table, flags, environment, notices), notices, false);
+      Map<String, String> values = merge(table, flags, environment, notices);
+      if (!namesVersionFlag(arguments)) {
+        new Secrets(table).screen(values);
+        checkUnknownVariables(table, values, environment, notices);
+      }
+      return new Configuration(table, values, notices, false);
     }
     notices.add(
         new Notice(
@@ -93,8 +100,13 @@ public final class Configuration implements Settings {
                 + " variables will be ignored if provided",
             "path",
             file));
-    return new Configuration(
-        table, ConfigFile.read(Path.of(file), entries, table, notices), notices, true);
+    Map<String, String> values = ConfigFile.read(Path.of(file), entries, table, notices);
+    new Secrets(table).screen(values);
+    if (!peek(arguments, environment, Protection.ARCHIVE_KEY).isEmpty()) {
+      new Protection(table, values)
+          .checkArchiveKey("with --config-file, the flag or variable for the archive's key");
+    }
+    return new Configuration(table, values, notices, true);
   }
 
   private static OptionTable table(
@@ -114,7 +126,9 @@ public final class Configuration implements Settings {
 
   private static Path path(String option, String text) {
     try {
-      return Path.of(text);
+      Path path = Path.of(text);
+      Secrets.screen(option, text);
+      return path;
     } catch (InvalidPathException e) {
       throw ConfigException.syntax(
           "the value for flag -" + option + " is not a path: " + e.getReason());
@@ -157,7 +171,6 @@ public final class Configuration implements Settings {
       List<Notice> notices) {
     Map<String, String> values = new LinkedHashMap<>(flags);
     ConfigErrors errors = new ConfigErrors();
-    Secrets secrets = new Secrets(table);
     for (Option option : table.all()) {
       String value = environment.get(option.variable());
       if (value == null || option.name().equals("version")) {
@@ -184,23 +197,34 @@ public final class Configuration implements Settings {
               false,
               "recognized and used environment variable",
               option.variable(),
-              secrets.shown(option.variable(), value)));
+              Secrets.shown(option, value)));
     }
     errors.throwIfAny();
-    List<String> known = table.all().stream().map(Option::variable).collect(Collectors.toList());
-    environment.keySet().stream()
-        .filter(variable -> variable.startsWith("ETCD_") && !known.contains(variable))
-        .sorted()
-        .forEach(variable ->
-            notices.add(
-                new Notice(
-                    true,
-                    "unrecognized environment variable",
-                    "environment-variable",
-                    variable
-                        + "="
-                        + secrets.shown(variable, String.valueOf(environment.get(variable))))));
     return values;
+  }
+
+  private static void checkUnknownVariables(
+      OptionTable table,
+      Map<String, String> values,
+      Map<String, String> environment,
+      List<Notice> notices) {
+    Map<String, String> unknown = new TreeMap<>(environment);
+    table.all().forEach(option -> unknown.remove(option.variable()));
+    ConfigErrors errors = new ConfigErrors();
+    unknown.forEach((variable, value) -> {
+      if (!value.isEmpty()) {
+        errors.check(() -> new Protection(table, values).checkVariable(variable));
+      }
+      if (variable.startsWith("ETCD_")) {
+        notices.add(
+            new Notice(
+                true,
+                "unrecognized environment variable",
+                "environment-variable",
+                TypedText.name(variable)));
+      }
+    });
+    errors.throwIfAny();
   }
 
   /** Whether an unparsed command line asks for the version. */
@@ -225,7 +249,7 @@ public final class Configuration implements Settings {
 
   @Override
   public void warn(String message, String field, String value) {
-    Notice warning = new Notice(true, message, field, value);
+    Notice warning = new Notice(true, message, field, hide(value));
     if (!notices.contains(warning)) {
       notices.add(warning);
     }
@@ -257,8 +281,16 @@ public final class Configuration implements Settings {
     ConfigResolver resolver = new ConfigResolver(this);
     resolver.check(errors);
     plugins().all().forEach(plugin -> errors.check(() -> check(plugin)));
-    errors.throwIfAny();
-    return resolver.resolve();
+    try {
+      errors.throwIfAny();
+      return resolver.resolve();
+    } catch (ConfigException e) {
+      throw e.filtered(this::hide);
+    }
+  }
+
+  private String hide(String message) {
+    return new Secrets(table).hide(message, given);
   }
 
   private void check(Installed plugin) {
@@ -343,11 +375,7 @@ public final class Configuration implements Settings {
 
   private String shown(List<Option> options) {
     return options.stream()
-        .map(option ->
-            "--"
-                + option.name()
-                + "="
-                + new Secrets(table).shown(option.name(), text(option.name())))
+        .map(option -> "--" + option.name() + "=" + Secrets.shown(option, text(option.name())))
         .collect(Collectors.joining(", "));
   }
 }

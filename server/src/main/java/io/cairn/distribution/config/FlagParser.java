@@ -2,11 +2,13 @@
 package io.cairn.distribution.config;
 
 import io.cairn.environment.GoDuration;
+import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -48,11 +50,11 @@ final class FlagParser {
     for (int i = 0; i < arguments.size(); i++) {
       String argument = arguments.get(i);
       if (!argument.startsWith("-") || argument.equals("-")) {
-        throw ConfigException.invalid("\"" + argument + "\" is not a valid flag");
+        throw stray(arguments, i);
       }
       if (argument.equals("--")) {
         if (i + 1 < arguments.size()) {
-          throw ConfigException.invalid("\"" + arguments.get(i + 1) + "\" is not a valid flag");
+          throw stray(arguments, i + 1);
         }
         break;
       }
@@ -60,7 +62,7 @@ final class FlagParser {
       int equals = flag.indexOf('=');
       String name = equals < 0 ? flag : flag.substring(0, equals);
       if (name.isEmpty() || name.startsWith("-")) {
-        throw ConfigException.syntax("bad flag syntax: " + argument);
+        throw ConfigException.syntax("bad flag syntax: " + TypedText.name(argument));
       }
       if (OptionTable.SILENTLY_IGNORED.contains(name)) {
         continue;
@@ -111,22 +113,25 @@ final class FlagParser {
         Boolean truth = truth(value);
         if (truth == null) {
           throw ConfigException.syntax(
-              "invalid boolean value \"" + value + "\" for " + where + ": parse error");
+              "invalid boolean value \""
+                  + Secrets.shown(option, value)
+                  + "\" for "
+                  + where
+                  + ": parse error");
         }
         return truth.toString();
       }
-      case UNSIGNED -> {
-        return number(value, where, false);
-      }
-      case SIGNED -> {
-        return number(value, where, true);
+      case UNSIGNED, SIGNED -> {
+        return Long.toString(
+            number(value.strip(), option.type() == Option.Type.SIGNED)
+                .or(() -> Units.convert(option.name(), value))
+                .orElseThrow(() -> unparsable(option, value, where)));
       }
       case DURATION -> {
         try {
           GoDuration.parse(value);
         } catch (IllegalArgumentException e) {
-          throw ConfigException.syntax(
-              "invalid value \"" + value + "\" for " + where + ": parse error");
+          throw unparsable(option, value, where);
         }
       }
       case URLS, WORDS, TEXT -> {
@@ -134,7 +139,7 @@ final class FlagParser {
         if (choices != null && !choices.contains(value)) {
           throw ConfigException.syntax(
               "invalid value \"%s\" for %s: must be one of %s"
-                  .formatted(value, where, String.join(", ", choices)));
+                  .formatted(Secrets.shown(option, value), where, String.join(", ", choices)));
         }
         // Values without a fixed set of choices are checked where they are used, because each
         // option has its own rules.
@@ -143,11 +148,24 @@ final class FlagParser {
     return value;
   }
 
+  private static ConfigException unparsable(Option option, String value, String where) {
+    return ConfigException.syntax(
+        "invalid value \"" + Secrets.shown(option, value) + "\" for " + where + ": parse error");
+  }
+
+  /** An argument after a flag may be the rest of a password that lacks its quotes. */
+  private static ConfigException stray(List<String> arguments, int index) {
+    String argument = arguments.get(index);
+    boolean isShown = truth(argument) != null || (index == 0 && TypedText.isPlain(argument));
+    return ConfigException.invalid(
+        (isShown ? "\"" + argument + "\"" : "argument " + (index + 1)) + " is not a valid flag");
+  }
+
   private static ConfigException unknown(String name, OptionTable table) {
     String near = NearestName.of(name, table.all().stream().map(Option::name).toList());
     return ConfigException.syntax(
         "flag provided but not defined: -"
-            + name
+            + (near != null || name.contains("-") ? TypedText.name(name) : TypedText.value(name))
             + (near == null ? "" : " (did you mean --" + near + "?)"));
   }
 
@@ -174,10 +192,10 @@ final class FlagParser {
   }
 
   /**
-   * Converts a number to decimal notation. As in Go, forms such as {@code 0x10}, {@code 010} and
-   * {@code 1_000} are accepted.
+   * Parses a number. As in Go, forms such as {@code 0x10}, {@code 010} and {@code 1_000} are
+   * accepted.
    */
-  private static String number(String value, String where, boolean signed) {
+  private static Optional<Long> number(String value, boolean signed) {
     Matcher parts = NUMBER.matcher(value);
     if (parts.matches() && (signed || parts.group("sign").isEmpty())) {
       String digits = parts.group("digits").replace("_", "");
@@ -189,11 +207,11 @@ final class FlagParser {
             default -> digits.startsWith("0") ? 8 : 10;
           };
       try {
-        return Long.toString(Long.parseLong(parts.group("sign") + digits, radix));
+        return Optional.of(Long.parseLong(parts.group("sign") + digits, radix));
       } catch (NumberFormatException e) {
-        // Falls through to the error below.
+        // The number is too large, or has a digit that its radix lacks.
       }
     }
-    throw ConfigException.syntax("invalid value \"" + value + "\" for " + where + ": parse error");
+    return Optional.empty();
   }
 }

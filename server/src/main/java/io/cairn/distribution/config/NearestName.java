@@ -33,7 +33,7 @@ final class NearestName {
    * Returns the Levenshtein distance: the number of letters that must be inserted, removed or
    * replaced.
    */
-  private static int distance(String one, String other) {
+  static int distance(String one, String other) {
     int[] row = IntStream.rangeClosed(0, other.length()).toArray();
     for (int i = 1; i <= one.length(); i++) {
       int diagonal = row[0];

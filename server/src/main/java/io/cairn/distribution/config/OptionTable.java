@@ -46,6 +46,7 @@ final class OptionTable {
   private final Plugins plugins;
   private final List<OptionSection> sections = new ArrayList<>();
   private final Map<String, Option> byName = new LinkedHashMap<>();
+  private final Map<String, Installed> owners = new HashMap<>();
 
   /**
    * Collects the options.
@@ -60,20 +61,19 @@ final class OptionTable {
     sections.addAll(ServiceOptions.sections());
     sections.addAll(StoreOptions.lastSections());
     sections.forEach(section -> section.options().forEach(each -> byName.put(each.name(), each)));
-    Map<String, Installed> owners = new HashMap<>();
     for (Installed plugin : plugins.all()) {
       OptionSection section =
           new OptionSection(
               "Plugin '" + plugin.name() + "' (" + plugin.descriptor().summary() + ")");
       for (Option option : plugin.options()) {
-        declare(option, plugin, owners);
+        declare(option, plugin);
         section.add(option);
       }
       sections.add(section);
     }
   }
 
-  private void declare(Option option, Installed plugin, Map<String, Installed> owners) {
+  private void declare(Option option, Installed plugin) {
     String name = option.name();
     if (byName.putIfAbsent(name, option) != null
         || SILENTLY_IGNORED.contains(name)
@@ -122,5 +122,11 @@ final class OptionTable {
   /** Returns the option with the given name, or null if there is none. */
   @Nullable Option find(String name) {
     return byName.get(name);
+  }
+
+  /** Whether the server or one of this project's plugins declares the option. */
+  boolean isOwn(Option option) {
+    Installed owner = owners.get(option.name());
+    return owner == null || owner.plugin().getClass().getName().startsWith("io.cairn.");
   }
 }

@@ -1,67 +1,121 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps passwords out of the log. This covers options, and also environment variables that are
- * meant for other programs, such as {@code ETCD_ROOT_PASSWORD} in etcd container images.
+ * Keeps secrets out of all output, also if they are given to the wrong option. A value that is
+ * evidently a misplaced secret is refused before any other code sees it. Errors and notices about
+ * the remaining values show only what {@link TypedText} permits.
  */
 final class Secrets {
-  private static final String HIDDEN = "***";
-  private static final String USER = "discovery_user";
+  private static final String USER = "discovery-user";
+  private static final Pattern FILE_OPTION =
+      Pattern.compile(".*-file|discovery-(key|cert|cacert)|oidc-keys|plugins-dir");
 
-  private final Set<String> declared;
+  /** The log names these values anyway. */
+  private static final Set<String> PUBLIC = Set.of("name", "data-dir");
+
+  /** The login in a member's URL. etcd accepts it, and the log hides its password. */
+  private static final Pattern LOGIN = Pattern.compile("(?<=https?://)[\\w.-]*:[^/,?#\\s\"]*@");
+
+  private final OptionTable table;
 
   Secrets(OptionTable table) {
-    declared =
-        table.all().stream()
-            .filter(Option::secret)
-            .map(option -> plain(option.name()))
-            .collect(Collectors.toSet());
+    this.table = table;
   }
 
-  /**
-   * Normalizes an option name, flag or environment variable. For example, {@code --data-dir} and
-   * {@code ETCD_DATA_DIR} both become {@code data_dir}.
-   */
-  private static String plain(String name) {
-    return name.toLowerCase(Locale.ROOT).replace('-', '_').replaceFirst("^(_+|etcd_)", "");
+  /** Refuses the values that are misplaced secrets. */
+  void screen(Map<String, String> given) {
+    ConfigErrors errors = new ConfigErrors();
+    for (Option option : table.all()) {
+      String value = given.get(option.name());
+      // Another author's option may take a password without being declared as secret.
+      if (value != null
+          && table.isOwn(option)
+          && !isSecret(option)
+          && !option.name().equals(USER)) {
+        errors.check(() -> screen(option.name(), value));
+      }
+    }
+    errors.throwIfAny();
   }
 
-  /** Returns the command line with secrets redacted. */
+  /** Refuses a secret in the value of an option that takes none. */
+  static void screen(String option, String value) {
+    boolean isUrls = option.endsWith("-urls") || option.equals("initial-cluster");
+    if (TypedText.hasSecret(isUrls ? LOGIN.matcher(value).replaceAll("") : value)) {
+      throw ConfigException.invalid(
+          "--"
+              + option
+              + " must not contain credentials, but its value seems to have a password or a"
+              + " private key; check for a missing value or separator");
+    }
+    if (FILE_OPTION.matcher(option).matches() && !namesFile(value)) {
+      throw ConfigException.invalid(
+          "--"
+              + option
+              + " must be a path, but that path does not exist; it is not shown,"
+              + " because it could be the secret itself");
+    }
+  }
+
+  private static boolean namesFile(String value) {
+    return TypedText.isShort(value) || TypedText.isPath(value) || value.matches("https?://.*");
+  }
+
+  /** Returns a message without the values that could be secret. */
+  String hide(String message, Map<String, String> given) {
+    List<String> values = new ArrayList<>();
+    given.forEach((name, value) -> {
+      if (!shown(table.find(name), value).equals(value)) {
+        values.add(value);
+      }
+    });
+    return TypedText.hide(message, values);
+  }
+
+  /** Returns a valid command line without the values that could be secret. */
   List<String> withoutSecrets(List<String> arguments) {
     List<String> shown = new ArrayList<>();
-    String awaiting = ""; // The flag whose value may be the next argument.
-    for (String argument : arguments) {
-      String value = shown(awaiting, argument);
-      boolean isFlag = argument.startsWith("-") && value.equals(argument);
-      int equals = isFlag ? argument.indexOf('=') : -1;
-      shown.add(
-          equals < 0
-              ? value
-              : argument.substring(0, equals + 1)
-                  + shown(argument.substring(0, equals), argument.substring(equals + 1)));
-      awaiting = isFlag && equals < 0 ? argument : "";
+    for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
+      String[] flag = rest.next().split("=", 2);
+      Option option = table.find(flag[0].replaceFirst("^--?", ""));
+      shown.add(flag.length == 2 ? flag[0] + "=" + shown(option, flag[1]) : flag[0]);
+      if (flag.length == 1
+          && option != null
+          && option.type() != Option.Type.BOOL
+          && rest.hasNext()) {
+        shown.add(shown(option, rest.next()));
+      }
     }
     return shown;
   }
 
-  /** Returns the value of the option or variable {@code name}, redacted if it is secret. */
-  String shown(String name, String value) {
-    String plain = plain(name);
-    if (declared.contains(plain) && !value.isEmpty()) {
-      return HIDDEN;
+  /** Returns the value of an option, unless it could be secret. */
+  static String shown(@Nullable Option option, String value) {
+    if (option == null || isSecret(option)) {
+      return value.isEmpty() ? "" : TypedText.HIDDEN;
     }
-    if (plain.endsWith(USER) && value.indexOf(':') >= 0) {
-      return value.substring(0, value.indexOf(':') + 1) + HIDDEN;
+    if (option.name().equals(USER) && value.contains(":")) {
+      return TypedText.value(value.substring(0, value.indexOf(':'))) + ":" + TypedText.HIDDEN;
     }
-    boolean isSecret = plain.contains("password") || plain.contains("secret");
-    return isSecret && !plain.endsWith("_file") && !value.isEmpty() ? HIDDEN : value;
+    boolean isKnown =
+        value.equals(option.defaultValue())
+            || option.help().contains(value)
+            || (PUBLIC.contains(option.name()) && !TypedText.hasSecret(value));
+    return isKnown ? value : TypedText.value(value);
+  }
+
+  private static boolean isSecret(Option option) {
+    return option.secret() || option.name().matches(".*(password|secret).*(?<!-file)");
   }
 }

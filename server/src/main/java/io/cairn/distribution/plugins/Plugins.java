@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.plugins;
 
+import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
 import io.cairn.spi.storage.StorageBackend;
@@ -136,7 +137,8 @@ public final class Plugins {
     List<String> names = candidates.stream().map(Installed::name).toList();
     if (!name.isEmpty() && !names.contains(name)) {
       // Keep this wording, because programs that have already been released depend on it.
-      throw new PluginException("no %s '%s'; there are %s".formatted(choice.noun(), name, names));
+      throw new PluginException(
+          "no %s '%s'; there are %s".formatted(choice.noun(), TypedText.name(name), names));
     }
     if (names.isEmpty()) {
       throw new PluginException("this distribution has no " + choice.noun());

@@ -11,6 +11,7 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
+import java.util.regex.Pattern;
 
 /**
  * Redirects {@code java.util.logging} to the member's own log, so that the process prints a single
@@ -22,6 +23,10 @@ import java.util.logging.SimpleFormatter;
  * them as warnings. <b>Threads.</b> Any thread may use this class.
  */
 public final class LibraryLog extends Handler {
+  /** These libraries trace their logins and request headers, which include credentials. */
+  private static final Pattern TRACES_SECRETS =
+      Pattern.compile("org\\.postgresql|software\\.amazon|sun\\.net\\.www");
+
   private final EventLog log;
   private final Formatter text = new SimpleFormatter();
 
@@ -41,7 +46,9 @@ public final class LibraryLog extends Handler {
 
   @Override
   public void publish(LogRecord record) {
-    if (!isLoggable(record)) {
+    if (!isLoggable(record)
+        || (levelOf(record.getLevel()) == EventLog.Level.DEBUG
+            && TRACES_SECRETS.matcher(String.valueOf(record.getLoggerName())).lookingAt())) {
       return;
     }
     List<EventLog.Field> fields = new ArrayList<>();

@@ -88,7 +88,7 @@ final class ConfigFileTest {
                 """))
         .isEqualTo(wanted);
     assertThatThrownBy(() -> read("client-transport-security:\n\tclient-cert-auth: true\n"))
-        .hasMessageContaining("Do not use \\t(TAB) for indentation");
+        .hasMessageContaining("line 2, column 1; indent with spaces");
   }
 
   /** Helm and other templates in Go write large numbers with an exponent. */
@@ -130,12 +130,12 @@ final class ConfigFileTest {
                 client-transport-security: {cert-flie: x}
                 peer-transport-securty: {cert-file: x}
                 client-cert-aut: true
-                heartbeat-interval: 1h
+                max-txn-ops: 1h
                 """))
         .hasMessageContainingAll("'client-transport-security'", "'cert-flie'", "'cert-file'")
         .hasMessageContainingAll("'peer-transport-securty'", "'peer-transport-security'")
         .hasMessageContainingAll("'client-cert-aut'", "'client-cert-auth'")
-        .hasMessageContaining("invalid value \"1h\" for 'heartbeat-interval'");
+        .hasMessageContaining("invalid value \"1h\" for 'max-txn-ops'");
   }
 
   @Test

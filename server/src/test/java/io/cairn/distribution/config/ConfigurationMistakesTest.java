@@ -29,7 +29,7 @@ final class ConfigurationMistakesTest {
               "--data-dir",
               "-experimental-two",
               "-max-txn-ops"),
-          new Mistake("--v2-deprecation=not-yet", 2, "-v2-deprecation", "not-yet", "write-only"),
+          new Mistake("--v2-deprecation=never", 2, "-v2-deprecation", "never", "write-only"),
           new Mistake("--name=", 1, "--name", "empty"),
           new Mistake(
               "--advertise-client-urls=http://:2379", 1, "--advertise-client-urls", "empty host"),

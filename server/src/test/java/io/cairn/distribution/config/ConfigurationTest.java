@@ -126,7 +126,7 @@ final class ConfigurationTest {
                 true,
                 "unrecognized environment variable",
                 "environment-variable",
-                "ETCD_UNSUPPORTED_ARCH=amd64"));
+                "ETCD_UNSUPPORTED_ARCH"));
   }
 
   @Test
@@ -142,8 +142,7 @@ final class ConfigurationTest {
 
     assertThat(configuration.notices())
         .extracting(Configuration.Notice::value)
-        .containsExactlyInAnyOrder(
-            "***", "ann:***", "/etc/cairn/password", "ETCD_ROOT_PASSWORD=***");
+        .containsExactlyInAnyOrder("***", "ann:***", "/etc/cairn/password", "ETCD_ROOT_PASSWORD");
   }
 
   @Test
@@ -198,15 +197,6 @@ final class ConfigurationTest {
     assertThat(config.listen().transport().keepAliveMinMillis()).isEqualTo(1000);
     assertThat(config.limits().compaction()).isEqualTo(new Retention.Revisions(1000));
     assertThat(config.listen().clientUrls()).containsExactly("http://127.0.0.1:12379");
-  }
-
-  @Test
-  void durationsInAFileAreNumbersOfNanoseconds() throws Exception {
-    Path file = folder.resolve("conf.json");
-    Files.writeString(file, "{\"grpc-keepalive-min-time\": \"5s\"}");
-
-    assertThatThrownBy(() -> Configuration.read(List.of("--config-file=" + file), Map.of()))
-        .hasMessageContaining("nanoseconds");
   }
 
   @Test

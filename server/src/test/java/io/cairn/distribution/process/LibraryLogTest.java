@@ -94,6 +94,17 @@ final class LibraryLogTest {
   }
 
   @Test
+  void credentialsStayOutOfTheDebugLog() {
+    LibraryLog.install(log(EventLog.Level.DEBUG));
+
+    Logger.getLogger("sun.net.www.protocol.http.HttpURLConnection")
+        .fine("X-Amz-Security-Token: hunter2");
+    LIBRARY.warning("cannot reach http://ann:h@hunter2@peer:2380");
+
+    assertThat(lines()).singleElement().asString().contains("http://ann:***@peer:2380");
+  }
+
+  @Test
   void nobodyElseHearsOfLibraries() {
     LibraryLog.install(log(EventLog.Level.INFO));
 

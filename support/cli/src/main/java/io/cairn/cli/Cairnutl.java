@@ -15,7 +15,10 @@ import io.cairn.cli.snapshot.HashKvCommand;
 import io.cairn.cli.snapshot.SnapshotArguments;
 import io.cairn.cli.snapshot.SnapshotRestoreCommand;
 import io.cairn.cli.snapshot.SnapshotStatusCommand;
+import io.cairn.environment.TypedText;
+import java.io.PrintStream;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
@@ -79,21 +82,36 @@ public final class Cairnutl {
             .setExpandAtFiles(false)
             .setOverwrittenOptionsAllowed(true);
     Examples.addTo(line);
+    Terminal filtered =
+        new Terminal(terminal.out(), SecretFilter.around(terminal.err(), arguments));
     try {
       return execute(
-          line.parseArgs(ArgumentOrder.commandsFirst(root, arguments).toArray(String[]::new)));
+          line.parseArgs(ArgumentOrder.commandsFirst(root, arguments).toArray(String[]::new)),
+          filtered);
     } catch (ParameterException e) {
       String command = e.getCommandLine().getCommandSpec().qualifiedName();
-      terminal.err().println("Error: " + message(e, command));
-      terminal.err().println("Run '" + command + " --help' for usage.");
+      PrintStream err =
+          SecretFilter.around(terminal.err(), withoutCommands(arguments, e.getCommandLine()));
+      err.println("Error: " + message(e, command));
+      err.println("Run '" + command + " --help' for usage.");
       return 1;
     } catch (ToolException e) {
-      terminal.err().println("Error: " + e.getMessage());
+      filtered.err().println("Error: " + e.getMessage());
       return e.exitCode();
     }
   }
 
-  private int execute(ParseResult parsed) throws ToolException {
+  /** Leaves out the arguments that name a subcommand but for their last character. */
+  private static List<String> withoutCommands(List<String> arguments, CommandLine group) {
+    Set<String> names = group.getSubcommands().keySet();
+    return arguments.stream()
+        .filter(argument ->
+            names.stream()
+                .noneMatch(name -> name.regionMatches(0, argument, 0, argument.length() - 1)))
+        .toList();
+  }
+
+  private static int execute(ParseResult parsed, Terminal terminal) throws ToolException {
     ParseResult last = parsed;
     while (last.hasSubcommand()) {
       last = last.subcommand();
@@ -128,12 +146,12 @@ public final class Cairnutl {
   private static String unmatched(List<String> arguments, String command) {
     String first = arguments.getFirst();
     if (first.startsWith("-")) {
-      return "unknown flag: " + first;
+      return "unknown flag: " + TypedText.name(first.split("=", 2)[0]);
     }
     return command.equals(NAME)
             || command.equals(NAME + " snapshot")
             || command.equals(NAME + " archive")
         ? "unknown command \"%s\" for \"%s\"".formatted(first, command)
-        : "unexpected argument \"%s\" for \"%s\"".formatted(first, command);
+        : "unexpected argument \"%s\" for \"%s\"".formatted(TypedText.value(first), command);
   }
 }

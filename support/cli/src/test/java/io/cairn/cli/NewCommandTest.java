@@ -68,7 +68,7 @@ final class NewCommandTest {
     "backend x --with tls, only to a distribution",
     "distribution x, needs a storage backend",
     "distribution x --with sqllite, no plugin 'sqllite'",
-    "distribution x --with a:<b>:1, no plugin 'a:<b>:1'"
+    "distribution x --with a:<b>:1, GROUP:ARTIFACT:VERSION"
   })
   void invalidRequestWritesNothing(String arguments, String message) {
     ToolRun run = create(arguments);

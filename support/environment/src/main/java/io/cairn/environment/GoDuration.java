@@ -2,15 +2,18 @@
 package io.cairn.environment;
 
 import java.math.BigDecimal;
-import java.math.RoundingMode;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations in Go's syntax: a sequence of numbers with units, such as {@code 1h30m}. */
+/**
+ * Durations in Go's syntax: a sequence of numbers with units, such as {@code 1h30m}. Days, weeks,
+ * spaces and the full names of units are accepted too. A day has 24 hours.
+ */
 public final class GoDuration {
-  private static final Pattern SHAPE =
-      Pattern.compile("[+-]?([0-9]*\\.?[0-9]*(ns|us|µs|ms|s|m|h))+");
-  private static final Pattern PART = Pattern.compile("([0-9]*\\.?[0-9]*)(ns|us|µs|ms|s|m|h)");
+  private static final Pattern PART = Pattern.compile("(\\d++\\.?\\d*+|\\.\\d++) ?(\\p{L}++) ?");
 
   private GoDuration() {}
 
@@ -20,38 +23,41 @@ public final class GoDuration {
    * @throws IllegalArgumentException if {@code text} is not a duration
    */
   public static long parse(String text) {
-    if (text.equals("0")) {
+    String parts = text.strip().replaceFirst("^[+-]", "");
+    if (parts.equals("0")) {
       return 0;
     }
-    if (!SHAPE.matcher(text).matches()) {
-      throw new IllegalArgumentException("time: invalid duration \"" + text + "\"");
-    }
     BigDecimal nanos = BigDecimal.ZERO;
-    Matcher part = PART.matcher(text);
-    while (part.find()) {
-      try {
-        nanos = nanos.add(new BigDecimal(part.group(1)).multiply(unit(part.group(2))));
-      } catch (NumberFormatException e) {
-        throw new IllegalArgumentException("time: invalid duration \"" + text + "\"", e);
+    Matcher part = PART.matcher(parts);
+    for (int at = 0; at < parts.length(); at = part.end()) {
+      // A capital M could mean minutes or months.
+      if (!part.region(at, parts.length()).lookingAt() || part.group(2).equals("M")) {
+        throw invalid(text);
       }
+      Duration unit = unit(part.group(2), text).getDuration();
+      nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unit.toNanos())));
     }
-    if (nanos.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
-      throw new IllegalArgumentException("time: invalid duration \"" + text + "\"");
+    if (parts.isEmpty() || nanos.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
+      throw invalid(text);
     }
-    long value = nanos.setScale(0, RoundingMode.DOWN).longValueExact();
-    return text.startsWith("-") ? -value : value;
+    return text.strip().startsWith("-") ? -nanos.longValue() : nanos.longValue();
   }
 
-  private static BigDecimal unit(String name) {
-    return BigDecimal.valueOf(
-        switch (name) {
-          case "ns" -> 1L;
-          case "us", "µs" -> 1_000L;
-          case "ms" -> 1_000_000L;
-          case "s" -> 1_000_000_000L;
-          case "m" -> 60_000_000_000L;
-          case "h" -> 3_600_000_000_000L;
-          default -> throw new IllegalArgumentException("time: unknown unit \"" + name + "\"");
-        });
+  private static ChronoUnit unit(String name, String text) {
+    return switch (name.toLowerCase(Locale.ROOT)) {
+      case "ns" -> ChronoUnit.NANOS;
+      case "us", "µs" -> ChronoUnit.MICROS;
+      case "ms" -> ChronoUnit.MILLIS;
+      case "s", "sec", "secs", "second", "seconds" -> ChronoUnit.SECONDS;
+      case "m", "min", "mins", "minute", "minutes" -> ChronoUnit.MINUTES;
+      case "h", "hr", "hrs", "hour", "hours" -> ChronoUnit.HOURS;
+      case "d", "day", "days" -> ChronoUnit.DAYS;
+      case "w", "week", "weeks" -> ChronoUnit.WEEKS;
+      default -> throw invalid(text);
+    };
+  }
+
+  private static IllegalArgumentException invalid(String text) {
+    return new IllegalArgumentException("time: invalid duration \"" + text + "\"");
   }
 }

@@ -29,7 +29,7 @@ final class GoDurationTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "5", "s", "1d", "1h 2m", ".s", "9999999999h"})
+  @ValueSource(strings = {"", "5", "s", "1M", "1y", "1h 2", "-", ".s", "9999999999h"})
   void everythingElseIsRefused(String text) {
     assertThatThrownBy(() -> GoDuration.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.apiprotos.etcdserverpb.Member;
 import io.cairn.apiprotos.etcdserverpb.MemberListRequest;
+import io.cairn.distribution.config.Configuration;
 import io.cairn.tls.CertificateAuthority;
 import io.cairn.tls.CertificateAuthority.Purpose;
 import java.lang.reflect.Method;
@@ -123,19 +124,32 @@ final class LauncherTest {
     assertHelps(ServerProcess.run(null, environment, help(LAUNCHER.toString())));
   }
 
-  /** In shell arithmetic, 0512 is octal and 0900 is invalid. */
-  @Test
-  void memoryBudgetIsDecimal() throws Exception {
-    Map<String, String> environment = Map.of("CAIRN_JAVA_OPTIONS", "-XX:+PrintCommandLineFlags");
-    for (int megabytes : List.of(512, 900)) {
-      // The JVM prints its flags, and the server then exits because of the unknown flag.
-      List<String> command =
-          List.of(LAUNCHER.toString(), "--memory-budget", "0" + megabytes + "M", "--no-such");
+  /** The launcher's copy starts {@code echo} in place of Java. In a shell, 0900 is not a number. */
+  @ParameterizedTest
+  @CsvSource({
+    "0512M, 256",
+    "0900m, 450",
+    "1G, 512",
+    "1.5Gi, 768",
+    "0.75 GiB, 384",
+    "'600MB ', 300",
+    "614400Ki, 300",
+    "536870912, 256",
+    "1e9, 476",
+    "1.074e+09, 512"
+  })
+  void heapIsHalfOfTheBudgetThatTheServerReads(String budget, long heapMegabytes) throws Exception {
+    Path copy =
+        Files.copy(LAUNCHER, Files.createDirectory(scratch.resolve("bin")).resolve("cairn"));
+    Path java = Files.createDirectories(scratch.resolve("runtime/bin")).resolve("java");
+    Files.createSymbolicLink(java, Path.of("/bin/echo"));
+    String flag = "--memory-budget=" + budget;
 
-      var ended = ServerProcess.run(null, environment, command);
+    var ended = ServerProcess.run(null, Map.of(), List.of("/bin/sh", copy.toString(), flag));
 
-      assertThat(ended.lines().getFirst()).contains(" -XX:MaxHeapSize=" + (megabytes << 19) + " ");
-    }
+    assertThat(ended.lines()).singleElement().asString().contains(" -Xmx" + heapMegabytes + "m ");
+    assertThat(Configuration.read(List.of(flag), Map.of()).resolve().memoryBytes() >> 21)
+        .isEqualTo(heapMegabytes);
   }
 
   /** A POSIX shell starts a script's background commands with SIGINT ignored. */

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution.config;
+
+import io.cairn.environment.TypedText;
+import io.cairn.spi.plugin.Option;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Refuses an unknown variable or key that was evidently meant to set a protecting option. Other
+ * unknown names cause only a warning, because environments and files are shared with other programs
+ * and releases.
+ */
+final class Protection {
+  static final String ARCHIVE_KEY = "archive-key-file";
+
+  /**
+   * The protecting options other than those of TLS. Without them, data goes unrecorded, unencrypted
+   * or to the wrong place.
+   */
+  private static final Pattern PROTECTING =
+      Pattern.compile(
+          "archive-(url|key-file|retention|s3-(endpoint|ca-file|sse.*))|audit-log(-reads|-writes)?"
+              + "|postgres-schema|oidc-ca-file|host-whitelist|discovery-(cacert|insecure-transport)");
+
+  /**
+   * The variables that Kubernetes injects for a service named etcd-*, and those for the TLS files
+   * of clients and of old releases. An https URL without a certificate is refused anyway.
+   */
+  private static final Pattern FOREIGN =
+      Pattern.compile(
+          ".*_(SERVICE_(HOST|PORT.*)|PORT(_\\d+_.*)?)|ETCD_((PEER|CLIENT)_)?(CA|CA_?CERT|CERT|KEY)_?FILE");
+
+  /** Other words for the archive's key. The keys that give access to S3 are not meant. */
+  private static final Pattern MEANS_ARCHIVE_KEY =
+      Pattern.compile(
+          "(?!.*s3).*((archiv|backup).*(key|crypt|pass|secret)|(key|crypt).*archiv|encrypt.*key).*");
+
+  private static final int LETTERS_PER_TYPO = 5;
+  private static final int TYPOS_MAX = 2;
+
+  private final OptionTable table;
+  private final Map<String, String> given;
+
+  Protection(OptionTable table, Map<String, String> given) {
+    this.table = table;
+    this.given = given;
+  }
+
+  /** Checks a variable that has a value and sets no option. */
+  void checkVariable(String variable) {
+    String name = variable.replaceFirst("(?i)^\\s*(etcd|cairn)[-_]", "");
+    String what = "the variable " + TypedText.name(variable);
+    if (name.equals(variable)) {
+      if (letters(name).endsWith(letters(ARCHIVE_KEY))) {
+        checkArchiveKey(what);
+      }
+    } else if (!FOREIGN.matcher(variable).matches()) {
+      check(name, what);
+    }
+  }
+
+  /** Checks an ignored name, to which the message refers as {@code what}. */
+  void check(String name, String what) {
+    String typed = letters(name);
+    if (MEANS_ARCHIVE_KEY.matcher(typed).matches()) {
+      checkArchiveKey(what);
+    }
+    String nearest =
+        table.all().stream()
+            .map(Option::name)
+            .min(Comparator.comparingInt(each -> distance(name, each)))
+            .orElseThrow();
+    if (distance(name, nearest) <= Math.min(TYPOS_MAX, typed.length() / LETTERS_PER_TYPO)
+        && (SecurityOptions.contains(nearest) || PROTECTING.matcher(nearest).matches())
+        && !isSet(nearest)) {
+      throw refusal(what, nearest);
+    }
+  }
+
+  /** Refuses to archive without a key, although {@code what} was meant to set one. */
+  void checkArchiveKey(String what) {
+    if (isSet("archive-url") && !isSet(ARCHIVE_KEY)) {
+      throw refusal(what, ARCHIVE_KEY);
+    }
+  }
+
+  private boolean isSet(String option) {
+    return !given.getOrDefault(option, "").isEmpty();
+  }
+
+  /** Counts the typing errors. Case, separators and the order of words do not matter. */
+  private static int distance(String name, String option) {
+    return words(name).equals(words(option))
+        ? 0
+        : NearestName.distance(letters(name), letters(option));
+  }
+
+  private static List<String> words(String name) {
+    return Stream.of(name.toLowerCase(Locale.ROOT).split("[-_.]")).sorted().toList();
+  }
+
+  private static String letters(String name) {
+    return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "").replace(".", "");
+  }
+
+  private static ConfigException refusal(String what, String option) {
+    return ConfigException.invalid(
+        "%s has no effect, so the member would run without '%s'; correct or remove it"
+            .formatted(what, option));
+  }
+}

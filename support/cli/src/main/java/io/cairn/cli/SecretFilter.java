@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli;
+
+import io.cairn.environment.TypedText;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.Charset;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Hides the arguments and the archive's variables in errors and log lines, if they could be secret.
+ * Words of lower-case letters stay, because commands and backends have such names.
+ */
+final class SecretFilter extends FilterOutputStream {
+  private static final String MEMBER_NAME = "--name";
+
+  private final Charset charset;
+  private final List<String> values = new ArrayList<>();
+
+  private SecretFilter(PrintStream target, List<String> arguments) {
+    super(target);
+    charset = target.charset();
+    String previous = "";
+    for (String argument : arguments) {
+      String value = argument.replaceFirst("^--?[a-z-]+(s3-[a-z-]+)?(=|$)|^-w", "");
+      boolean isMemberName = previous.equals(MEMBER_NAME) || argument.startsWith(MEMBER_NAME + "=");
+      if (!value.matches(isMemberName ? "[\\w.-]+" : "[a-z-]+")) {
+        values.add(value);
+      }
+      previous = argument;
+    }
+    System.getenv()
+        .forEach((name, value) -> {
+          if (name.startsWith("ETCD_ARCHIVE_") && !value.matches("[a-z-]+")) {
+            values.add(value);
+          }
+        });
+  }
+
+  /** Returns a stream that filters each printed string on its way to {@code target}. */
+  static PrintStream around(PrintStream target, List<String> arguments) {
+    return new PrintStream(new SecretFilter(target, arguments), true, target.charset());
+  }
+
+  @Override
+  public void write(byte[] bytes, int offset, int length) throws IOException {
+    out.write(TypedText.hide(new String(bytes, offset, length, charset), values).getBytes(charset));
+  }
+}
