@@ -22,7 +22,6 @@ import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
@@ -266,7 +265,7 @@ final class OpenArchive implements AutoCloseable {
     String given = arguments.matchedOptionValue(option, "");
     try {
       return TimeArgument.parse(
-          given, Instant.now().truncatedTo(ChronoUnit.MILLIS), ZoneId.systemDefault());
+          given, Instant.now().truncatedTo(ChronoUnit.MILLIS), () -> LocalZone.of(System.getenv()));
     } catch (IllegalArgumentException e) {
       throw new ToolException(
           "invalid argument \"%s\" for \"%s\" flag: %s".formatted(given, option, e.getMessage()),

@@ -54,10 +54,6 @@ final class TimeArgument {
     return instant;
   }
 
-  static Instant parse(String given, Instant now, ZoneId zone) {
-    return parse(given, now, () -> zone);
-  }
-
   private static long millis(String amounts) {
     long sum = 0;
     Matcher amount = AMOUNT.matcher(amounts);
