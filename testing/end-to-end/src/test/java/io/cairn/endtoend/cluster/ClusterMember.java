@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 final class ClusterMember implements AutoCloseable {
   private static final long STATUS_MILLIS_MAX = 1_000;
 
-  private final ServerProcess.Kind kind;
   private final String name;
   private final Path dataDir;
   private final Path log;
@@ -28,6 +27,7 @@ final class ClusterMember implements AutoCloseable {
   private final String peerUrl;
   private final String listenPeerUrl;
   private final GrpcClient client;
+  private String program;
   private List<String> flags;
   private String initialCluster = "";
   private boolean existing;
@@ -45,7 +45,7 @@ final class ClusterMember implements AutoCloseable {
       List<String> flags,
       PeerLinks links)
       throws IOException {
-    this.kind = kind;
+    this.program = kind.program();
     this.name = name;
     this.dataDir = dataDir;
     this.log = log;
@@ -100,6 +100,11 @@ final class ClusterMember implements AutoCloseable {
     List<String> all = new ArrayList<>(flags);
     all.addAll(List.of(more));
     flags = all;
+  }
+
+  /** Sets the launcher for the next start. */
+  void program(Path launcher) {
+    program = launcher.toString();
   }
 
   String name() {
@@ -231,7 +236,7 @@ final class ClusterMember implements AutoCloseable {
 
   private List<String> command() {
     List<String> command = new ArrayList<>();
-    command.add(kind.program());
+    command.add(program);
     command.addAll(List.of("--name", name, "--data-dir", dataDir.toString()));
     command.addAll(List.of("--listen-client-urls", endpoint()));
     command.addAll(List.of("--advertise-client-urls", endpoint()));

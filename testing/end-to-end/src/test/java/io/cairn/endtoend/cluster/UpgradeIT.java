@@ -1,0 +1,273 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import io.cairn.apiprotos.etcdserverpb.DowngradeRequest;
+import io.cairn.apiprotos.etcdserverpb.DowngradeRequest.DowngradeAction;
+import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
+import io.cairn.apiprotos.etcdserverpb.LeaseGrantRequest;
+import io.cairn.consensuspostgres.jdbc.PostgresServer;
+import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.ServerProcess;
+import io.cairn.endtoend.ledger.History;
+import io.cairn.endtoend.ledger.Ledger;
+import io.cairn.endtoend.ledger.LedgerClients;
+import io.cairn.endtoend.ledger.ResumingWatcher;
+import io.cairn.endtoend.monitoring.MetricsPage;
+import io.cairn.kernel.command.Feature;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows {@code docs/upgrade.md} with members of this build and of the previous release. */
+final class UpgradeIT {
+  private static final Path CURRENT = ServerProcess.launcher();
+  private static final long LEASE = 7;
+
+  /** The number of acknowledged writes with each mixture of releases. */
+  private static final int PROGRESS = 50;
+
+  @TempDir Path folder;
+  private Path previous;
+
+  @BeforeEach
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  void buildThePreviousRelease() throws Exception {
+    previous = PreviousRelease.launcher();
+  }
+
+  @Test
+  void raftClusterRollsForwardAndBackUnderLoad() throws Exception {
+    try (Cluster cluster = Cluster.prepare("upgrade-raft", 3, folder)) {
+      rollUnderLoad(cluster);
+    }
+  }
+
+  @Test
+  void postgresClusterRollsForwardAndBackUnderLoad() throws Exception {
+    try (PostgresServer database = PostgresServer.start();
+        Cluster cluster = prepare("upgrade-postgres", 2, database)) {
+      rollUnderLoad(cluster);
+    }
+  }
+
+  @Test
+  void previousReleaseJoinsARaftClusterThatHasUsedAFeature() throws Exception {
+    try (Cluster cluster = Cluster.prepare("late-raft", 1, folder)) {
+      joinLate(cluster, () -> cluster.add(true));
+    }
+  }
+
+  @Test
+  void previousReleaseJoinsAPostgresClusterThatHasUsedAFeature() throws Exception {
+    try (PostgresServer database = PostgresServer.start();
+        Cluster cluster = prepare("late-postgres", 1, database)) {
+      joinLate(cluster, cluster::prepareMember);
+    }
+  }
+
+  private Cluster prepare(String label, int members, PostgresServer database) throws IOException {
+    return Cluster.prepare(
+        label, members, folder, PostgresClusterIT.flags(database, database.address()));
+  }
+
+  private void rollUnderLoad(Cluster cluster) throws Exception {
+    Files.createDirectory(folder.resolve("archive"));
+    Files.writeString(folder.resolve("key"), "7".repeat(64));
+    for (ClusterMember member : cluster.members()) {
+      member.program(previous);
+      member.flags(archiveFlags());
+    }
+    cluster.start();
+    ClusterMember first = cluster.members().getFirst();
+    var _ =
+        first
+            .client()
+            .lease()
+            .leaseGrant(LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(3600).build());
+    var _ = post(first, "auth/role/add", "{'name':'kept'}", "");
+    Ledger ledger = new Ledger();
+    History history;
+
+    try (ResumingWatcher watcher = new ResumingWatcher(cluster::clients, 0)) {
+      try (var _ = LedgerClients.start(ledger, cluster::clients, 2, "c", 1)) {
+        awaitArchived(previous, progress(cluster, ledger));
+        for (ClusterMember member : cluster.members()) {
+          assertThat(featuresInUse(first)).isZero();
+          if (member == first) {
+            member
+                .kill(); // This build must also recover what the previous release left unfinished.
+          }
+          replace(member, CURRENT);
+          progress(cluster, ledger);
+        }
+        assertThat(featuresInUse(first)).isEqualTo(Feature.values().length);
+        awaitArchived(CURRENT, progress(cluster, ledger));
+
+        downgrade(cluster, DowngradeAction.ENABLE);
+        for (ClusterMember member : cluster.members()) {
+          assertThat(featuresInUse(member)).isZero();
+          replace(member, previous);
+          progress(cluster, ledger);
+        }
+        downgrade(cluster, DowngradeAction.CANCEL);
+      }
+      history = LedgerCheck.keeps(cluster, ledger);
+      watcher.finish(history.latest(), Cluster.PATIENCE);
+      assertThat(watcher.violations(history)).as("what a watcher saw").isEmpty();
+    }
+
+    assertArchiveRestores(first, history);
+  }
+
+  private void assertArchiveRestores(ClusterMember original, History history) throws Exception {
+    long revision = history.latest();
+    awaitArchived(CURRENT, revision);
+    try (Cluster copy = Cluster.prepare("upgrade-restored", 1, folder.resolve("restored"))) {
+      ClusterMember member = copy.members().getFirst();
+      archiveTool(
+          CURRENT,
+          "restore",
+          "--to-revision=" + revision,
+          "--bump-revision=0",
+          "--name=" + member.name(),
+          "--data-dir=" + member.dataDir(),
+          "--initial-advertise-peer-urls=" + member.peerUrl(),
+          "--initial-cluster=" + member.name() + "=" + member.peerUrl());
+      member.start();
+
+      assertThat(History.read(member.client(), revision).revisions())
+          .isEqualTo(history.revisions());
+      var hash = HashKVRequest.newBuilder().setRevision(revision).build();
+      assertThat(member.client().maintenance().hashKV(hash).getHash())
+          .isEqualTo(original.client().maintenance().hashKV(hash).getHash());
+      assertThat(post(member, "lease/leases", "{}", "").get("leases"))
+          .hasToString("[{\"ID\":\"" + LEASE + "\"}]");
+      assertThat(post(member, "auth/role/list", "{}", "").get("roles")).hasToString("[\"kept\"]");
+    }
+  }
+
+  /** A plugin's login is the one command with a feature that a client can cause at will. */
+  private void joinLate(Cluster cluster, Callable<ClusterMember> addition) throws Exception {
+    ClusterMember founder = cluster.members().getFirst();
+    founder.flags(GuestLogin.install(folder.resolve("plugins")));
+    founder.start();
+    var _ = post(founder, "auth/user/add", "{'name':'root','password':'secret'}", "");
+    var _ = post(founder, "auth/user/grant", "{'user':'root','role':'root'}", "");
+    assertGuestTokenIsShared(founder, founder);
+    ClusterMember late = addition.call();
+
+    late.program(previous);
+    late.launch();
+    ServerProcess.Ended refused = late.process().awaitEnd(Cluster.PATIENCE.toSeconds());
+    assertThat(refused.exitCode()).isNotZero();
+    assertThat(refused.lines()).anyMatch(line -> line.contains("cannot be applied"));
+
+    replace(late, CURRENT);
+    if (late.isLearner()) {
+      cluster.promote(late);
+    }
+    assertGuestTokenIsShared(founder, late);
+    downgrade(cluster, DowngradeAction.ENABLE);
+    replace(late, previous);
+    assertGuestTokenIsShared(founder, late);
+    downgrade(cluster, DowngradeAction.CANCEL);
+    assertGuestTokenIsShared(founder, late);
+  }
+
+  private static void assertGuestTokenIsShared(ClusterMember issuer, ClusterMember other)
+      throws Exception {
+    var _ = post(issuer, "auth/enable", "{}", "");
+    JsonObject login = post(issuer, "auth/authenticate", "{'name':'guest','password':'any'}", "");
+    var _ = post(other, "auth/status", "{}", login.get("token").getAsString());
+    var _ = post(other, "auth/disable", "{}", login.get("token").getAsString());
+    assertThat(post(issuer, "auth/status", "{}", "").has("enabled")).isFalse();
+  }
+
+  private static void replace(ClusterMember member, Path launcher) throws Exception {
+    if (member.isUp()) {
+      member.stop();
+    }
+    member.program(launcher);
+    member.start();
+  }
+
+  private static void downgrade(Cluster cluster, DowngradeAction action) throws Exception {
+    var request = DowngradeRequest.newBuilder().setAction(action).setVersion("3.6").build();
+    var _ = cluster.clients().getFirst().maintenance().downgrade(request);
+    cluster.awaitAgreement();
+  }
+
+  /** Waits for further writes and until all members have them, and returns a recent revision. */
+  private static long progress(Cluster cluster, Ledger ledger) throws Exception {
+    int wanted = ledger.acknowledged() + PROGRESS;
+    Eventually.holds("further writes", Cluster.PATIENCE, () -> ledger.acknowledged() >= wanted);
+    cluster.awaitAgreement();
+    return ledger.revisionSeen();
+  }
+
+  private static int featuresInUse(ClusterMember member) throws Exception {
+    return (int) MetricsPage.at(URI.create(member.endpoint())).sum("cairn_feature_in_use");
+  }
+
+  private String[] archiveFlags() {
+    return new String[] {
+      "--archive-url=file://" + folder.resolve("archive"),
+      "--archive-key-file=" + folder.resolve("key")
+    };
+  }
+
+  private void awaitArchived(Path launcher, long revision) throws Exception {
+    Eventually.holds(
+        "revision " + revision + " in the archive",
+        Cluster.PATIENCE,
+        () -> {
+          archiveTool(launcher, "verify", "--to-revision=" + revision);
+          return true;
+        });
+  }
+
+  private void archiveTool(Path launcher, String... arguments) throws Exception {
+    String[] tool = {launcher.resolveSibling("cairnutl").toString(), "archive"};
+    List<String> command = Stream.of(tool, arguments, archiveFlags()).flatMap(Stream::of).toList();
+    ServerProcess.Ended ended = ServerProcess.run(null, Map.of(), command);
+    if (ended.exitCode() != 0) {
+      throw new IOException(command + " failed: " + ended.lines());
+    }
+  }
+
+  /** Calls the JSON gateway, and requires success. */
+  private static JsonObject post(ClusterMember member, String method, String json, String token)
+      throws Exception {
+    var request =
+        HttpRequest.newBuilder(URI.create(member.endpoint() + "/v3/" + method))
+            .POST(HttpRequest.BodyPublishers.ofString(json.replace('\'', '"')));
+    if (!token.isEmpty()) {
+      request.header("Authorization", token);
+    }
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      HttpResponse<String> response =
+          http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+      assertThat(response.statusCode())
+          .as("%s at %s: %s", method, member, response.body())
+          .isEqualTo(200);
+      return JsonParser.parseString(response.body()).getAsJsonObject();
+    }
+  }
+}
