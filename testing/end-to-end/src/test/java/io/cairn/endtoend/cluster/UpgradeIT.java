@@ -31,6 +31,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,6 +76,7 @@ final class UpgradeIT {
   }
 
   @Test
+  @Tag("soak")
   void previousReleaseJoinsAPostgresClusterThatHasUsedAFeature() throws Exception {
     try (PostgresServer database = PostgresServer.start();
         Cluster cluster = prepare("late-postgres", 1, database)) {
@@ -195,6 +197,7 @@ final class UpgradeIT {
       throws Exception {
     var _ = post(issuer, "auth/enable", "{}", "");
     JsonObject login = post(issuer, "auth/authenticate", "{'name':'guest','password':'any'}", "");
+    // A query makes the member apply all earlier entries.
     var _ = post(other, "auth/status", "{}", login.get("token").getAsString());
     var _ = post(other, "auth/disable", "{}", login.get("token").getAsString());
     assertThat(post(issuer, "auth/status", "{}", "").has("enabled")).isFalse();
