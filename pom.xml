@@ -774,7 +774,13 @@
           <doclint>all,-missing</doclint>
           <failOnWarnings>true</failOnWarnings>
           <detectOfflineLinks>false</detectOfflineLinks>
+          <!-- Dependencies go on the class path, because most of them are not Java modules. -->
           <legacyMode>true</legacyMode>
+          <sourceFileExcludes>
+            <!-- Dagger generates these. -->
+            <exclude>**/*_*.java</exclude>
+            <exclude>**/Dagger*.java</exclude>
+          </sourceFileExcludes>
           <notimestamp>true</notimestamp>
           <quiet>true</quiet>
           <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>

@@ -162,16 +162,13 @@
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
+          <!-- Only these classes are published, but they refer to the others. -->
+          <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
           <sourceFileIncludes>
             <include>io/cairn/distribution/*.java</include>
             <include>io/cairn/distribution/config/ConfigException.java</include>
             <include>io/cairn/distribution/plugins/DropIns.java</include>
           </sourceFileIncludes>
-          <sourceFileExcludes>
-            <!-- Dagger generates these. -->
-            <exclude>**/*_*.java</exclude>
-            <exclude>**/Dagger*.java</exclude>
-          </sourceFileExcludes>
         </configuration>
       </plugin>
     </plugins>

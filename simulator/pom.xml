@@ -120,6 +120,8 @@
       <plugin>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
+          <!-- Only these classes are published, but they refer to the others. -->
+          <additionalOptions>-sourcepath '${project.build.sourceDirectory}'</additionalOptions>
           <sourceFileIncludes>
             <include>io/cairn/simulator/parts/Parts.java</include>
             <include>io/cairn/simulator/suite/*.java</include>
