@@ -16,6 +16,7 @@ import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
 import io.cairn.kernel.repair.EngineRebuild;
+import io.cairn.kernel.restore.RestoredRows;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.consensus.Consensus;
@@ -97,14 +98,40 @@ final class KernelFactory {
       throws IOException {
     disk.createDirectories(NATIVES);
     Path natives = disk.resolve(NATIVES);
-    return directory ->
-        backend.open(
-            new StorageOptions(
-                disk.resolve(directory),
-                Tables.ALL,
-                plan.engineBytes(),
-                natives,
-                descriptors.engineFiles()));
+    return directory -> {
+      StorageEngine engine =
+          backend.open(
+              new StorageOptions(
+                  disk.resolve(directory),
+                  Tables.ALL,
+                  plan.engineBytes(),
+                  natives,
+                  descriptors.engineFiles()));
+      if (!backend.descriptor().offers(StorageBackend.DURABLE)) {
+        loadRestoredRows(engine, directory, plan);
+      }
+      return engine;
+    };
+  }
+
+  private void loadRestoredRows(StorageEngine engine, String directory, MemoryPlan plan) {
+    try {
+      RestoredRows.load(
+          disk,
+          directory,
+          batch -> {
+            // The last batch may exceed the limit, as the last writes to a full store do.
+            if (engine.size().inUseBytes() > plan.dataBytesMax()) {
+              throw new IllegalStateException(
+                  "the restored data exceeds the %d MiB that this backend may keep in memory; raise --memory-budget"
+                      .formatted(plan.dataBytesMax() >> 20));
+            }
+            engine.commit(batch);
+          });
+    } catch (RuntimeException e) {
+      engine.close();
+      throw e;
+    }
   }
 
   /**

@@ -8,6 +8,8 @@ import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.discovery.PeerUrlMatch;
 import io.cairn.distribution.plugins.Choice;
+import io.cairn.distribution.plugins.PluginException;
+import io.cairn.distribution.plugins.Plugins;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.MemberIdentity;
@@ -22,6 +24,7 @@ import io.cairn.spi.store.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -36,23 +39,47 @@ final class RestoredFounding implements ClusterFounding {
   private static final int ELECTION_MILLIS = 1_000;
 
   private final ToolParts parts;
+  private final String consensus;
+  private final Optional<Path> pluginsDir;
 
   RestoredFounding(ToolParts parts) {
+    this(parts, "", Optional.empty());
+  }
+
+  private RestoredFounding(ToolParts parts, String consensus, Optional<Path> pluginsDir) {
     this.parts = parts;
+    this.consensus = consensus;
+    this.pluginsDir = pluginsDir;
+  }
+
+  @Override
+  public ClusterFounding withConsensus(String name, Optional<Path> directory) throws ToolException {
+    // A mistyped name must fail before the backup is read.
+    var _ = engine(parts.configure(List.of(), directory), name);
+    return new RestoredFounding(parts, name, directory);
+  }
+
+  private static ConsensusPlugin engine(Configuration settings, String name) throws ToolException {
+    try {
+      return (ConsensusPlugin) settings.plugins().choose(Choice.CONSENSUS, name).plugin();
+    } catch (PluginException e) {
+      throw new ToolException(e.getMessage(), e);
+    }
   }
 
   @Override
   public Founders decide(Origin origin) throws ToolException {
     try {
+      // Plugins are left out, because their checks demand options that only a server needs.
       ServerConfig config =
-          parts
-              .configure(
+          Configuration.read(
                   List.of(
                       "--name=" + origin.name(),
                       "--initial-cluster=" + origin.cluster(),
                       "--initial-cluster-token=" + origin.token(),
                       "--initial-advertise-peer-urls=" + origin.advertisedPeerUrls()),
-                  Optional.empty())
+                  Map.of(),
+                  _ -> Plugins.of(List.of()))
               .resolve();
       ServerConfig.Origin parsed = config.cluster().origin();
       // The other members have not started yet and cannot be asked.
@@ -108,11 +135,9 @@ final class RestoredFounding implements ClusterFounding {
             0,
             false,
             0);
-    Configuration settings = parts.configure(List.of(), Optional.empty());
+    Configuration settings = parts.configure(List.of(), pluginsDir);
     try {
-      ConsensusPlugin engine =
-          (ConsensusPlugin) settings.plugins().choose(Choice.CONSENSUS, "").plugin();
-      engine.beginLog(PluginContext.of(settings, disk, log), options, point);
+      engine(settings, consensus).beginLog(PluginContext.of(settings, disk, log), options, point);
     } catch (ConsensusException | IllegalStateException e) {
       throw new ToolException(e.getMessage(), e);
     }

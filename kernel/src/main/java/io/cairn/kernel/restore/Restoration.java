@@ -76,6 +76,37 @@ public final class Restoration {
     void at(long rows, long bytes);
   }
 
+  /** Receives the restored rows, table by table and in key order. */
+  public interface Target {
+    /** Stores a batch, which is not empty. */
+    void write(List<Mutation.Put> rows);
+
+    /** Makes all rows durable. No rows follow. */
+    void finish();
+
+    /** Returns a target that writes to the empty {@code engine}. */
+    static Target of(StorageEngine engine) {
+      return new Target() {
+        private long unsyncedBytes;
+
+        @Override
+        public void write(List<Mutation.Put> rows) {
+          engine.commit(List.copyOf(rows));
+          rows.forEach(row -> unsyncedBytes += row.key().length() + (long) row.value().length());
+          if (unsyncedBytes >= BARRIER_BYTES) {
+            engine.barrier();
+            unsyncedBytes = 0;
+          }
+        }
+
+        @Override
+        public void finish() {
+          engine.barrier();
+        }
+      };
+    }
+  }
+
   private final RestoreSource source;
   private final List<ConfigurationChange> founders;
   private final long bump;
@@ -109,7 +140,12 @@ public final class Restoration {
 
   /** Writes everything to the empty {@code engine} and makes it durable. */
   public Content fill(StorageEngine engine, Progress progress) throws IOException {
-    return new Run(engine, progress).run();
+    return fill(Target.of(engine), progress);
+  }
+
+  /** Writes everything to {@code target} and makes it durable. */
+  public Content fill(Target target, Progress progress) throws IOException {
+    return new Run(target, progress).run();
   }
 
   /**
@@ -141,17 +177,16 @@ public final class Restoration {
 
   /** The state of one restore pass. */
   private final class Run {
-    private final @Nullable StorageEngine engine;
+    private final @Nullable Target target;
     private final Progress progress;
     private final ContentDigest digest = new ContentDigest();
-    private List<Mutation> batch = new ArrayList<>();
+    private List<Mutation.Put> batch = new ArrayList<>();
     private long batchBytes;
     private long rows;
     private long bytes;
-    private long barrier;
 
-    Run(@Nullable StorageEngine engine, Progress progress) {
-      this.engine = engine;
+    Run(@Nullable Target target, Progress progress) {
+      this.target = target;
       this.progress = progress;
     }
 
@@ -184,8 +219,8 @@ public final class Restoration {
       digest.begin(Tables.META);
       puts(numbers(revision, compactRevision));
       commit();
-      if (engine != null) {
-        engine.barrier();
+      if (target != null) {
+        target.finish();
       }
       return new Content(revision, compactRevision, rows, bytes, digest.result());
     }
@@ -211,7 +246,7 @@ public final class Restoration {
       rows++;
       bytes += size;
       batchBytes += size;
-      if (engine != null) {
+      if (target != null) {
         batch.add(mutation);
       }
       if (batchBytes >= BATCH_BYTES || batch.size() >= BATCH_ROWS) {
@@ -220,14 +255,9 @@ public final class Restoration {
     }
 
     private void commit() {
-      StorageEngine target = engine;
       if (target != null && !batch.isEmpty()) {
-        target.commit(batch);
+        target.write(batch);
         batch = new ArrayList<>();
-        if (bytes - barrier >= BARRIER_BYTES) {
-          target.barrier();
-          barrier = bytes;
-        }
       }
       batchBytes = 0;
       progress.at(rows, bytes);

@@ -25,4 +25,11 @@ public interface SharedLogPlugin extends ConsensusPlugin {
    * @throws ConsensusException if a stop is requested first
    */
   long openCluster(PluginContext context, CompletableFuture<?> stopRequested);
+
+  /**
+   * Writes nothing, because the member has no log of its own. Its first start creates the shared
+   * log from the restored state, with {@link ConsensusOptions#forceNewCluster}.
+   */
+  @Override
+  default void beginLog(PluginContext context, ConsensusOptions options, AppliedPoint point) {}
 }

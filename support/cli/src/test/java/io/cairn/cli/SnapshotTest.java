@@ -3,15 +3,18 @@ package io.cairn.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.kernel.restore.RestoredRows;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.files.DirectoryLock;
@@ -371,11 +374,23 @@ final class SnapshotTest {
   }
 
   @Test
-  void backendWithoutDurabilityIsRefused() throws IOException {
+  void rowsForABackendWithoutDurabilityAreVerifiedWhenLoaded() throws IOException {
     Path file = new TestBackup().write(scratch.resolve("b.db"));
+    Path data = scratch.resolve("data");
+    assertThat(restore(file, "m1", data, "--backend", "memory").err())
+        .contains("restored snapshot");
+    Path rows = data.resolve("member/engine-1/RESTORED");
+    byte[] whole = Files.readAllBytes(rows);
 
-    assertThat(restore(file, "m1", scratch.resolve("data"), "--backend", "memory").err())
-        .endsWith("keeps no data when a member stops, so nothing can be restored into it\n");
+    for (int at : new int[] {0, 3, whole.length / 2, whole.length - 8, whole.length - 1}) {
+      byte[] flipped = whole.clone();
+      flipped[at] ^= 1;
+      for (byte[] damaged : List.of(flipped, Arrays.copyOf(whole, at))) {
+        Files.write(rows, damaged);
+        assertThatThrownBy(() -> RestoredRows.load(new FileDisk(data), "member/engine-1", _ -> {}))
+            .isInstanceOf(StorageException.Damaged.class);
+      }
+    }
   }
 
   private ToolRun restore(Path file, String name, Path data, String... more) {

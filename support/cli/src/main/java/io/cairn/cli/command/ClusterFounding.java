@@ -8,6 +8,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Member;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Creates the founding members of a cluster and their logs, as the distribution's server would. */
 public interface ClusterFounding {
@@ -59,4 +60,20 @@ public interface ClusterFounding {
    */
   void beginLog(Disk disk, MemberIdentity self, AppliedPoint point, EventLog log)
       throws ToolException;
+
+  /**
+   * Returns a founding that creates the log of the named consensus engine.
+   *
+   * @param name empty for the distribution's default engine
+   * @param pluginsDir the directory of drop-in jars; if empty, the server's default
+   * @throws ToolException if there is no such engine
+   */
+  default ClusterFounding withConsensus(String name, Optional<Path> pluginsDir)
+      throws ToolException {
+    if (!name.isEmpty()) {
+      throw new ToolException(
+          "this distribution has no choice of consensus engines; omit --consensus");
+    }
+    return this;
+  }
 }

@@ -17,6 +17,7 @@ import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.NewDirectory;
 import io.cairn.kernel.restore.Restoration;
+import io.cairn.kernel.restore.RestoredRows;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.ConfigurationChange;
@@ -44,16 +45,17 @@ import picocli.CommandLine.ParseResult;
 public final class RestoredMember {
   public static final String BACKEND = "--backend";
 
+  private static final String CONSENSUS = "--consensus";
   private static final String WAL_DIR = "--wal-dir";
   private static final String NAME = "--name";
   private static final String CLUSTER = "--initial-cluster";
   private static final String TOKEN = "--initial-cluster-token";
   private static final String ADVERTISED = "--initial-advertise-peer-urls";
 
-  /** Writes the restored content to an empty engine. */
+  /** Writes the restored content. */
   @FunctionalInterface
   public interface Filling {
-    Restoration.Content fill(StorageEngine engine) throws IOException;
+    Restoration.Content fill(Restoration.Target target) throws IOException;
   }
 
   private final ClusterFounding founding;
@@ -74,7 +76,10 @@ public final class RestoredMember {
       EventLog log,
       ProgressLine progress)
       throws ToolException {
-    this.founding = founding;
+    this.founding =
+        founding.withConsensus(
+            arguments.matchedOptionValue(CONSENSUS, ""),
+            SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
     this.log = log;
     this.progress = progress;
     String name = arguments.matchedOptionValue(NAME, "default");
@@ -89,12 +94,6 @@ public final class RestoredMember {
     this.backend =
         backends.require(chosen, SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
     this.backendName = chosen.isEmpty() ? backend.descriptor().name() : chosen;
-    if (!backend.descriptor().offers(StorageBackend.DURABLE)) {
-      throw new ToolException(
-          "the backend '"
-              + backendName
-              + "' keeps no data when a member stops, so nothing can be restored into it");
-    }
     this.dataDir =
         SharedOptions.path(arguments, SharedOptions.DATA_DIR).orElse(Path.of(name + ".etcd"));
     this.walDir = SharedOptions.path(arguments, WAL_DIR);
@@ -115,6 +114,8 @@ public final class RestoredMember {
         .addOption(text(CLUSTER, "NAME=URL,...", "All members of the new cluster."))
         .addOption(text(TOKEN, "TOKEN", "The new cluster's token."))
         .addOption(text(ADVERTISED, "URL,...", "The member's own peer URLs."))
+        .addOption(
+            text(CONSENSUS, "ENGINE", "The consensus engine; by default, the server's default."))
         .addOption(
             text(BACKEND, "BACKEND", "The storage backend; by default, the server's default."));
   }
@@ -277,8 +278,17 @@ public final class RestoredMember {
 
   private Restoration.Content fill(Filling filling, String directory) throws IOException {
     Restoration.Content content;
+    if (!backend.descriptor().offers(StorageBackend.DURABLE)) {
+      try (RestoredRows rows = RestoredRows.create(disk, directory)) {
+        content = filling.fill(rows);
+      }
+      ProgressLine.Step comparing = progress.rows("comparing", content.rows());
+      RestoredRows.load(disk, directory, batch -> comparing.add(batch.size()));
+      comparing.end();
+      return content;
+    }
     try (StorageEngine engine = StoppedMember.open(disk, backend, directory)) {
-      content = filling.fill(engine);
+      content = filling.fill(Restoration.Target.of(engine));
     }
     // Reopen the engine, so that the comparison sees what the member will see at its first start.
     try (StorageEngine engine = StoppedMember.open(disk, backend, directory)) {

@@ -112,8 +112,8 @@ public final class SnapshotRestoreCommand implements Command {
     Restoration.Content checked =
         reading(file, progress, "checking", () -> restoration.check((_, _) -> {}));
     ProgressLine.Step restoring = progress.rows("restoring", checked.rows());
-    return member.create(engine -> {
-      if (!restoration.fill(engine, (rows, _) -> restoring.at(rows)).equals(checked)) {
+    return member.create(target -> {
+      if (!restoration.fill(target, (rows, _) -> restoring.at(rows)).equals(checked)) {
         throw new BackupException("the file changed while it was read; restore again");
       }
       restoring.end();

@@ -4,6 +4,7 @@ package io.cairn.endtoend.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.cairn.consensuspostgres.jdbc.PostgresServer;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.endtoend.SeenState;
@@ -67,6 +68,41 @@ final class RestoreIT {
     }
   }
 
+  @Test
+  void backupIsRestoredWithoutRaftAndWithoutADurableBackend() throws Exception {
+    Path backup = folder.resolve("backup.db");
+    List<String> before = backup(ServerProcess.Kind.CAIRN, backup);
+
+    try (PostgresServer database = PostgresServer.start();
+        Cluster cluster =
+            Cluster.prepare(
+                "restore-memory",
+                1,
+                folder,
+                PostgresClusterIT.flags(database, database.address()))) {
+      ClusterMember member = cluster.members().getFirst();
+      var _ =
+          tool(
+              "snapshot",
+              "restore",
+              backup.toString(),
+              "--data-dir=" + member.dataDir(),
+              "--consensus=postgres",
+              "--backend=memory");
+      member.flags("--backend=memory", "--force-new-cluster");
+      member.start();
+      assertThat(SeenState.of(member.client())).isEqualTo(before);
+      Cluster.fill(member, 10);
+      List<String> later = SeenState.of(member.client());
+
+      member.kill();
+      member.flags("--force-new-cluster=false");
+      member.start();
+
+      assertThat(SeenState.of(member.client())).isEqualTo(later);
+    }
+  }
+
   /**
    * Takes a backup of a server with some history, and returns the server's client-visible state.
    */
@@ -104,7 +140,7 @@ final class RestoreIT {
     assertThat(lines).anyMatch(line -> line.contains("\tadded member\t"));
   }
 
-  private static List<String> tool(String... arguments) throws Exception {
+  static List<String> tool(String... arguments) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(ServerProcess.launcher().resolveSibling("cairnutl").toString());
     command.addAll(List.of(arguments));
