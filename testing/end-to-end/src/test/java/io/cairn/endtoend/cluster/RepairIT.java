@@ -327,7 +327,7 @@ final class RepairIT {
   }
 
   /** Flips a bit in the first batch of the oldest segment, and returns that segment. */
-  private static Path damageLog(ClusterMember member) throws IOException {
+  static Path damageLog(ClusterMember member) throws IOException {
     Path segment = list(member.dataDir().resolve("member/wal"), ".*\\.wal").getFirst();
     flipBit(segment, 1_080);
     return segment;

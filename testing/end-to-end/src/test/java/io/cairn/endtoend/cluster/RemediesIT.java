@@ -1,0 +1,275 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.cairn.apiprotos.etcdserverpb.RangeRequest;
+import io.cairn.apiprotos.etcdserverpb.RangeResponse;
+import io.cairn.endtoend.Etcdctl;
+import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.SeenState;
+import io.cairn.endtoend.ServerProcess;
+import io.cairn.environment.FileDisk;
+import io.cairn.kernel.directory.DamageMarks;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows the remedies that messages and the manual give for lost or damaged data on Raft. Members
+ * run on RocksDB and are killed, so their latest writes are only in their logs. After each remedy,
+ * every member must have the same keys, revisions and leases as before.
+ */
+final class RemediesIT {
+  private static final String ROCKSDB = "--backend=rocksdb";
+
+  @TempDir Path folder;
+  private List<String> expected = List.of();
+
+  @Test
+  void soleMemberKeepsItsData() throws Exception {
+    try (Cluster cluster = Cluster.start("remedies-sole", 1, folder, ROCKSDB)) {
+      ClusterMember member = cluster.leader();
+      fill(member);
+      Path files = member.dataDir().resolve("member");
+
+      member.kill();
+      Files.createDirectory(files.resolve("engine-3"));
+      Files.writeString(files.resolve("CURRENT"), "engine-3\n");
+      assertThat(refusal(member)).contains("write the line 'engine-1'");
+      Files.writeString(files.resolve("CURRENT"), "engine-1\n");
+      startAndCompare(cluster);
+
+      member.kill();
+      Path log = folder.resolve("log");
+      member.flags("--wal-dir=" + log);
+      assertThat(refusal(member)).contains("move the files there", "symbolic link");
+      Path unmounted = Files.move(files.resolve("wal"), folder.resolve("unmounted"));
+      Files.createSymbolicLink(files.resolve("wal"), log);
+      assertThat(refusal(member)).contains("mounted?");
+      Files.move(unmounted, log);
+      startAndCompare(cluster);
+
+      Path backup = backUp(member);
+      member.kill();
+      var _ = RepairIT.damageLog(member);
+      assertThat(refusal(member)).contains("restore a backup");
+      member.wipe();
+      ClusterMember.deleteTree(log);
+      restore(backup, member, "--wal-dir=" + log);
+      startAndCompare(cluster);
+    }
+  }
+
+  @Test
+  void operatorKeepsTheDataOfACluster() throws Exception {
+    try (Cluster cluster = Cluster.start("remedies", 3, folder, ROCKSDB)) {
+      fill(cluster.leader());
+      copiesLeaveTheOriginalAlone(cluster);
+      memberWithADamagedLogIsReplaced(cluster);
+      markedMajorityStartsOnItsOldEngines(cluster);
+      ClusterMember survivor = forceSurvivor(cluster);
+      cluster.forget(cluster.without(survivor));
+      var _ = cluster.add(false);
+      startAndCompare(cluster);
+      restoreWithABumpEndsOldRevisions(cluster, survivor);
+    }
+  }
+
+  @Test
+  void membersRejoinAForcedSurvivorAndTheirOwnLogDirectory() throws Exception {
+
+    try (Cluster cluster =
+        Cluster.prepare(
+            "remedies-rejoin", 3, folder, ROCKSDB, "--auto-rejoin", "--peer-client-cert-auth")) {
+      issueCertificates(cluster);
+      cluster.members().forEach(member -> member.flags("--wal-dir=" + logOf(member)));
+      cluster.start();
+      fill(cluster.leader());
+      ClusterMember emptied = cluster.follower();
+
+      emptied.kill();
+      emptied.wipe();
+      emptied.flags("--wal-dir=" + logOf(cluster.leader()));
+      emptied.launch();
+      Eventually.holds(
+          "the log of another member is recognized",
+          Cluster.PATIENCE,
+          () -> emptied.process().log().contains("has the peer URLs"));
+      emptied.kill();
+      emptied.flags("--wal-dir=" + logOf(emptied));
+      startAndCompare(cluster);
+      assertThat(emptied.dataDir().resolve("repairs/1/member/wal"))
+          .isDirectoryContaining("glob:**.wal");
+
+      ClusterMember survivor = forceSurvivor(cluster);
+      survivor.kill();
+      for (ClusterMember lost : cluster.without(survivor)) {
+        lost.wipe();
+        ClusterMember.deleteTree(logOf(lost));
+      }
+      startAndCompare(cluster);
+    }
+  }
+
+  private void copiesLeaveTheOriginalAlone(Cluster cluster) throws Exception {
+    ClusterMember original = cluster.follower();
+    ClusterMember copy = cluster.prepareMember();
+    copy.cluster(copy.name() + "=" + copy.peerUrl(), false);
+    original.pause();
+    original.copyData(copy.dataDir());
+    original.resume();
+    startAndCompare(cluster);
+
+    assertThat(refusal(copy)).contains("unless the member runs elsewhere");
+    original.kill();
+    copy.flags("--force-new-cluster");
+    copy.start();
+    Cluster.fill(copy, 10);
+    copy.kill();
+
+    startAndCompare(cluster);
+  }
+
+  private void memberWithADamagedLogIsReplaced(Cluster cluster) throws Exception {
+    ClusterMember member = cluster.follower();
+    member.kill();
+    var _ = RepairIT.damageLog(member);
+    assertThat(refusal(member)).contains("add it again with an empty data directory");
+
+    cluster.remove(member);
+    var _ = cluster.add(false);
+
+    startAndCompare(cluster);
+  }
+
+  /** Two members await a rebuild, so there is no leader to send them a snapshot. */
+  private void markedMajorityStartsOnItsOldEngines(Cluster cluster) throws Exception {
+    List<ClusterMember> marked = cluster.without(cluster.members().getFirst());
+    for (ClusterMember member : marked) {
+      member.kill();
+      new DamageMarks(new FileDisk(member.dataDir())).mark("a record failed its checksum");
+      member.flags("--auto-repair=false");
+    }
+    startAndCompare(cluster);
+
+    ClusterMember rebuilt = marked.getFirst();
+    rebuilt.kill();
+    Path history = Files.createDirectories(rebuilt.dataDir().resolve("repairs")).resolve("HISTORY");
+    Files.writeString(history, "1 " + Instant.now() + " rebuild finished earlier damage\n");
+    rebuilt.flags("--auto-repair=true", "--repair-limit=1");
+    assertThat(refusal(rebuilt)).contains("remove that file");
+    Files.delete(history);
+    startAndCompare(cluster);
+  }
+
+  private ClusterMember forceSurvivor(Cluster cluster) throws Exception {
+    ClusterMember survivor = cluster.members().getFirst();
+    cluster.members().forEach(ClusterMember::kill);
+    survivor.flags("--force-new-cluster");
+    survivor.start();
+    survivor.flags("--force-new-cluster=false");
+    assertThat(stateOf(survivor)).isEqualTo(expected);
+    return survivor;
+  }
+
+  private void restoreWithABumpEndsOldRevisions(Cluster cluster, ClusterMember member)
+      throws Exception {
+    Etcdctl etcdctl = new Etcdctl(member.endpoint());
+    RangeResponse before = readAll(member);
+    Path backup = backUp(member);
+    cluster.members().forEach(ClusterMember::kill);
+    member.wipe();
+
+    restore(backup, member, "--bump-revision=1000000000", "--mark-compacted");
+    member.start();
+
+    assertThat(readAll(member).getKvsList()).isEqualTo(before.getKvsList());
+    String lostRevision = "--rev=" + (before.getHeader().getRevision() + 5);
+    assertThat(etcdctl.run("", "watch", "key", lostRevision).output()).contains("compacted");
+  }
+
+  private void fill(ClusterMember member) throws Exception {
+    SeenState.fill(member.client(), 50, false);
+    expected = stateOf(member);
+  }
+
+  /** Starts the stopped members and compares all. Then writes more, for the next remedy to keep. */
+  private void startAndCompare(Cluster cluster) throws Exception {
+    cluster.start();
+    for (ClusterMember member : cluster.members()) {
+      assertThat(stateOf(member)).as("the state of %s", member).isEqualTo(expected);
+    }
+    cluster.awaitAgreement();
+    expected = stateOf(cluster.members().getFirst());
+  }
+
+  private static List<String> stateOf(ClusterMember member) throws Exception {
+    var _ = readAll(member); // A linearizable read waits until the member has caught up.
+    return Eventually.find(
+        "the state of " + member,
+        Cluster.PATIENCE,
+        () -> Optional.of(SeenState.of(member.client())));
+  }
+
+  private static RangeResponse readAll(ClusterMember member) throws Exception {
+    ByteString zero = ByteString.copyFrom(new byte[1]);
+    RangeRequest all = RangeRequest.newBuilder().setKey(zero).setRangeEnd(zero).build();
+    return Eventually.find(
+        "the keys of " + member,
+        Cluster.PATIENCE,
+        () -> Optional.of(member.client().kv().range(all)));
+  }
+
+  /** Starts a member that must exit by itself, and returns its log. */
+  private static String refusal(ClusterMember member) throws Exception {
+    member.launch();
+    ServerProcess.Ended ended = member.process().awaitEnd(Cluster.PATIENCE.toSeconds());
+    assertThat(ended.exitCode()).isNotZero();
+    return String.join("\n", ended.lines());
+  }
+
+  private Path backUp(ClusterMember member) throws Exception {
+    Path backup = folder.resolve("backup.db");
+    new Etcdctl(member.endpoint()).ok("snapshot", "save", backup.toString());
+    return backup;
+  }
+
+  private static void restore(Path backup, ClusterMember member, String... more) throws Exception {
+    Stream<String> command =
+        Stream.of(
+            "snapshot",
+            "restore",
+            backup.toString(),
+            "--name=" + member.name(),
+            "--data-dir=" + member.dataDir(),
+            "--initial-cluster=" + member.name() + "=" + member.peerUrl(),
+            "--initial-advertise-peer-urls=" + member.peerUrl());
+    var _ = RestoreIT.tool(Stream.concat(command, Stream.of(more)).toArray(String[]::new));
+  }
+
+  private void issueCertificates(Cluster cluster) throws Exception {
+    Path directory = folder.resolve("certs");
+    List<String> command = new ArrayList<>(List.of("cert", "--dir=" + directory));
+    for (ClusterMember member : cluster.members()) {
+      // The links connect from 127.0.0.1.
+      command.add(member.name() + "=" + member.host() + ",127.0.0.1");
+      member.flags(
+          "--peer-trusted-ca-file=" + directory.resolve("ca.crt"),
+          "--peer-cert-file=" + directory.resolve(member.name() + ".crt"),
+          "--peer-key-file=" + directory.resolve(member.name() + ".key"));
+    }
+    var _ = RestoreIT.tool(command.toArray(String[]::new));
+  }
+
+  private Path logOf(ClusterMember member) {
+    return folder.resolve(member.name() + ".log-disk");
+  }
+}
