@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.endtoend.manual.ManualPage.Block;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +23,12 @@ final class OperatingGuideIT {
     Files.createDirectory(folder.resolve("archive"));
     Machines machines = new Machines();
     boolean isMajorityLost = false;
-    for (Block block : ManualPage.read("operate.md").blocks()) {
+    ManualPage guide = ManualPage.read("operate.md");
+    List<Block> blocks = new ArrayList<>(guide.blocks());
+    blocks.addAll(
+        blocks.indexOf(guide.under("Replace a member").getFirst()),
+        ManualPage.read("upgrade.md").under("Upgrade a cluster"));
+    for (Block block : blocks) {
       if (!isMajorityLost && block.heading().equals("The majority is lost")) {
         machines.add("lose m2\nlose m3");
         isMajorityLost = true;
