@@ -30,6 +30,9 @@ public final class HeapShares {
   // memory.
   private volatile long stateBytes;
 
+  // Written by the listener of `clients`, which runs on one thread at a time.
+  private volatile long clientBytes;
+
   /**
    * Creates an instance that adjusts the memory limit of {@code clients}. The limit is never raised
    * above its initial value.
@@ -38,7 +41,10 @@ public final class HeapShares {
     this.clients = clients;
     this.cache = cache;
     this.clientBytesMax = clients.capacity();
-    clients.onChange(this::resizeCache);
+    clients.onChange(bytes -> {
+      clientBytes = bytes;
+      resizeCache();
+    });
   }
 
   /**
@@ -52,11 +58,16 @@ public final class HeapShares {
       stateBytes = rounded;
       clients.setCapacity(
           Math.clamp(clientBytesMax * 3 / 2 - rounded, clientBytesMax / 4, clientBytesMax));
-      resizeCache(clients.usedBytes());
+      resizeCache();
     }
   }
 
-  private void resizeCache(long clientBytes) {
-    cache.yieldBytes(stateBytes + clientBytes);
+  /** Repeats until the sum is stable, because this thread may overwrite a newer sum of another. */
+  private void resizeCache() {
+    long yielded;
+    do {
+      yielded = stateBytes + clientBytes;
+      cache.yieldBytes(yielded);
+    } while (yielded != stateBytes + clientBytes);
   }
 }

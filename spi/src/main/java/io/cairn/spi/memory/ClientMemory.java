@@ -82,12 +82,15 @@ public final class ClientMemory implements MetricSource {
   /** Whether a thread is choosing accounts to evict. Only one thread at a time may do so. */
   private final AtomicBoolean isEvicting = new AtomicBoolean();
 
+  /** Whether a thread is calling the listener. */
+  private final AtomicBoolean isReporting = new AtomicBoolean();
+
   /** The open accounts. Access is synchronized on the set itself. */
   private final Set<MemoryAccount> accounts = new LinkedHashSet<>();
 
   // The following fields are rarely written. Every thread that calls settle() reads them.
   private volatile long capacity;
-  private volatile long reportedStep;
+  private volatile long reportedBytes;
   private volatile LongConsumer listener = _ -> {};
 
   /**
@@ -254,12 +257,21 @@ public final class ClientMemory implements MetricSource {
         isEvicting.set(false);
       }
     }
-    long stepBytes = capacity / STEPS;
-    long step = usedBytes() / stepBytes;
-    if (step != reportedStep) {
-      reportedStep = step;
-      listener.accept(step * stepBytes);
+    // One thread reports at a time, or an older value could reach the listener last. That thread
+    // looks again afterwards, for the sake of those that it kept from reporting.
+    while (roundedBytes() != reportedBytes && isReporting.compareAndSet(false, true)) {
+      try {
+        reportedBytes = roundedBytes();
+        listener.accept(reportedBytes);
+      } finally {
+        isReporting.set(false);
+      }
     }
+  }
+
+  private long roundedBytes() {
+    long used = usedBytes();
+    return used - used % (capacity / STEPS);
   }
 
   /** Evicts the heaviest accounts, and returns whether any account was evicted. */
