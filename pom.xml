@@ -877,6 +877,9 @@
     <profile>
       <!-- Adds the tests that need other programs or more time: the classes named *IT or tagged "slow". -->
       <id>ci</id>
+      <modules>
+        <module>testing/races</module>
+      </modules>
       <properties>
         <skipped.tag>soak</skipped.tag>
       </properties>
@@ -911,6 +914,13 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Runs Fray and jcstress. The default build does not download them. -->
+      <id>races</id>
+      <modules>
+        <module>testing/races</module>
+      </modules>
     </profile>
   </profiles>
 </project>

@@ -49,7 +49,7 @@ final class SourceTree {
 
   /** Returns the directories of the POMs' modules that contain code, including the examples. */
   List<Path> modulesAndExamples() {
-    return modulesOf(root).sorted().toList();
+    return modulesOf(root).distinct().sorted().toList();
   }
 
   private static Stream<Path> modulesOf(Path directory) {

@@ -1,0 +1,6 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Race tests that need access to this package. */
+@NullMarked
+package io.cairn.apigrpc.call;
+
+import org.jspecify.annotations.NullMarked;
