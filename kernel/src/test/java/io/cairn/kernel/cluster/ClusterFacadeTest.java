@@ -346,6 +346,36 @@ final class ClusterFacadeTest {
   }
 
   @Test
+  void memberWithASharedLogBelievesOnlyTheLogAboutItsRemoval() {
+    long other = world.done(cluster.add(Caller.LOCAL, OTHER_PEER, false)).member().id();
+    start(other);
+    world.registerWith(SELF.peerUrls());
+    world.crash(1);
+    Membership inACopy =
+        new Membership(
+            List.of(new Member(other, "m6", OTHER_PEER, List.of(), false)),
+            List.of(KernelWorld.MEMBER),
+            "",
+            "");
+    world
+        .peers
+        .join(other, OTHER_PEER.getFirst())
+        .describe(() -> new ClusterDescription(KernelWorld.CLUSTER, other, inACopy).encode());
+
+    world.consensus().leads(false);
+    world.time.passMillis(20_000);
+    assertThat(world.kernel().departed().toCompletableFuture()).isNotDone();
+
+    world.consensus().leads(true);
+    world
+        .consensus()
+        .proposeChange(
+            MemberChange.remove(KernelWorld.MEMBER).encode(), new PendingResult<>(Bytes.EMPTY));
+    world.time.passMillis(1_000);
+    assertThat(world.kernel().departed().toCompletableFuture()).isDone();
+  }
+
+  @Test
   void memberRemovedWhileDownLearnsOfItsRemoval() {
     long other = world.done(cluster.add(Caller.LOCAL, OTHER_PEER, false)).member().id();
     Membership without =

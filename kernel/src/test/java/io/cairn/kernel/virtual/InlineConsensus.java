@@ -38,6 +38,7 @@ public final class InlineConsensus implements Consensus {
   private final Map<Long, Duration> silences = new TreeMap<>();
   private final long memberId;
   private boolean deposed;
+  private boolean sharesLog;
   private long term;
   private boolean hold;
   private boolean stopped;
@@ -94,6 +95,16 @@ public final class InlineConsensus implements Consensus {
   /** Makes the status show another leader, without telling the state machine. */
   public synchronized void deposeUnnoticed() {
     deposed = true;
+  }
+
+  /** Makes this engine pass for one with a shared log. */
+  synchronized void shareLog() {
+    sharesLog = true;
+  }
+
+  @Override
+  public synchronized boolean needsMajority() {
+    return !sharesLog;
   }
 
   /** Reports how long a member has been silent. */

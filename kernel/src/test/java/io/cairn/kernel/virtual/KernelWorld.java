@@ -153,6 +153,9 @@ public final class KernelWorld implements AutoCloseable {
   }
 
   private Kernel open() {
+    if (!registeredUrls.isEmpty()) {
+      consensus.shareLog();
+    }
     Guard guard = guards.get();
     Kernel opened =
         Kernel.open(
