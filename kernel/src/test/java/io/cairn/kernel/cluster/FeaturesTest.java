@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.command.Feature;
+import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.spi.auth.Identity;
@@ -23,7 +24,26 @@ import org.junit.jupiter.api.Test;
 final class FeaturesTest {
   private static final List<Feature> ALL = List.of(Feature.values());
 
-  @AutoClose private final KernelWorld world = new KernelWorld();
+  @AutoClose private final KernelWorld world = new KernelWorld(withRequestLimit(64));
+
+  /** The limit is below the size of the announcement, which must be published all the same. */
+  private static KernelOptions withRequestLimit(int bytes) {
+    KernelOptions usual = KernelOptions.defaults(KernelWorld.CLUSTER, KernelWorld.MEMBER);
+    return new KernelOptions(
+        usual.clusterId(),
+        usual.memberId(),
+        bytes,
+        128,
+        0,
+        1000,
+        7000,
+        false,
+        usual.watch(),
+        usual.cluster(),
+        usual.retention(),
+        new KernelOptions.Memory(1 << 20, 1 << 20),
+        usual.flush());
+  }
 
   @BeforeEach
   void foundTheCluster() {
