@@ -22,6 +22,8 @@ final class FormerDirectoryTest {
     RaftCluster former = formerCluster();
     Member stray = cluster.member(1);
     stray.kill();
+    Runnable mountOwn = stray.backup();
+    long ownIncarnation = stray.incarnation;
     stray.disk = former.member(1).disk;
     stray.storage = former.member(1).storage;
     stray.incarnation = former.member(1).incarnation;
@@ -38,6 +40,13 @@ final class FormerDirectoryTest {
     for (Member member : cluster.members.values()) {
       assertThat(member.log.messages()).anyMatch(line -> line.contains(OTHER_CLUSTER));
     }
+
+    stray.kill();
+    mountOwn.run();
+    stray.incarnation = ownIncarnation;
+    stray.start();
+    write(cluster);
+    assertThat(stray.machine().applied()).isEqualTo(cluster.member(2).machine().applied());
   }
 
   /**
@@ -65,7 +74,7 @@ final class FormerDirectoryTest {
       cluster.world.passMillis(millis);
       if (stopsGracefully) {
         var _ = copy.stop();
-        var _ = cluster.world.runNext();
+        cluster.world.passMillis(5);
       }
       cluster.network.cut(copy.id, witness.id, false);
       cluster.network.connectAll();
