@@ -111,12 +111,14 @@ final class LostObjectsTest {
     member.clockErrorMillis = -YEAR_MILLIS;
     member.put("large", "x".repeat(5_000));
     member.put("large", "y".repeat(5_000));
+    member.put("large", "z".repeat(5_000));
     member.settle();
+    assertThat(member.segments().getLast().parts()).isPositive();
     member.clockErrorMillis = 0;
 
     writeForMinutes(9);
 
-    assertThat(member.assertRestoresAllListed(1)).isEqualTo(19);
+    assertThat(member.assertRestoresAllListed(1)).isEqualTo(20);
   }
 
   @Test
