@@ -33,7 +33,7 @@ final class RunReport {
   private static final Pattern TEST_NAME = Pattern.compile("(Test|IT)\\.java$");
   private static final Pattern CONCRETE_CLASS = Pattern.compile("(?m)^(public )?(final )?class ");
   private static final Pattern TEST_METHOD =
-      Pattern.compile("(?m)^  @(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b");
+      Pattern.compile("(?m)^  @((Parameterized|Race|Repeated)?Test|TestFactory)\\b");
 
   private final SourceTree tree;
   private final boolean soak;
