@@ -4,6 +4,7 @@ package io.cairn.simulator.parts;
 import io.cairn.conformancetests.forwarding.ForwardingCursor;
 import io.cairn.conformancetests.forwarding.ForwardingEngine;
 import io.cairn.conformancetests.forwarding.ForwardingView;
+import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.Cursor;
@@ -23,7 +24,7 @@ final class WrongEngine implements ForwardingEngine {
   enum Flaw {
     /** A barrier returns before anything is durable (S4). */
     BARRIER_RETURNS_AT_ONCE,
-    /** A part of a batch is committed with the next one (S3). */
+    /** One table of a batch becomes durable before the others (S3). */
     BATCH_IN_TWO_PARTS,
     /** A cursor skips a key (S5). */
     CURSOR_SKIPS_A_KEY,
@@ -67,9 +68,9 @@ final class WrongEngine implements ForwardingEngine {
   public void commit(List<Mutation> batch) {
     switch (flaw) {
       case BATCH_IN_TWO_PARTS -> {
-        engine.commit(batch.subList(0, batch.size() / 2));
+        engine.commit(batch.stream().filter(row -> row.table().equals(Tables.META)).toList());
         engine.barrier();
-        engine.commit(batch.subList(batch.size() / 2, batch.size()));
+        engine.commit(batch.stream().filter(row -> !row.table().equals(Tables.META)).toList());
       }
       case DELETIONS_ARE_FORGOTTEN ->
           engine.commit(batch.stream().filter(Mutation.Put.class::isInstance).toList());
