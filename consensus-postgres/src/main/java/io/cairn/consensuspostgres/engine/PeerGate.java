@@ -66,8 +66,8 @@ final class PeerGate implements PeerNetwork.Gate {
       return null;
     }
     return ("member %x has not been seen in its peer's database. That is normal for a moment after"
-                + " a start; if it lasts, one of the two uses a copy of the database, or cannot"
-                + " reach it")
+            + " a start; if it lasts, one of the two uses a copy of the database, or cannot"
+            + " reach it")
         .formatted(member);
   }
 }

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The compiled classes that the rules look at. */
 final class Product {
-  /** Matches the classes that Dagger or protoc generates, which are exempt from these rules. */
+  /** Matches the classes that Dagger, protoc or jcstress generates. The rules exempt them. */
   private static final Pattern GENERATED =
       Pattern.compile(
-          ".*/Dagger[^/]*\\.class|.*_(Factory|MembersInjector)\\.class"
+          ".*/Dagger[^/]*\\.class|.*_(Factory|MembersInjector|jcstress.*)\\.class"
               + "|.*/io/cairn/apiprotos/.*");
 
   /** Matches package and module descriptors, which are interfaces only in the class file format. */
