@@ -357,7 +357,8 @@ public final class HistoryComparison {
             isUnknown
                 ? "members have different data, and no majority agrees, so no member is"
                     + " rebuilt; compare the members with 'etcdctl endpoint hashkv', decide"
-                    + " which data to keep, and replace the other members"
+                    + " which data to keep, and remove all other members before you add any. With a"
+                    + " shared log, use --force-new-cluster and a new schema instead"
                 : "members have different data; each member that differs from the majority"
                     + " will rebuild its storage engine. If a member fails to rebuild, remove"
                     + " it and add it again with an empty directory",

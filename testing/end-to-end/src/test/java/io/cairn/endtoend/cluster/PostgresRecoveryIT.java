@@ -123,6 +123,19 @@ final class PostgresRecoveryIT {
   }
 
   @Test
+  void seedWithUnknownProgressNeedsAnAcceptedLoss() throws Exception {
+    RangeResponse all = write();
+    first.stop();
+    Files.delete(first.dataDir().resolve("member/SEEN"));
+
+    first.flags(FORCE, NEW_SCHEMA);
+
+    assertThat(refusal(first)).contains("unknown", ACCEPT);
+    first.flags(ACCEPT);
+    assertSeeds(first, NEW_SCHEMA, all, all);
+  }
+
+  @Test
   void removedMemberKeepsTheLastCopy() throws Exception {
     second.start();
     RangeResponse all = write();

@@ -10,6 +10,7 @@ import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.consensuspostgres.jdbc.PostgresServer;
+import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.Eventually;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -180,7 +181,24 @@ final class RebuildIT {
         assertThat(member.dataDir().resolve("member/CURRENT")).hasContent("engine-1");
         assertThat(member.dataDir().resolve("repairs")).doesNotExist();
       }
+
+      operatorKeepsOneMember(cluster, members.getFirst());
     }
+  }
+
+  private static void operatorKeepsOneMember(Cluster cluster, ClusterMember kept) throws Exception {
+    RangeRequest victim = RangeRequest.newBuilder().setKey(KEY).build();
+    var wanted = kept.client().kv().range(victim).getKvsList();
+
+    for (ClusterMember other : cluster.without(kept)) {
+      cluster.remove(other);
+    }
+    new Etcdctl(cluster.leader().endpoint()).ok("alarm", "disarm");
+    ClusterMember added = cluster.add(false);
+    added.start();
+
+    cluster.awaitAgreement();
+    assertThat(added.client().kv().range(victim).getKvsList()).isEqualTo(wanted);
   }
 
   @Test

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.cluster;
 
+import static io.cairn.endtoend.cluster.PostgresClusterIT.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -9,7 +10,6 @@ import io.cairn.apiprotos.etcdserverpb.RangeResponse;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.SeenState;
-import io.cairn.endtoend.ServerProcess;
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.directory.DamageMarks;
 import java.nio.file.Files;
@@ -62,6 +62,9 @@ final class RemediesIT {
       var _ = RepairIT.damageLog(member);
       assertThat(refusal(member)).contains("restore a backup");
       member.wipe();
+      Files.createFile(Files.createDirectories(files).resolve("RESTORING"));
+      assertThat(refusal(member)).contains("remove the directory and restore again");
+      member.wipe();
       ClusterMember.deleteTree(log);
       restore(backup, member, "--wal-dir=" + log);
       startAndCompare(cluster);
@@ -85,7 +88,6 @@ final class RemediesIT {
 
   @Test
   void membersRejoinAForcedSurvivorAndTheirOwnLogDirectory() throws Exception {
-
     try (Cluster cluster =
         Cluster.prepare(
             "remedies-rejoin", 3, folder, ROCKSDB, "--auto-rejoin", "--peer-client-cert-auth")) {
@@ -226,14 +228,6 @@ final class RemediesIT {
         "the keys of " + member,
         Cluster.PATIENCE,
         () -> Optional.of(member.client().kv().range(all)));
-  }
-
-  /** Starts a member that must exit by itself, and returns its log. */
-  private static String refusal(ClusterMember member) throws Exception {
-    member.launch();
-    ServerProcess.Ended ended = member.process().awaitEnd(Cluster.PATIENCE.toSeconds());
-    assertThat(ended.exitCode()).isNotZero();
-    return String.join("\n", ended.lines());
   }
 
   private Path backUp(ClusterMember member) throws Exception {
