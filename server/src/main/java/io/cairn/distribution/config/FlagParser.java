@@ -69,7 +69,7 @@ final class FlagParser {
       }
       Option option = table.find(name);
       if (option == null) {
-        errors.add(unknown(name, table));
+        errors.add(unknown(name, argument, table));
         // If the next argument looks like the unknown flag's value, skip it. Parsing can then
         // continue and report any further unknown flags.
         if (equals < 0 && i + 1 < arguments.size() && !arguments.get(i + 1).startsWith("-")) {
@@ -161,11 +161,13 @@ final class FlagParser {
         (isShown ? "\"" + argument + "\"" : "argument " + (index + 1)) + " is not a valid flag");
   }
 
-  private static ConfigException unknown(String name, OptionTable table) {
+  private static ConfigException unknown(String name, String argument, OptionTable table) {
     String near = NearestName.of(name, table.all().stream().map(Option::name).toList());
+    // Any other argument may be a password that begins with a dash.
+    boolean isName = near != null || name.contains("-") || argument.matches("--[a-z]+(=.*)?");
     return ConfigException.syntax(
         "flag provided but not defined: -"
-            + (near != null || name.contains("-") ? TypedText.name(name) : TypedText.value(name))
+            + (isName ? TypedText.name(name) : TypedText.value(name))
             + (near == null ? "" : " (did you mean --" + near + "?)"));
   }
 
