@@ -2,6 +2,7 @@
 package io.cairn.endtoend;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -47,8 +47,12 @@ public final class ServerProcess implements AutoCloseable {
   // Test ports stay below 32768, where Linux's ephemeral port range starts.
   private static final int PORT_MIN = 16_000;
   private static final int PORT_MAX = 32_000;
-  private static final AtomicInteger PORTS =
-      new AtomicInteger(ThreadLocalRandom.current().nextInt(PORT_MAX));
+  private static final int BLOCK_PORTS = 1_000;
+
+  /** Holds the first port of this JVM's block, so that concurrent JVMs never pick the same port. */
+  private static final ServerSocket BLOCK = claimBlock();
+
+  private static final AtomicInteger PORTS = new AtomicInteger();
 
   /** All running processes, tracked so that they can be killed if the tests are aborted. */
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
@@ -193,11 +197,23 @@ public final class ServerProcess implements AutoCloseable {
    */
   public static int freePort(InetAddress address) throws IOException {
     while (true) {
-      int port = PORT_MIN + Math.floorMod(PORTS.getAndIncrement(), PORT_MAX - PORT_MIN);
+      int port = BLOCK.getLocalPort() + 1 + PORTS.getAndIncrement() % (BLOCK_PORTS - 1);
       try (ServerSocket _ = new ServerSocket(port, 1, address)) {
         return port;
       } catch (BindException e) {
         // The port is in use, so the loop tries the next one.
+      }
+    }
+  }
+
+  private static ServerSocket claimBlock() {
+    for (int port = PORT_MIN; ; port += BLOCK_PORTS) {
+      try {
+        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
+      } catch (IOException e) {
+        if (port + BLOCK_PORTS >= PORT_MAX) {
+          throw new UncheckedIOException("no block of ports is free", e);
+        }
       }
     }
   }
