@@ -4,9 +4,6 @@ package io.cairn.kernel;
 import io.cairn.kernel.access.AuthFacade;
 import io.cairn.kernel.admission.HeapShares;
 import io.cairn.kernel.admission.MemoryAdmission;
-import io.cairn.kernel.archiver.ArchiveOptions;
-import io.cairn.kernel.archiver.ArchiveSources;
-import io.cairn.kernel.archiver.Archiver;
 import io.cairn.kernel.cluster.ClusterFacade;
 import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.cluster.JoinMode;
@@ -364,15 +361,14 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     return memberLifecycle.departed();
   }
 
-  /**
-   * Makes this member write an archive whenever it is the leader. Call this method at most once,
-   * before {@link #start}, and stop the archiver before {@link #stop}.
-   */
-  public Archiver archiveTo(ArchiveOptions options) {
-    return new Archiver(
-        new ArchiveSources(
-            context, replica.journal, replica.flush, replica.pins, replica.transfers),
-        options,
+  /** Returns the components from which an archiver reads this member's state. */
+  public ArchiveSources archiveSources() {
+    return new ArchiveSources(
+        context,
+        replica.journal,
+        replica.flush,
+        replica.pins,
+        replica.transfers,
         rng.split("archive"));
   }
 

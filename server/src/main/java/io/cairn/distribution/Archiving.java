@@ -65,7 +65,7 @@ final class Archiving {
 
   /** Attaches the archiver to a kernel that has not been started. */
   void attach(Kernel kernel, StartedParts started) {
-    Archiver archiver = kernel.archiveTo(options);
+    Archiver archiver = new Archiver(kernel.archiveSources(), options);
     parts.get(MetricRegistry.class).add(archiver.status());
     parts.get(PluginRegistry.class).addCheck("archive", archiver.status());
     parts

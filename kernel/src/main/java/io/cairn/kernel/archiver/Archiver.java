@@ -3,6 +3,7 @@ package io.cairn.kernel.archiver;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.kernel.ArchiveSources;
 import io.cairn.kernel.archive.Segment;
 import io.cairn.kernel.archive.Timeline;
 import io.cairn.kernel.command.Command;
@@ -49,11 +50,11 @@ public final class Archiver {
    * Creates the archiver and its lanes, and enables the change journal. Call this constructor
    * before any entry is applied.
    */
-  public Archiver(ArchiveSources sources, ArchiveOptions options, Rng rng) {
+  public Archiver(ArchiveSources sources, ArchiveOptions options) {
     ServiceContext context = sources.context();
     this.sources = sources;
     this.options = options;
-    this.rng = rng;
+    this.rng = sources.rng();
     this.status =
         new ArchiveStatus(context.time(), context.log(), options.policy().intervalMillis());
     this.lane = context.scheduler().lane("archive");

@@ -3,6 +3,7 @@ package io.cairn.kernel.archiver;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.kernel.ArchiveSources;
 import io.cairn.kernel.archive.DamagedObjectException;
 import io.cairn.kernel.archive.Point;
 import io.cairn.kernel.archive.Segment;

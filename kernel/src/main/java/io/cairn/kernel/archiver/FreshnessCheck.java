@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.archiver;
 
+import io.cairn.kernel.ArchiveSources;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.archiver;
 
+import io.cairn.kernel.ArchiveSources;
 import io.cairn.kernel.archive.Item;
 import io.cairn.kernel.archive.SegmentWriter;
 import io.cairn.kernel.records.RecentCursor;

@@ -129,7 +129,8 @@ final class ArchivingMember implements AutoCloseable {
     Kernel opened = open(engine, consensus);
     kernel = opened;
     archiver =
-        opened.archiveTo(
+        new Archiver(
+            opened.archiveSources(),
             new ArchiveOptions(
                 store,
                 keys,

@@ -29,7 +29,7 @@ final class DatabaseWriterTest {
 
     byte[] file = WrittenDatabase.of(buckets, Long.MAX_VALUE);
 
-    assertThat(DatabaseFile.read(file)).containsExactlyEntriesOf(buckets);
+    assertThat(ParsedDatabase.read(file)).containsExactlyEntriesOf(buckets);
     assertThat(file).hasSize(4 * 4096);
   }
 
@@ -45,8 +45,8 @@ final class DatabaseWriterTest {
 
     byte[] file = WrittenDatabase.of(buckets, 100_000);
 
-    assertThat(DatabaseFile.read(file)).containsExactlyEntriesOf(buckets);
-    assertThat(DatabaseFile.depth(file)).isEqualTo(depth(count));
+    assertThat(ParsedDatabase.read(file)).containsExactlyEntriesOf(buckets);
+    assertThat(ParsedDatabase.depth(file)).isEqualTo(depth(count));
   }
 
   /**
@@ -72,7 +72,7 @@ final class DatabaseWriterTest {
 
     byte[] file = WrittenDatabase.of(buckets, 1);
 
-    assertThat(DatabaseFile.read(file)).containsExactlyEntriesOf(buckets);
+    assertThat(ParsedDatabase.read(file)).containsExactlyEntriesOf(buckets);
   }
 
   @ParameterizedTest
@@ -96,7 +96,7 @@ final class DatabaseWriterTest {
 
     byte[] file = WrittenDatabase.of(buckets, 1 + random.nextInt(10_000));
 
-    assertThat(DatabaseFile.read(file)).containsExactlyEntriesOf(buckets);
+    assertThat(ParsedDatabase.read(file)).containsExactlyEntriesOf(buckets);
   }
 
   /**

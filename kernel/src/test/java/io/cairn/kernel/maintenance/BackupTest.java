@@ -4,7 +4,7 @@ package io.cairn.kernel.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.kernel.backup.DatabaseFile;
+import io.cairn.kernel.backup.ParsedDatabase;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.command.Command;
@@ -182,7 +182,7 @@ final class BackupTest {
     put("b", 3, 100_000);
     store.number(Tables.REVISION, 3);
 
-    assertThat(bucket(DatabaseFile.read(bytes(drain(stream))), "key")).hasSize(1);
+    assertThat(bucket(ParsedDatabase.read(bytes(drain(stream))), "key")).hasSize(1);
   }
 
   @Test
@@ -227,7 +227,7 @@ final class BackupTest {
   }
 
   private SequencedMap<String, SequencedMap<Bytes, Bytes>> backup() {
-    return DatabaseFile.read(bytes(chunks()));
+    return ParsedDatabase.read(bytes(chunks()));
   }
 
   private static SequencedMap<Bytes, Bytes> bucket(

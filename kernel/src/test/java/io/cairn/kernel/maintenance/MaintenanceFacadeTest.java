@@ -3,7 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.kernel.backup.DatabaseFile;
+import io.cairn.kernel.backup.ParsedDatabase;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
@@ -164,7 +164,7 @@ final class MaintenanceFacadeTest {
 
     byte[] file = backup();
 
-    assertThat(Objects.requireNonNull(DatabaseFile.read(file).get("key"))).hasSize(2);
+    assertThat(Objects.requireNonNull(ParsedDatabase.read(file).get("key"))).hasSize(2);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.cairn.simulator.cluster;
 
 import io.cairn.conformancetests.consensus.Surroundings;
 import io.cairn.kernel.Kernel;
+import io.cairn.kernel.archiver.Archiver;
 import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
@@ -120,7 +121,9 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
                 KernelOptions.Warnings.NONE,
                 life,
                 spareMemory(cluster, random.split("spare"))));
-    cluster.findArchive().ifPresent(archive -> kernel.archiveTo(archive.options()));
+    cluster
+        .findArchive()
+        .ifPresent(archive -> new Archiver(kernel.archiveSources(), archive.options()));
     return new SimulatedServer(kernel, observed, log);
   }
 

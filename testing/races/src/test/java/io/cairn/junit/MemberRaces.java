@@ -223,7 +223,11 @@ final class MemberRaces {
             false);
     List<Archiver> archivers = new ArrayList<>();
     Members members =
-        Members.onRaft(threads, 1, threads, kernel -> archivers.add(kernel.archiveTo(options)));
+        Members.onRaft(
+            threads,
+            1,
+            threads,
+            kernel -> archivers.add(new Archiver(kernel.archiveSources(), options)));
     Kernel store = members.leader();
     Archiver archiver = archivers.getFirst();
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.kernel.archiver;
+package io.cairn.kernel;
 
 import io.cairn.kernel.apply.Snapshots;
 import io.cairn.kernel.request.ServiceContext;
@@ -8,6 +8,7 @@ import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.State;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Rng;
 
 /**
  * The components from which the archiver reads a member's state.
@@ -19,20 +20,21 @@ public record ArchiveSources(
     ChangeJournal journal,
     FlushedEngine flushed,
     RevisionPins pins,
-    Snapshots snapshots) {
-  State state() {
+    Snapshots snapshots,
+    Rng rng) {
+  public State state() {
     return context.statePublisher().state();
   }
 
-  long wallMillis() {
+  public long wallMillis() {
     return context.time().wallMillis();
   }
 
-  long nanos() {
+  public long nanos() {
     return context.time().nanos();
   }
 
-  EventLog log() {
+  public EventLog log() {
     return context.log();
   }
 }

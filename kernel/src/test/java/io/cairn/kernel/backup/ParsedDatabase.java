@@ -17,25 +17,25 @@ import org.jspecify.annotations.Nullable;
  * must be reached exactly once. Keys must ascend within and across pages. A branch must have at
  * least two children and repeat the first key of each.
  */
-public final class DatabaseFile {
+public final class ParsedDatabase {
   private static final int PAGE = 4096;
 
   private final ByteBuffer file;
   private final TreeSet<Long> reached = new TreeSet<>();
   private int deepest;
 
-  private DatabaseFile(byte[] file) {
+  private ParsedDatabase(byte[] file) {
     this.file = ByteBuffer.wrap(file).order(ByteOrder.LITTLE_ENDIAN);
   }
 
   /** Returns the buckets and their entries, both in stored order. */
   public static SequencedMap<String, SequencedMap<Bytes, Bytes>> read(byte[] bytes) {
-    return new DatabaseFile(bytes).buckets();
+    return new ParsedDatabase(bytes).buckets();
   }
 
   /** How many levels the deepest tree has. */
   static int depth(byte[] bytes) {
-    DatabaseFile file = new DatabaseFile(bytes);
+    ParsedDatabase file = new ParsedDatabase(bytes);
     file.buckets();
     return file.deepest;
   }
