@@ -35,6 +35,8 @@
     <module>support/client</module>
     <module>support/environment</module>
     <module>kernel</module>
+    <module>support/restore</module>
+    <module>archive</module>
     <module>consensus-postgres</module>
     <module>consensus-raft</module>
     <module>simulator</module>
@@ -228,6 +230,11 @@
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
+        <artifactId>cairn-archive</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
         <artifactId>cairn-archive-s3</artifactId>
         <version>${revision}</version>
       </dependency>
@@ -325,6 +332,11 @@
         <groupId>io.cairn</groupId>
         <artifactId>cairn-network-grpc</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-restore</artifactId>
+        <version>${revision}</version>
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>

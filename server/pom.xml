@@ -37,6 +37,10 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-cli</artifactId>
     </dependency>
     <dependency>
@@ -50,6 +54,10 @@
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-kernel</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-restore</artifactId>
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>

@@ -24,6 +24,10 @@
   <dependencies>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-auth-rbac</artifactId>
     </dependency>
     <dependency>
@@ -50,6 +54,10 @@
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-kernel</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-restore</artifactId>
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>

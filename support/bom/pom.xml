@@ -67,6 +67,11 @@
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
+        <artifactId>cairn-archive</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
         <artifactId>cairn-archive-s3</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -153,6 +158,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-network-grpc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-restore</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

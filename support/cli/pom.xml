@@ -24,11 +24,19 @@
   <dependencies>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-archive</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-environment</artifactId>
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-kernel</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-restore</artifactId>
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>

@@ -57,6 +57,11 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-archive</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-archive-s3</artifactId>
       <scope>test</scope>
     </dependency>
@@ -181,6 +186,11 @@
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-network-grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-restore</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -3,13 +3,13 @@ package io.cairn.distribution;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.archive.archiver.ArchiveOptions;
+import io.cairn.archive.archiver.Archiver;
+import io.cairn.archive.format.ArchiveKeys;
 import io.cairn.distribution.config.ArchiveSettings;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.environment.TimedStore;
 import io.cairn.kernel.Kernel;
-import io.cairn.kernel.archive.ArchiveKeys;
-import io.cairn.kernel.archiver.ArchiveOptions;
-import io.cairn.kernel.archiver.Archiver;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.plugin.PluginRegistry;

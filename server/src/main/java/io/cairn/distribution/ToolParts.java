@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
+import io.cairn.archive.format.ArchiveKeys;
 import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.ToolException;
 import io.cairn.distribution.config.ArchiveSettings;
@@ -13,7 +14,6 @@ import io.cairn.distribution.plugins.Plugins;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.SystemTime;
 import io.cairn.environment.ThreadLanes;
-import io.cairn.kernel.archive.ArchiveKeys;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;

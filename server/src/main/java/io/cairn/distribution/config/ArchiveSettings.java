@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import io.cairn.archive.archiver.ArchiveOptions;
+import io.cairn.archive.format.ArchiveKeys;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.environment.DirectoryStore;
 import io.cairn.environment.FileFailure;
-import io.cairn.kernel.archive.ArchiveKeys;
-import io.cairn.kernel.archiver.ArchiveOptions;
 import io.cairn.spi.archive.ArchivePlugin;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.plugin.Option;

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.check;
 
+import io.cairn.archive.replay.ArchiveReader;
+import io.cairn.archive.replay.ArchivedState;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.records.RevisionKey;
-import io.cairn.kernel.replay.ArchiveReader;
-import io.cairn.kernel.replay.ArchivedState;
-import io.cairn.kernel.restore.RestoreSource;
+import io.cairn.restore.RestoreSource;
 import io.cairn.simulator.history.LogEntry;
 import io.cairn.simulator.history.Watching;
 import io.cairn.spi.environment.OnLane;

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
-import io.cairn.kernel.archive.ArchiveKeys;
-import io.cairn.kernel.archive.Item;
-import io.cairn.kernel.archive.Segment;
-import io.cairn.kernel.archive.Timeline;
-import io.cairn.kernel.archiver.ArchiveOptions;
-import io.cairn.kernel.replay.ArchiveReader;
+import io.cairn.archive.archiver.ArchiveOptions;
+import io.cairn.archive.format.ArchiveKeys;
+import io.cairn.archive.format.Item;
+import io.cairn.archive.format.Segment;
+import io.cairn.archive.format.Timeline;
+import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
+import io.cairn.archive.archiver.Archiver;
 import io.cairn.conformancetests.consensus.Surroundings;
 import io.cairn.kernel.Kernel;
-import io.cairn.kernel.archiver.Archiver;
 import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.run;
 
-import io.cairn.kernel.archive.Segment;
-import io.cairn.kernel.replay.ArchiveReader;
-import io.cairn.kernel.replay.Catalog;
+import io.cairn.archive.format.Segment;
+import io.cairn.archive.replay.ArchiveReader;
+import io.cairn.archive.replay.Catalog;
 import io.cairn.simulator.check.ArchiveCheck;
 import io.cairn.simulator.check.Violation;
 import io.cairn.simulator.cluster.SimulatedArchive;

@@ -15,10 +15,10 @@ import static io.cairn.races.Threads.together;
 import static io.cairn.spi.store.Caller.LOCAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.archive.archiver.ArchiveOptions;
+import io.cairn.archive.archiver.Archiver;
+import io.cairn.archive.format.ArchiveKeys;
 import io.cairn.kernel.Kernel;
-import io.cairn.kernel.archive.ArchiveKeys;
-import io.cairn.kernel.archiver.ArchiveOptions;
-import io.cairn.kernel.archiver.Archiver;
 import io.cairn.races.RaceTest;
 import io.cairn.races.Threads;
 import io.cairn.spi.metrics.MetricSink;

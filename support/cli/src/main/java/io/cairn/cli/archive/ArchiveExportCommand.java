@@ -3,17 +3,17 @@ package io.cairn.cli.archive;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.archive.format.Point;
+import io.cairn.archive.replay.ArchiveReader;
+import io.cairn.archive.replay.ArchivedState;
 import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.ProgressLine;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.environment.FileDisk;
-import io.cairn.kernel.archive.Point;
 import io.cairn.kernel.backup.DatabaseFile;
 import io.cairn.kernel.maintenance.DatabaseContent;
-import io.cairn.kernel.replay.ArchiveReader;
-import io.cairn.kernel.replay.ArchivedState;
 import io.cairn.spi.storage.StorageView;
 import java.io.IOException;
 import java.nio.channels.Channels;

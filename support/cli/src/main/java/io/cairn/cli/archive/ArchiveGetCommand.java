@@ -3,14 +3,14 @@ package io.cairn.cli.archive;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.archive.format.Point;
+import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.ResultFormat;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
-import io.cairn.kernel.archive.Point;
-import io.cairn.kernel.replay.ArchiveReader;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.archive;
 
+import io.cairn.archive.format.Segment;
+import io.cairn.archive.format.Timeline;
+import io.cairn.archive.replay.Catalog;
 import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.ResultFormat;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
-import io.cairn.kernel.archive.Segment;
-import io.cairn.kernel.archive.Timeline;
-import io.cairn.kernel.replay.Catalog;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

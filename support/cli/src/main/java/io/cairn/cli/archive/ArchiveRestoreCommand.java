@@ -3,6 +3,9 @@ package io.cairn.cli.archive;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.archive.format.Timeline;
+import io.cairn.archive.replay.ArchiveReader;
+import io.cairn.archive.replay.ArchivedState;
 import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.ClusterFounding;
 import io.cairn.cli.command.Command;
@@ -10,10 +13,7 @@ import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.cli.member.RestoredMember;
-import io.cairn.kernel.archive.Timeline;
-import io.cairn.kernel.replay.ArchiveReader;
-import io.cairn.kernel.replay.ArchivedState;
-import io.cairn.kernel.restore.Restoration;
+import io.cairn.restore.Restoration;
 import java.time.Instant;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;

@@ -3,6 +3,10 @@ package io.cairn.cli.archive;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.archive.format.Point;
+import io.cairn.archive.format.Timeline;
+import io.cairn.archive.replay.ArchiveReader;
+import io.cairn.archive.replay.ArchivedState;
 import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.GlobalOptions;
@@ -11,11 +15,7 @@ import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.cli.snapshot.HashKvCommand;
-import io.cairn.kernel.archive.Point;
-import io.cairn.kernel.archive.Timeline;
-import io.cairn.kernel.replay.ArchiveReader;
-import io.cairn.kernel.replay.ArchivedState;
-import io.cairn.kernel.restore.BackupHash;
+import io.cairn.restore.BackupHash;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageView;
 import java.io.IOException;

@@ -3,6 +3,12 @@ package io.cairn.cli.archive;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.archive.format.ArchiveKeys;
+import io.cairn.archive.format.Point;
+import io.cairn.archive.format.Segment;
+import io.cairn.archive.format.Timeline;
+import io.cairn.archive.replay.ArchiveReader;
+import io.cairn.archive.replay.Catalog;
 import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.ConsoleLog;
 import io.cairn.cli.command.ProgressLine;
@@ -11,12 +17,6 @@ import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.SystemTime;
-import io.cairn.kernel.archive.ArchiveKeys;
-import io.cairn.kernel.archive.Point;
-import io.cairn.kernel.archive.Segment;
-import io.cairn.kernel.archive.Timeline;
-import io.cairn.kernel.replay.ArchiveReader;
-import io.cairn.kernel.replay.Catalog;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.cairn.cli.archive;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.archive.replay.ArchivedState;
 import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.ToolException;
@@ -10,8 +11,7 @@ import io.cairn.cli.member.RestoredMember;
 import io.cairn.cli.member.StoppedMember;
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.cluster.MemberChange;
-import io.cairn.kernel.replay.ArchivedState;
-import io.cairn.kernel.restore.Restoration;
+import io.cairn.restore.Restoration;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageBackend;

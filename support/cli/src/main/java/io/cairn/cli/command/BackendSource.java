@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.command;
 
-import io.cairn.kernel.archive.ArchiveKeys;
+import io.cairn.archive.format.ArchiveKeys;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginRegistry;

@@ -6,7 +6,7 @@ import io.cairn.cli.command.LockTimeout;
 import io.cairn.cli.command.ProgressLine;
 import io.cairn.cli.command.ToolException;
 import io.cairn.kernel.directory.EngineSwap;
-import io.cairn.kernel.migration.EngineCopy;
+import io.cairn.restore.migration.EngineCopy;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;

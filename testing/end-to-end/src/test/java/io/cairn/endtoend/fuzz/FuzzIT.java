@@ -78,7 +78,7 @@ final class FuzzIT {
             new Target("support/network-grpc", "networkgrpc.PeerFrameFuzzTarget", 30_000, ""),
             new Target("consensus-raft", "consensusraft.wire.RaftMessageFuzzTarget", 30_000, ""),
             new Target("kernel", "kernel.command.CommandFuzzTarget", 30_000, ""),
-            new Target("kernel", "kernel.restore.BackupFuzzTarget", 1_500, ""),
+            new Target("support/restore", "restore.BackupFuzzTarget", 1_500, ""),
             new Target("tls", "tls.ChainFuzzTarget", 2_500, ""),
             new Target("server", "distribution.config.FlagFuzzTarget", 3_000, ""),
             new Target(

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.archive.archiver;
+
+import io.cairn.kernel.ArchiveSources;
+import io.cairn.kernel.request.ServiceContext;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scheduler;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tells the change journal regularly that this member is up to date. A member cannot see from an
+ * entry whether the entry is new, so it passes a read barrier. Followers do so too, because the
+ * next leader archives the times in its own journal.
+ */
+@OnLane("archive-clock")
+final class FreshnessCheck {
+  private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final ArchiveSources sources;
+  private final Lane lane;
+
+  private Scheduler.Cancellable timer = () -> {};
+  private boolean waiting;
+  private boolean stopped;
+
+  /** Creates a check that runs while a leader is known. */
+  FreshnessCheck(ArchiveSources sources) {
+    this.sources = sources;
+    this.lane = sources.context().scheduler().lane("archive-clock");
+    sources.context().memberStatus().listen(_ -> lane.execute(this::check));
+  }
+
+  /** Any thread may call this method. */
+  void stop() {
+    lane.execute(() -> stopped = true);
+  }
+
+  private void check() {
+    ServiceContext context = sources.context();
+    if (waiting || stopped || context.memberStatus().leadership().leader() == 0) {
+      return;
+    }
+    timer.cancel();
+    waiting = true;
+    long nanos = sources.nanos();
+    var _ =
+        context
+            .barrier()
+            .pass()
+            .whenCompleteAsync(
+                (state, failure) -> {
+                  if (failure == null) {
+                    sources.journal().confirm(state.appliedIndex(), nanos);
+                  }
+                  waiting = false;
+                  timer =
+                      context
+                          .scheduler()
+                          .after(
+                              Math.max(0, nanos + INTERVAL_NANOS - sources.nanos()),
+                              lane,
+                              this::check);
+                },
+                lane::execute);
+  }
+}

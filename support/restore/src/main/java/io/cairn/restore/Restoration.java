@@ -1,0 +1,309 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.restore;
+
+import io.cairn.kernel.apply.Recovery;
+import io.cairn.kernel.backup.BackupException;
+import io.cairn.kernel.cluster.MemberRegistry;
+import io.cairn.kernel.command.FeatureLevel;
+import io.cairn.kernel.lease.LeaseRecord;
+import io.cairn.kernel.lease.LeaseRegistry;
+import io.cairn.kernel.maintenance.AlarmRegistry;
+import io.cairn.kernel.records.RecordFormat;
+import io.cairn.kernel.state.EngineFlusher;
+import io.cairn.kernel.state.Tables;
+import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.spi.environment.InvariantViolation;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.storage.Cursor;
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.storage.Table;
+import io.cairn.spi.store.Alarm;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts a backup into the rows of an engine. The first pass checks everything and writes
+ * nothing. The second pass writes to an engine. The digests of both passes must agree.
+ *
+ * <p>This class restores the leases, the alarms, and the history of keys, including each key's
+ * revisions, version and lease. The member list is replaced with the founders of the new cluster.
+ *
+ * <p><b>Blocking.</b> A pass blocks until everything has been read and written. <b>Failure.</b>
+ * {@link BackupException} for invalid content; {@link io.cairn.spi.storage.StorageException} from
+ * the engine.
+ */
+@OnLane("caller")
+public final class Restoration {
+  /** The Raft term of the log entries that add the founding members. */
+  public static final long TERM = 1;
+
+  /**
+   * The grant index of every restored lease. A grant index is the log index of the entry that
+   * granted the lease. Leases granted after the restore have higher indexes.
+   */
+  private static final long GRANT_INDEX = 1;
+
+  private static final int BATCH_ROWS = 10_000;
+  private static final long BATCH_BYTES = 8 << 20;
+  private static final long BARRIER_BYTES = 64 << 20;
+  private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
+
+  /**
+   * A summary of the restored content.
+   *
+   * @param revision the store's revision
+   * @param compactRevision the oldest readable revision, or -1 if all revisions are readable
+   * @param rows the number of rows in all tables
+   * @param bytes the size of their keys and values
+   * @param digest the digest over all rows
+   */
+  public record Content(long revision, long compactRevision, long rows, long bytes, Bytes digest) {}
+
+  /** Receives periodic progress reports. */
+  @FunctionalInterface
+  public interface Progress {
+    /**
+     * Reports that {@code rows} rows have been processed, with a total of {@code bytes} bytes of
+     * keys and values.
+     */
+    void at(long rows, long bytes);
+  }
+
+  /** Receives the restored rows, table by table and in key order. */
+  public interface Target {
+    /** Stores a batch, which is not empty. */
+    void write(List<Mutation.Put> rows);
+
+    /** Makes all rows durable. No rows follow. */
+    void finish();
+
+    /** Returns a target that writes to the empty {@code engine}. */
+    static Target of(StorageEngine engine) {
+      return new Target() {
+        private long unsyncedBytes;
+
+        @Override
+        public void write(List<Mutation.Put> rows) {
+          engine.commit(List.copyOf(rows));
+          rows.forEach(row -> unsyncedBytes += row.key().length() + (long) row.value().length());
+          if (unsyncedBytes >= BARRIER_BYTES) {
+            engine.barrier();
+            unsyncedBytes = 0;
+          }
+        }
+
+        @Override
+        public void finish() {
+          engine.barrier();
+        }
+      };
+    }
+  }
+
+  private final RestoreSource source;
+  private final List<ConfigurationChange> founders;
+  private final long bump;
+
+  /**
+   * Prepares to restore {@code backup}.
+   *
+   * @param founders the entries with which the log of the new cluster begins
+   * @param bump the number to add to the revision. If it is nonzero, all revisions up to the bumped
+   *     revision are marked as compacted. This keeps watchers from confusing new revisions with
+   *     revisions that they have already seen
+   */
+  public Restoration(Backup backup, List<ConfigurationChange> founders, long bump) {
+    this(new BackupSource(backup), founders, bump);
+  }
+
+  /**
+   * Prepares to restore {@code source}. The other parameters are described at {@link
+   * #Restoration(Backup, List, long)}.
+   */
+  public Restoration(RestoreSource source, List<ConfigurationChange> founders, long bump) {
+    this.source = source;
+    this.founders = List.copyOf(founders);
+    this.bump = bump;
+  }
+
+  /** Performs a dry run, which reads and validates the whole source without writing anything. */
+  public Content check(Progress progress) throws IOException {
+    return new Run(null, progress).run();
+  }
+
+  /** Writes everything to the empty {@code engine} and makes it durable. */
+  public Content fill(StorageEngine engine, Progress progress) throws IOException {
+    return fill(Target.of(engine), progress);
+  }
+
+  /** Writes everything to {@code target} and makes it durable. */
+  public Content fill(Target target, Progress progress) throws IOException {
+    return new Run(target, progress).run();
+  }
+
+  /**
+   * Computes the digest of all rows in {@code engine}, so that the caller can verify what was
+   * written.
+   */
+  public static Bytes digest(StorageEngine engine, Progress progress) {
+    ContentDigest digest = new ContentDigest();
+    long rows = 0;
+    long bytes = 0;
+    try (StorageView view = engine.view()) {
+      for (Table table : Tables.ALL) {
+        digest.begin(table);
+        try (Cursor cursor = view.scan(table, Bytes.EMPTY, Bytes.EMPTY)) {
+          while (cursor.next()) {
+            Bytes key = cursor.key();
+            Bytes value = cursor.value();
+            digest.add(key, value);
+            bytes += key.length() + (long) value.length();
+            if (++rows % BATCH_ROWS == 0) {
+              progress.at(rows, bytes);
+            }
+          }
+        }
+      }
+    }
+    return digest.result();
+  }
+
+  /** The state of one restore pass. */
+  private final class Run {
+    private final @Nullable Target target;
+    private final Progress progress;
+    private final ContentDigest digest = new ContentDigest();
+    private List<Mutation.Put> batch = new ArrayList<>();
+    private long batchBytes;
+    private long rows;
+    private long bytes;
+
+    Run(@Nullable Target target, Progress progress) {
+      this.target = target;
+      this.progress = progress;
+    }
+
+    Content run() throws IOException {
+      digest.begin(Tables.REVISIONS);
+      long revision =
+          source.history((key, record) ->
+              put(new Mutation.Put(Tables.REVISIONS, key, RECORDS.seal(key, record))));
+      long compactRevision = source.compactRevision();
+      // The revision was taken from the last record in the history, but compaction may have removed
+      // later records. The store's revision must be at least the compact revision.
+      revision = Math.max(revision, compactRevision);
+      if (bump > 0) {
+        if (bump > HistoryEntries.REVISION_MAX - revision) {
+          throw new BackupException(
+              "--bump-revision: revision " + revision + " cannot be raised by " + bump);
+        }
+        revision += bump;
+        compactRevision = revision;
+      }
+      digest.begin(Tables.LEASES);
+      source.leases(this::putLease);
+      digest.begin(Tables.AUTH);
+      List<Mutation> users = source.users();
+      puts(users);
+      digest.begin(Tables.MEMBERS);
+      puts(members(!users.isEmpty()));
+      digest.begin(Tables.ALARMS);
+      puts(alarms());
+      digest.begin(Tables.META);
+      puts(numbers(revision, compactRevision));
+      commit();
+      if (target != null) {
+        target.finish();
+      }
+      return new Content(revision, compactRevision, rows, bytes, digest.result());
+    }
+
+    private void putLease(LeaseRegistry.Lease lease) {
+      put(
+          requirePut(
+              LeaseRecord.put(
+                  new LeaseRegistry.Lease(
+                      lease.id(), lease.ttlSeconds(), lease.remainingSeconds(), GRANT_INDEX))));
+    }
+
+    private void puts(List<Mutation> mutations) {
+      mutations.stream()
+          .map(Restoration::requirePut)
+          .sorted(Comparator.comparing(Mutation.Put::key))
+          .forEach(this::put);
+    }
+
+    private void put(Mutation.Put mutation) {
+      digest.add(mutation.key(), mutation.value());
+      long size = mutation.key().length() + (long) mutation.value().length();
+      rows++;
+      bytes += size;
+      batchBytes += size;
+      if (target != null) {
+        batch.add(mutation);
+      }
+      if (batchBytes >= BATCH_BYTES || batch.size() >= BATCH_ROWS) {
+        commit();
+      }
+    }
+
+    private void commit() {
+      if (target != null && !batch.isEmpty()) {
+        target.write(batch);
+        batch = new ArrayList<>();
+      }
+      batchBytes = 0;
+      progress.at(rows, bytes);
+    }
+  }
+
+  private static Mutation.Put requirePut(Mutation mutation) {
+    if (mutation instanceof Mutation.Put put) {
+      return put;
+    }
+    throw new InvariantViolation("expected only puts in a restore, but found a deletion");
+  }
+
+  /** Returns the membership rows that result from adding the founding members. */
+  private List<Mutation> members(boolean hasUsers) {
+    List<Mutation> rows = new ArrayList<>();
+    MemberRegistry registry = new MemberRegistry();
+    for (ConfigurationChange founder : founders) {
+      Reason refusal = registry.apply(founder, rows);
+      InvariantViolation.check(refusal == null, "the initial members are distinct");
+    }
+    if (hasUsers) {
+      registry.raiseLevel(FeatureLevel.ACCESS_CONTROL, rows);
+    }
+    return rows;
+  }
+
+  private List<Mutation> alarms() {
+    List<Mutation> rows = new ArrayList<>();
+    AlarmRegistry registry = new AlarmRegistry();
+    for (Alarm alarm : source.alarms()) {
+      var _ = registry.apply(Alarm.Action.ACTIVATE, alarm, rows);
+    }
+    return rows;
+  }
+
+  private List<Mutation> numbers(long revision, long compactRevision) {
+    List<Mutation> rows = new ArrayList<>();
+    rows.add(EngineFlusher.number(Tables.FORMAT, Recovery.FORMAT));
+    rows.add(EngineFlusher.number(Tables.APPLIED_INDEX, founders.size()));
+    rows.add(EngineFlusher.number(Tables.APPLIED_TERM, TERM));
+    rows.add(EngineFlusher.number(Tables.REVISION, revision));
+    rows.add(EngineFlusher.number(Tables.COMPACTION_FLOOR, compactRevision));
+    if (source.compacted() >= 0) {
+      rows.add(EngineFlusher.number(Tables.COMPACTED, source.compacted()));
+    }
+    return rows;
+  }
+}
