@@ -32,7 +32,7 @@
     <module>backend-memory</module>
     <module>backend-rocksdb</module>
     <module>backend-sqlite</module>
-    <module>support/client</module>
+    <module>client</module>
     <module>support/environment</module>
     <module>kernel</module>
     <module>support/restore</module>
@@ -53,7 +53,7 @@
     <module>support/packaging</module>
     <module>distribution</module>
     <module>testing/junit</module>
-    <module>support/client-tests</module>
+    <module>testing/client-tests</module>
     <module>testing/end-to-end</module>
     <module>examples</module>
     <module>benchmarks</module>
