@@ -37,6 +37,7 @@
     <module>kernel</module>
     <module>support/restore</module>
     <module>archive</module>
+    <module>member</module>
     <module>consensus-postgres</module>
     <module>consensus-raft</module>
     <module>simulator</module>
@@ -326,6 +327,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-kernel</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-member</artifactId>
         <version>${revision}</version>
       </dependency>
       <dependency>

@@ -27,7 +27,7 @@ final class ArchitectureMapTest {
   private static final Pattern SERVED =
       Pattern.compile(
           "(support/)?(api|archive|auth|backend|consensus|distribution|environment|grpc|http2|kernel"
-              + "|network|server|spi|tls)[^/]*/src/main/java/.*");
+              + "|member|network|restore|server|spi|tls)[^/]*/src/main/java/.*");
 
   private static final Pattern LOCK =
       Pattern.compile(
