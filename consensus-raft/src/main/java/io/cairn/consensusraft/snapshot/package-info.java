@@ -8,7 +8,8 @@
  * of the state. The receiver checks the whole snapshot, hands it to the raft lane, and responds
  * when the snapshot is installed. Lost parts are sent again. If the peer stops responding, the
  * transfer is abandoned. Either side can restart a transfer, even under a different leader. The
- * transfer then resumes from the receiver's position. docs/cluster-protocol.md has the messages.
+ * transfer then resumes from the receiver's position. docs/internals/cluster-protocol.md has the
+ * messages.
  *
  * <p>The package never interprets a part. It knows nothing of logs and terms, except that a
  * transfer from the leader of a later term replaces an earlier transfer. Start reading at {@link

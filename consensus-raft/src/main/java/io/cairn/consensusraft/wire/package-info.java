@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Encodes the messages between members; docs/cluster-protocol.md shows the layouts.
+ * Encodes the messages between members; docs/internals/cluster-protocol.md shows the layouts.
  *
  * <p>There are two encodings: {@link io.cairn.consensusraft.wire.FrameCodec} for the consensus
  * channel (messages of the core, forwarded proposals) and {@link

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs each recipe of docs/java-api.md together with its jetcd counterpart, on one store. */
+/** Runs each recipe of docs/use/java-api.md together with its jetcd counterpart, on one store. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RecipesTest {
   private EmbeddedServer server;
@@ -118,7 +118,7 @@ final class RecipesTest {
     String ours = classOf("main", name);
     String theirs = classOf("test", "Jetcd" + name);
 
-    assertThat(Files.readString(Path.of("../../docs/java-api.md"))).contains(ours, theirs);
+    assertThat(Files.readString(Path.of("../../docs/use/java-api.md"))).contains(ours, theirs);
   }
 
   /** The class without imports and without the private constructor of a utility class. */

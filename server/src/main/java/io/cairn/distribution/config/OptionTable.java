@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The options of the server and of its plugins. The documentation in {@code docs/configuration.md}
- * is checked against the default distribution's options.
+ * The options of the server and of its plugins. The documentation in {@code
+ * docs/reference/configuration.md} is checked against the default distribution's options.
  */
 final class OptionTable {
   /** Flags of very old etcd releases, which etcd still accepts without a warning. */

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the documentation of the options matches the option table. */
 final class ConfigurationDocumentTest {
-  private static final Path DOCUMENT = Path.of("..", "docs", "configuration.md");
+  private static final Path DOCUMENT = Path.of("..", "docs", "reference", "configuration.md");
   private static final String WORKS = "## Options that work";
   private static final String NO_EFFECT = "## Options that are accepted and have no effect";
   private static final String END = "## Signals and exit codes";

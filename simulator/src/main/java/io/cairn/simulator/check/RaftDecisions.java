@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the decisions of Raft cores around a change of leader: rules D1 to D5 in
- * docs/simulator.md.
+ * docs/internals/simulator.md.
  *
  * <p>A wrong vote or an unconfirmed read does harm only if several other things go wrong at the
  * same time. These checks report the wrong decision at once, even if no harm follows. The checks

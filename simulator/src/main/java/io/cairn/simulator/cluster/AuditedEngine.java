@@ -16,12 +16,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine whose commits are checked against rule O4 in docs/simulator.md. When a batch stores an
- * applied index, it must also store the matching term, revision and compact revision. The batch
- * must include every change to the small tables as well. When a batch stores a revision number, the
- * records of that revision must be in the same batch or an earlier one. This class also checks that
- * all engines agree on their replicated content as of each entry (I7). An engine that is receiving
- * a snapshot is not checked until the snapshot is complete.
+ * An engine whose commits are checked against rule O4 in docs/internals/simulator.md. When a batch
+ * stores an applied index, it must also store the matching term, revision and compact revision. The
+ * batch must include every change to the small tables as well. When a batch stores a revision
+ * number, the records of that revision must be in the same batch or an earlier one. This class also
+ * checks that all engines agree on their replicated content as of each entry (I7). An engine that
+ * is receiving a snapshot is not checked until the snapshot is complete.
  */
 @ThreadSafe // A simulation has only one thread.
 final class AuditedEngine implements ForwardingEngine {

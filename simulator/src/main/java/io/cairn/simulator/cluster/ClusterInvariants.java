@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the invariants that must hold at every moment. This class observes each member's applied
- * entries, reported leader and published state. docs/simulator.md defines the names of the
- * invariants.
+ * entries, reported leader and published state. docs/internals/simulator.md defines the names of
+ * the invariants.
  */
 @OnLane("simulation")
 public final class ClusterInvariants {

@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 
 /**
  * Checks that the kernel has consensus confirm the leader before each linearizable read and each
- * lease renewal (D6 and D7 of docs/simulator.md). A skipped confirmation causes a wrong response
- * only if another leader is elected at that very moment. Checking the responses alone would
- * therefore rarely find such a bug.
+ * lease renewal (D6 and D7 of docs/internals/simulator.md). A skipped confirmation causes a wrong
+ * response only if another leader is elected at that very moment. Checking the responses alone
+ * would therefore rarely find such a bug.
  */
 @OnLane("simulation")
 public final class KernelDecisions {

@@ -29,7 +29,8 @@ import java.util.stream.IntStream;
 /**
  * Checks the invariants I2, I3 and I6, and the obligations O1 to O3 of the code that drives the
  * Raft core. This class observes the effects of all Raft cores, the data that becomes durable, and
- * the messages that are sent. The invariants and obligations are defined in docs/simulator.md.
+ * the messages that are sent. The invariants and obligations are defined in
+ * docs/internals/simulator.md.
  */
 @OnLane("simulation")
 public final class LogInvariants {

@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Tracks the members that rejoin under new ids, and checks rules R1 and R2 in docs/simulator.md.
+ * Tracks the members that rejoin under new ids, and checks rules R1 and R2 in
+ * docs/internals/simulator.md.
  */
 @OnLane("simulation")
 public final class Rejoins {

@@ -51,7 +51,7 @@ public final class CairnSim {
       --backend NAME   a backend in the jars; if repeated, members use the backends in turn
       --fixture CLASS  the class in the jars that creates the consensus engine
 
-      docs/simulator.md has examples.
+      docs/internals/simulator.md has examples.
       """;
 
   private static final int SEARCH_STEPS = 5_000_000;

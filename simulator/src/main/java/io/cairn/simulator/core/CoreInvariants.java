@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Invariants that must hold after every step, checked with access to all members and their disks.
- * The invariants are numbered as in docs/simulator.md.
+ * The invariants are numbered as in docs/internals/simulator.md.
  */
 final class CoreInvariants {
   private final CoreCluster cluster;

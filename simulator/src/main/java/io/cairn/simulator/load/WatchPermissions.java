@@ -16,9 +16,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Checks permissions on one watch stream (P3 in docs/simulator.md) whenever the member produces a
- * message. Each message is checked against the permissions in effect at the member's current
- * applied index.
+ * Checks permissions on one watch stream (P3 in docs/internals/simulator.md) whenever the member
+ * produces a message. Each message is checked against the permissions in effect at the member's
+ * current applied index.
  */
 @OnLane("simulation")
 final class WatchPermissions {

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>A subclass names the {@link #parts}. The suite runs some fixed seeds, and fresh seeds from
  * {@link Seeds}. The name of a failed test contains the option {@code -Dcairn.seed=n}, which
  * repeats only that seed. The files below {@code target/simulations} help to find the cause, as
- * docs/simulator.md describes.
+ * docs/internals/simulator.md describes.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 public abstract class SimulationConformance {

@@ -58,7 +58,7 @@ final class PowerCutIT {
     System.out.printf("power cuts of %s, seed %d: %s%n", name, SEED, report);
     if (name.equals("rocksdb")) {
       // RocksDB refuses a MANIFEST that ends in zeros, with an error that names the file. This
-      // known limitation is described in docs/backends.md.
+      // known limitation is described in docs/operate/backends.md.
       assertThat(report.failures())
           .allMatch(failure -> failure.contains("MANIFEST") && failure.contains("checksum"))
           .hasSizeLessThanOrEqualTo(1 + IMAGES / 100);

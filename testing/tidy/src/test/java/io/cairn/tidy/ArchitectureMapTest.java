@@ -16,12 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * ARCHITECTURE.md lists every module, and docs/lanes-and-locks.md lists every lane and lock of a
- * server. Every type named in these two files exists. Every test named on any page exists.
+ * ARCHITECTURE.md lists every module, and docs/internals/lanes-and-locks.md lists every lane and
+ * lock of a server. Every type named in these two files exists. Every test named on any page
+ * exists.
  */
 final class ArchitectureMapTest {
   private static final String MAP = "ARCHITECTURE.md";
-  private static final String LANES_AND_LOCKS = "docs/lanes-and-locks.md";
+  private static final String LANES_AND_LOCKS = "docs/internals/lanes-and-locks.md";
 
   /** The modules in a server's process. */
   private static final Pattern SERVED =
@@ -70,9 +71,9 @@ final class ArchitectureMapTest {
         .containsExactlyInAnyOrder(
             "ARCHITECTURE.md: module auth is missing",
             "ARCHITECTURE.md: there is no type Gone",
-            "docs/lanes-and-locks.md: lane flush is missing",
-            "docs/lanes-and-locks.md: lock Locked is missing",
-            "docs/lanes-and-locks.md: there is no type Lost",
+            "docs/internals/lanes-and-locks.md: lane flush is missing",
+            "docs/internals/lanes-and-locks.md: lock Locked is missing",
+            "docs/internals/lanes-and-locks.md: there is no type Lost",
             "docs/decisions/001.md: there is no type FormerTest",
             "docs/decisions/001.md: there is no type FormerIT");
   }

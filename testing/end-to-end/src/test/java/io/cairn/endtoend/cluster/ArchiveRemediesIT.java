@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows the advice of the archive's messages and of {@code docs/archive.md}. The member runs on
- * RocksDB, archives to S3, and is always stopped with SIGKILL.
+ * Follows the advice of the archive's messages and of {@code docs/operate/archive.md}. The member
+ * runs on RocksDB, archives to S3, and is always stopped with SIGKILL.
  */
 final class ArchiveRemediesIT {
   private static final String URL = SeaweedFs.BUCKET + "remedies";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A cluster changes its storage backend without stopping: the members are replaced one by one by
- * learners on the other backend, as docs/cluster.md describes.
+ * learners on the other backend, as docs/operate/cluster.md describes.
  */
 final class BackendChangeIT {
   private static final List<String> NEXT = List.of("lmdb", "sqlite", "lmdb");

@@ -36,7 +36,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows {@code docs/upgrade.md} with members of this build and of the previous release. */
+/**
+ * Follows {@code docs/operate/upgrade.md} with members of this build and of the previous release.
+ */
 final class UpgradeIT {
   private static final Path CURRENT = ServerProcess.launcher();
   private static final long LEASE = 7;

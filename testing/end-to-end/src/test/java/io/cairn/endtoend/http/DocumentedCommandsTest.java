@@ -19,7 +19,7 @@ final class DocumentedCommandsTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @ValueSource(strings = {"http.md", "monitoring.md"})
+  @ValueSource(strings = {"use/http.md", "operate/monitoring.md"})
   void commandsPrintWhatThePageSays(String page) throws Exception {
     assumeTrue(isOnPath("curl"), "needs curl");
     List<DocumentedCommand> commands =

@@ -53,7 +53,7 @@ final class SmallClassPathIT {
   private static String classPath() throws Exception {
     List<String> excluded =
         EXCLUDED
-            .matcher(Files.readString(Path.of("../../docs/embed.md")))
+            .matcher(Files.readString(Path.of("../../docs/use/embed.md")))
             .results()
             .map(found -> found.group(1))
             .toList();

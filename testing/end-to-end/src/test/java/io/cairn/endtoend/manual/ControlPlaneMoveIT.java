@@ -30,7 +30,7 @@ final class ControlPlaneMoveIT {
             manifest
                 .replaceFirst("image: .*", "image: registry.k8s.io/etcd:3.4")
                 .replaceFirst(" +runAsUser: 0\n", "")));
-    ManualPage page = ManualPage.read("kubernetes.md");
+    ManualPage page = ManualPage.read("operate/kubernetes.md");
 
     List<String> printed =
         sandbox.run(

@@ -23,11 +23,11 @@ final class OperatingGuideIT {
     Files.createDirectory(folder.resolve("archive"));
     Machines machines = new Machines();
     boolean isMajorityLost = false;
-    ManualPage guide = ManualPage.read("operate.md");
+    ManualPage guide = ManualPage.read("operate/operate.md");
     List<Block> blocks = new ArrayList<>(guide.blocks());
     blocks.addAll(
         blocks.indexOf(guide.under("Replace a member").getFirst()),
-        ManualPage.read("upgrade.md").under("Upgrade a cluster"));
+        ManualPage.read("operate/upgrade.md").under("Upgrade a cluster"));
     for (Block block : blocks) {
       if (!isMajorityLost && block.heading().equals("The majority is lost")) {
         machines.add("lose m2\nlose m3");

@@ -33,7 +33,7 @@ final class PostgresCopiesIT {
 
   @TempDir Path directory;
   @AutoClose private final PostgresServer database = PostgresServer.start();
-  private final ManualPage page = ManualPage.read("postgres-copies.md");
+  private final ManualPage page = ManualPage.read("operate/postgres-copies.md");
   private final int clientPort = ServerProcess.freePort(InetAddress.getLoopbackAddress());
   private final int peerPort = ServerProcess.freePort(InetAddress.getLoopbackAddress());
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of {@code several-stores.md} move the events and leases of a real API server. */
 final class SeveralStoresIT {
-  private static final String PAGE = "several-stores.md";
+  private static final String PAGE = "operate/several-stores.md";
   private static final String MAIN_STORE =
       """
       # on m1

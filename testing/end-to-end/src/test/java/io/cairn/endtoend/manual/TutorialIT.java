@@ -22,7 +22,7 @@ final class TutorialIT {
 
   @Test
   void commandsPrintWhatThePageShows() throws Exception {
-    String page = Files.readString(Path.of("../../docs/tutorial.md"));
+    String page = Files.readString(Path.of("../../docs/use/tutorial.md"));
     int program = page.indexOf(JAVA_BLOCK) + JAVA_BLOCK.length();
     Files.writeString(
         directory.resolve("Stock.java"), page.substring(program, page.indexOf("```", program)));

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 public final class MonitoringFiles {
   static final List<Path> ALL =
       List.of(
-          Path.of("../../docs/monitoring.md"),
+          Path.of("../../docs/operate/monitoring.md"),
           Path.of("../../docs/monitoring/alerts.yml"),
           Path.of("../../docs/monitoring/dashboard.json"));
 
