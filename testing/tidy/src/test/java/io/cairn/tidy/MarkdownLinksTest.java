@@ -31,9 +31,9 @@ final class MarkdownLinksTest {
         """
         # Cairn: the `store`
 
-        [file](docs/extend/plugins.md), [folder](docs), [world](https://example.org/x), [self](#cairn-the-store),
-        [heading](docs/extend/plugins.md#two-words), [again](docs/extend/plugins.md#two-words-1 "with a title"),
-        [anchor](docs/extend/plugins.md#here), `[code](nowhere.md)`, [reference].
+        [file](docs/plugins.md), [folder](docs), [world](https://example.org/x), [self](#cairn-the-store),
+        [heading](docs/plugins.md#two-words), [again](docs/plugins.md#two-words-1 "with a title"),
+        [anchor](docs/plugins.md#here), `[code](nowhere.md)`, [reference].
 
         [reference]: docs/missing.md
 
@@ -41,10 +41,10 @@ final class MarkdownLinksTest {
         [fenced](nowhere.md)
         ```
 
-        [gone](gone.md), [no heading](docs/extend/plugins.md#three-words), ![picture](docs/missing.png)
+        [gone](gone.md), [no heading](docs/plugins.md#three-words), ![picture](docs/missing.png)
         """);
     Files.writeString(
-        folder.resolve("docs/extend/plugins.md"),
+        folder.resolve("docs/plugins.md"),
         """
         ## Two words
         ## Two words
@@ -58,8 +58,8 @@ final class MarkdownLinksTest {
         .containsExactly(
             "README.md: docs/missing.md",
             "README.md: gone.md",
-            "README.md: docs/extend/plugins.md#three-words",
+            "README.md: docs/plugins.md#three-words",
             "README.md: docs/missing.png",
-            "docs/extend/plugins.md: ../../README.md");
+            "docs/plugins.md: ../../README.md");
   }
 }
