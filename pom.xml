@@ -52,12 +52,12 @@
     <module>server</module>
     <module>support/training</module>
     <module>support/packaging</module>
+    <module>benchmarks</module>
     <module>distribution</module>
     <module>testing/junit</module>
     <module>testing/client-tests</module>
     <module>testing/end-to-end</module>
     <module>examples</module>
-    <module>benchmarks</module>
     <module>testing/tidy</module>
   </modules>
 

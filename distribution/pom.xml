@@ -73,6 +73,18 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-tls</artifactId>
     </dependency>
+    <!-- These run as "cairnutl benchmark" and "cairnutl kit". They are not on the class path of the server. -->
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-benchmarks</artifactId>
+      <version>${project.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-conformance-tests</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -26,6 +26,8 @@
     <module>presence</module>
     <module>redis-transport</module>
     <module>solo-consensus</module>
+    <module>space-extension</module>
+    <module>sqlfile-archive</module>
     <module>toy-backend</module>
   </modules>
 

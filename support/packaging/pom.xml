@@ -27,6 +27,7 @@
     <cyclonedx.version>13.4.0</cyclonedx.version>
     <jackson.version>2.22.3</jackson.version>
     <maven-api.version>3.8.7</maven-api.version>
+    <maven-resolver.version>1.6.3</maven-resolver.version>
     <plugin-tools.version>3.16.0</plugin-tools.version>
   </properties>
 
@@ -113,6 +114,12 @@
       <groupId>org.apache.maven.plugin-tools</groupId>
       <artifactId>maven-plugin-annotations</artifactId>
       <version>${plugin-tools.version}</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.maven.resolver</groupId>
+      <artifactId>maven-resolver-api</artifactId>
+      <version>${maven-resolver.version}</version>
       <scope>provided</scope>
     </dependency>
     <!-- Maven does not support jakarta.inject. -->
