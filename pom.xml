@@ -107,6 +107,8 @@
     <!-- Plugins find this program in the toolchain. The profile same-jdk has no toolchain, and gives a path. -->
     <javac.program>javac</javac.program>
     <toolchain.useJdk>Never</toolchain.useJdk>
+    <!-- The only scope in which a module may have grpc-netty-shaded. -->
+    <shaded.netty.scope>test</shaded.netty.scope>
     <!-- Internal modules set this to true. -->
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- Modules with published packages set this to false. -->
@@ -278,6 +280,13 @@
         <groupId>io.cairn</groupId>
         <artifactId>cairn-client</artifactId>
         <version>${revision}</version>
+        <exclusions>
+          <!-- Within a server, the client uses the server's grpc-netty. -->
+          <exclusion>
+            <groupId>io.grpc</groupId>
+            <artifactId>grpc-netty-shaded</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
@@ -726,6 +735,9 @@
                     <exclude>commons-logging:commons-logging</exclude>
                     <exclude>log4j:log4j</exclude>
                   </excludes>
+                  <includes>
+                    <include>io.grpc:grpc-netty-shaded:*:jar:${shaded.netty.scope}</include>
+                  </includes>
                 </bannedDependencies>
               </rules>
             </configuration>

@@ -44,6 +44,17 @@
       <artifactId>grpc-netty</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- compare-clients runs each of these two with only its own dependencies. -->
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-client</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.etcd</groupId>
+      <artifactId>jetcd-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>

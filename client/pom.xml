@@ -14,11 +14,12 @@
   <artifactId>cairn-client</artifactId>
 
   <name>Cairn Java API</name>
-  <description>Keys, transactions, watches, leases, locks and elections for applications that embed a store.</description>
+  <description>Keys, transactions, watches, leases, locks and elections, on an embedded store or on a cluster of Cairn or etcd.</description>
 
   <properties>
     <java.module.name>io.cairn.client</java.module.name>
     <maven.javadoc.skip>false</maven.javadoc.skip>
+    <shaded.netty.scope>compile</shaded.netty.scope>
   </properties>
 
   <dependencies>
@@ -26,5 +27,36 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-spi</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-api</artifactId>
+    </dependency>
+    <!-- A server excludes the shaded transport, and supplies this one. -->
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-netty-shaded</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.opentelemetry</groupId>
+      <artifactId>opentelemetry-api</artifactId>
+    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- The API has SequencedMap and virtual threads, which Java 17 lacks. -->
+          <release>21</release>
+          <testRelease>25</testRelease>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

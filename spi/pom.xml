@@ -30,6 +30,14 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- The client needs this module, and runs on Java 21. -->
+          <release>21</release>
+          <testRelease>25</testRelease>
+        </configuration>
+      </plugin>
       <!--
         The jar tool of the JDK that runs Maven rejects a module descriptor with a newer class file version,
         so module-info.java is recompiled for the oldest JDK that may run Maven. The compiler plugin is not used

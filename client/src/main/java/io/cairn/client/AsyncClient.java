@@ -51,7 +51,7 @@ public final class AsyncClient {
 
   /** Runs {@link Transaction#commit}. */
   public CompletableFuture<Transaction.Result> commit(Transaction transaction) {
-    return call(_ -> transaction.commit());
+    return call(ignored -> transaction.commit());
   }
 
   /**
@@ -75,8 +75,8 @@ public final class AsyncClient {
   public <T> CompletableFuture<T> call(Function<CairnClient, T> operation) {
     CompletableFuture<T> future = new CompletableFuture<>();
     Thread worker = Thread.ofVirtual().name("cairn-client").start(() -> run(operation, future));
-    var _ =
-        future.whenComplete((_, failure) -> {
+    var unused =
+        future.whenComplete((value, failure) -> {
           // Interrupt the worker only after a cancellation or timeout. If the operation itself
           // failed, the worker is already running the future's callbacks, which must not be
           // interrupted.

@@ -48,7 +48,7 @@ final class BlockingCall implements Caller.Call, AutoCloseable {
 
   @Override
   public void onEnd(Runnable action) {
-    var _ = ended.thenRun(action);
+    var unused = ended.thenRun(action);
   }
 
   @Override

@@ -182,7 +182,7 @@ public final class CairnClient implements AutoCloseable {
   /** Discards the history before {@code revision}. */
   public void compact(long revision) {
     CompactRequest request = new CompactRequest(requirePositive(revision), false);
-    var _ =
+    var unused =
         session.write(
             () -> "compact at revision " + revision,
             store -> store.kv().compact(Caller.LOCAL, request));
@@ -200,7 +200,7 @@ public final class CairnClient implements AutoCloseable {
 
   /** Loads {@code keys} into memory, and keeps that copy current until it is closed. */
   public Mirror mirror(Keys keys) {
-    return mirror(keys, _ -> {});
+    return mirror(keys, ignored -> {});
   }
 
   /**
@@ -215,7 +215,7 @@ public final class CairnClient implements AutoCloseable {
     return new Mirror(
         session,
         keys,
-        (changes, _) -> {
+        (changes, entries) -> {
           if (isInitial.getAndSet(false)) {
             changes.forEach(listener);
           } else {

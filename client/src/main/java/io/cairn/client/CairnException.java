@@ -39,7 +39,7 @@ public final class CairnException extends RuntimeException {
       case StoreException refusal -> refused(action, refusal, isWrite);
       // In a lock or election request, this exception always means that the client's key has been
       // deleted.
-      case CoordinationException _ -> leaseLost(action);
+      case CoordinationException ignored -> leaseLost(action);
       case Throwable other -> {
         var internal =
             refused(action, new StoreException(new Reason.Internal(other.toString())), isWrite);

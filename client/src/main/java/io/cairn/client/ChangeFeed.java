@@ -54,7 +54,7 @@ final class ChangeFeed {
 
   /** Waits until the store has accepted the watch. Returns the watch's start revision minus one. */
   long open() {
-    var _ = next();
+    var unused = next();
     return nextRevision - 1;
   }
 
@@ -73,7 +73,7 @@ final class ChangeFeed {
           return take(message);
         }
         wakes.acquire();
-        var _ = wakes.drainPermits();
+        var unused = wakes.drainPermits();
       }
       return null;
     } catch (StoreException refusal) {
@@ -104,8 +104,8 @@ final class ChangeFeed {
     long afterHeader = message.header().revision() + 1;
     nextRevision =
         switch (message) {
-          case WatchMessage.Created _ -> nextRevision == 0 ? afterHeader : nextRevision;
-          case WatchMessage.Progress _ -> Math.max(nextRevision, afterHeader);
+          case WatchMessage.Created ignored -> nextRevision == 0 ? afterHeader : nextRevision;
+          case WatchMessage.Progress ignored -> Math.max(nextRevision, afterHeader);
           case WatchMessage.Events events -> {
             for (Bytes run : events.runs()) {
               EventFormat.forEach(
@@ -132,7 +132,7 @@ final class ChangeFeed {
   /** Waits before a retry, unless the feed is woken or cancelled. */
   void pause(long nanos) {
     try {
-      var _ = wakes.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+      var unused = wakes.tryAcquire(nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       throw CairnException.interrupted("watch " + keys, false);
     }

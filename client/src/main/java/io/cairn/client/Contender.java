@@ -112,8 +112,9 @@ final class Contender {
 
   private Optional<Locks.Held> awaitTurn(Lease lease, long deadlineNanos) {
     try (BlockingCall wait = new BlockingCall()) {
-      CompletableFuture<Locks.Held> turn = session.send(_ -> request.send(wait, lease.id()));
-      var _ = CompletableFuture.anyOf(turn, lease.lost()).whenComplete((_, _) -> wait.wake());
+      CompletableFuture<Locks.Held> turn = session.send(ignored -> request.send(wait, lease.id()));
+      var unused =
+          CompletableFuture.anyOf(turn, lease.lost()).whenComplete((value, thrown) -> wait.wake());
       while (!turn.isDone() && lease.isAlive()) {
         wait.runNextTask(deadlineNanos);
       }

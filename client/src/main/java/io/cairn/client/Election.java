@@ -60,7 +60,7 @@ public final class Election {
     return new Mirror(
             session,
             candidates,
-            (_, entries) -> {
+            (changes, entries) -> {
               Optional<Entry> leader = oldest(entries);
               long revision = leader.map(Entry::modRevision).orElse(0L);
               if (reported.getAndSet(revision) != revision) {

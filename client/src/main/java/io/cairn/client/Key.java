@@ -8,10 +8,10 @@ import io.cairn.spi.store.KeyRange;
 /** One key, and the conditions that a transaction can place on it. See {@link Keys#key(String)}. */
 public final class Key extends Keys {
   Key(Bytes key) {
+    super(KeyRange.single(key));
     if (key.isEmpty()) {
       throw new IllegalArgumentException("a key must not be empty");
     }
-    super(KeyRange.single(key));
   }
 
   /** The condition that the key exists. */

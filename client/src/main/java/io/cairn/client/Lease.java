@@ -191,7 +191,7 @@ public final class Lease implements AutoCloseable {
   private void revoke() {
     for (int attempt = 0; !tryRevoke() && remainingNanos() > 0 && !session.isClosed(); attempt++) {
       revoked.complete(null);
-      var _ = Thread.interrupted();
+      var unused = Thread.interrupted();
       LockSupport.parkNanos(Backoff.nanos(attempt));
     }
   }
@@ -203,7 +203,7 @@ public final class Lease implements AutoCloseable {
   private boolean tryRevoke() {
     return session
         .send(store -> store.lease().revoke(Caller.LOCAL, id))
-        .handle((_, failure) ->
+        .handle((value, failure) ->
             failure == null || !CairnException.of("revoke a lease", failure, true).isRetryable())
         .completeOnTimeout(false, remainingNanos(), TimeUnit.NANOSECONDS)
         .join();

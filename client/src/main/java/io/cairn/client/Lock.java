@@ -36,14 +36,14 @@ public final class Lock implements AutoCloseable {
         new Mirror(
             session,
             key,
-            (_, entries) -> {
+            (changes, entries) -> {
               Iterator<Entry> own = entries.iterator();
               if (!own.hasNext() || own.next().createRevision() != revision) {
                 lease.lose();
               }
             });
-    var _ = monitor.ended().whenComplete((_, _) -> lease.lose());
-    var _ = lease.lost().whenComplete((_, _) -> monitor.close());
+    var unused = monitor.ended().whenComplete((value, thrown) -> lease.lose());
+    unused = lease.lost().whenComplete((value, thrown) -> monitor.close());
     return new Lock(lease, key, revision);
   }
 

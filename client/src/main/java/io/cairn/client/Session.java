@@ -99,7 +99,7 @@ final class Session {
   }
 
   private RangeResult read(Keys keys, RangeRequest request) {
-    return read(() -> "read " + keys, _ -> store.kv().range(Caller.LOCAL, request));
+    return read(() -> "read " + keys, ignored -> store.kv().range(Caller.LOCAL, request));
   }
 
   /**
@@ -139,7 +139,7 @@ final class Session {
         };
     register(pending, action);
     try {
-      var _ =
+      var unused =
           send(request)
               .whenComplete((response, failure) -> {
                 if (failure == null) {
@@ -193,7 +193,7 @@ final class Session {
   void close() {
     closed = true;
     var endings = resources.stream().map(Resource::abort).toArray(CompletableFuture<?>[]::new);
-    CompletableFuture.allOf(endings).handle((_, _) -> true).join();
+    CompletableFuture.allOf(endings).handle((value, thrown) -> true).join();
   }
 
   /**
@@ -201,6 +201,6 @@ final class Session {
    * delays no other observer.
    */
   static CompletableFuture<Void> observe(CompletableFuture<Void> event) {
-    return event.isDone() ? event.copy() : event.whenCompleteAsync((_, _) -> {}, THREADS);
+    return event.isDone() ? event.copy() : event.whenCompleteAsync((value, thrown) -> {}, THREADS);
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class Watch implements AutoCloseable {
   /** The watch whose listener runs on the current thread. */
-  private static final ScopedValue<Watch> CURRENT = ScopedValue.newInstance();
+  private static final ThreadLocal<@Nullable Watch> CURRENT = new ThreadLocal<>();
 
   /**
    * The interval at which progress requests are repeated. The store drops such requests while the
@@ -82,9 +82,7 @@ public final class Watch implements AutoCloseable {
       watch.ended.completeExceptionally(e);
       throw e;
     }
-    Thread.ofVirtual()
-        .name("cairn-client-watch")
-        .start(() -> ScopedValue.where(CURRENT, watch).run(watch::run));
+    Thread.ofVirtual().name("cairn-client-watch").start(watch::run);
     return watch;
   }
 
@@ -93,8 +91,9 @@ public final class Watch implements AutoCloseable {
    * soon as that watch is closed.
    */
   static void forEach(List<Change> changes, Consumer<Change> listener) {
+    Watch current = CURRENT.get();
     for (Change change : changes) {
-      if (CURRENT.isBound() && CURRENT.get().feed.isCancelled()) {
+      if (current != null && current.feed.isCancelled()) {
         return;
       }
       listener.accept(change);
@@ -107,7 +106,7 @@ public final class Watch implements AutoCloseable {
    * @throws IllegalStateException if the watch has ended, or if its own listener calls this
    */
   public void sync() {
-    if (CURRENT.isBound() && CURRENT.get() == this) {
+    if (CURRENT.get() == this) {
       throw new IllegalStateException("a listener must not wait for its own watch");
     }
     long wanted = session.count(new Key(KeyRange.ZERO)).header().revision();
@@ -137,7 +136,7 @@ public final class Watch implements AutoCloseable {
   /** Ends the watch. This waits for the listener to return, except when called from a listener. */
   @Override
   public void close() {
-    abort().handle((_, _) -> true).join();
+    abort().handle((value, thrown) -> true).join();
   }
 
   @Nullable Throwable failure() {
@@ -151,10 +150,11 @@ public final class Watch implements AutoCloseable {
    */
   private CompletableFuture<?> abort() {
     feed.cancel();
-    return CURRENT.isBound() ? CompletableFuture.completedFuture(null) : ended;
+    return CURRENT.get() != null ? CompletableFuture.completedFuture(null) : ended;
   }
 
   private void run() {
+    CURRENT.set(this);
     try {
       deliver();
       ended.complete(null);

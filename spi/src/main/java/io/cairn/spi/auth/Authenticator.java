@@ -15,7 +15,8 @@ import java.util.concurrent.CompletionStage;
 @ThreadSafe
 public interface Authenticator {
   /** Treats every caller as anonymous. */
-  Authenticator ANONYMOUS = (_, _) -> CompletableFuture.completedFuture(Identity.ANONYMOUS);
+  Authenticator ANONYMOUS =
+      (caller, state) -> CompletableFuture.completedFuture(Identity.ANONYMOUS);
 
   /** Determines the caller's identity from its token or certificate. */
   CompletionStage<Identity> identify(Caller caller, AccessView view);

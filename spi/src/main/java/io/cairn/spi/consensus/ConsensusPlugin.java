@@ -19,7 +19,7 @@ public interface ConsensusPlugin extends Plugin {
    * peers.
    */
   default StoppedMember stoppedMember() {
-    return _ -> true;
+    return ignored -> true;
   }
 
   /**

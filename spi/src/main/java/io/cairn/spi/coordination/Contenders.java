@@ -93,7 +93,7 @@ final class Contenders {
         new TxnRequest(List.of(createdAt(key, 0)), List.of(put, first), List.of(own, first));
     return departures
         .finishNow(key)
-        .thenCompose(_ -> store.kv().txn(caller, entry))
+        .thenCompose(ignored -> store.kv().txn(caller, entry))
         .thenApply(entered -> place(all.key(), put, entered));
   }
 
@@ -128,10 +128,10 @@ final class Contenders {
       Caller caller, Caller.Call wait, Place place, String expired) {
     CompletableFuture<ResponseHeader> turn = new CompletableFuture<>();
     wait.onEnd(() -> turn.cancel(false));
-    var _ =
+    var unused =
         new PredecessorWait(store, caller, wait, place)
             .start()
-            .thenCompose(_ -> confirmed(caller, place, expired))
+            .thenCompose(ignored -> confirmed(caller, place, expired))
             .whenComplete((header, failure) -> {
               if (failure == null) {
                 turn.complete(header);
@@ -139,7 +139,7 @@ final class Contenders {
                 turn.completeExceptionally(failure);
               }
             });
-    return turn.whenComplete((_, failure) -> {
+    return turn.whenComplete((value, failure) -> {
       if (failure != null) {
         departures.add(caller, place.own());
       }

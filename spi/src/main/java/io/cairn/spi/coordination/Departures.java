@@ -105,7 +105,7 @@ final class Departures {
       }
       begin(queued);
     }
-    var _ = send(queued).thenRun(this::sendQueued);
+    var unused = send(queued).thenRun(this::sendQueued);
     return queued.finished;
   }
 
@@ -116,15 +116,16 @@ final class Departures {
       // callback would call this method again at once. A series of deletions that are refused
       // immediately would then recurse deeper and deeper.
       if (!finished.isDone()) {
-        var _ = finished.thenRun(this::sendQueued);
+        var unused = finished.thenRun(this::sendQueued);
       }
     }
   }
 
   /** Sends a deletion. If the deletion fails, the key is deleted when its lease expires. */
   private CompletableFuture<?> send(Departure departure) {
-    var _ =
-        txn.apply(departure.caller, departure.deletion).whenComplete((_, _) -> finish(departure));
+    var unused =
+        txn.apply(departure.caller, departure.deletion)
+            .whenComplete((value, thrown) -> finish(departure));
     return departure.finished;
   }
 

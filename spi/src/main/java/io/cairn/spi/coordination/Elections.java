@@ -76,11 +76,11 @@ public final class Elections {
                   ? CompletableFuture.completedFuture(null)
                   : proclaimed(caller, won.term(), value);
           return proclaimed
-              .thenCompose(_ ->
+              .thenCompose(ignored ->
                   place.oldest()
                       ? CompletableFuture.completedFuture(null)
                       : contenders.awaitTurn(caller, wait, place, "election: not leader"))
-              .thenApply(_ -> won);
+              .thenApply(ignored -> won);
         });
   }
 

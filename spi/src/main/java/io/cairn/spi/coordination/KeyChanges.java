@@ -116,7 +116,7 @@ final class KeyChanges implements AutoCloseable {
     switch (message) {
       case WatchMessage.Events events -> {
         for (Bytes run : events.runs()) {
-          EventFormat.forEach(run, (deletion, kv, _) -> keep(events.header(), kv, deletion));
+          EventFormat.forEach(run, (deletion, kv, previous) -> keep(events.header(), kv, deletion));
         }
       }
       case WatchMessage.Refused refused -> throw new StoreException(refused.reason());
@@ -124,7 +124,8 @@ final class KeyChanges implements AutoCloseable {
           throw new StoreException(
               Objects.requireNonNullElseGet(
                   ended.reason(), () -> new Reason.Compacted(ended.compactRevision())));
-      case WatchMessage.Created _, WatchMessage.Progress _ -> {}
+      case WatchMessage.Created ignored -> {}
+      case WatchMessage.Progress ignored -> {}
     }
   }
 

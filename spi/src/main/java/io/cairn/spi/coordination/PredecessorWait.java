@@ -59,14 +59,14 @@ final class PredecessorWait {
         KeyChanges.ofDeletions(store.watch(), caller, wait, key, found.header().revision() + 1);
     after(
         deletions.next(),
-        _ -> {
+        ignored -> {
           stopWatching();
           search();
         });
   }
 
   private <T> void after(CompletionStage<T> step, Consumer<T> next) {
-    var _ =
+    var unused =
         step.thenAcceptAsync(
                 result -> {
                   if (!wait.ended()) {

@@ -21,7 +21,7 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
   /** The scale used in production. It changes nothing. */
   public static final Scale FULL = new Scale(Integer.MAX_VALUE, 1, 1);
 
-  private static final ScopedValue<Scale> CURRENT = ScopedValue.newInstance();
+  private static final ThreadLocal<Scale> CURRENT = ThreadLocal.withInitial(() -> FULL);
 
   // Whether any thread has set a scale. This flag lets production skip the thread-local lookup. The
   // flag is not volatile, because a scale affects only the thread that set it.
@@ -42,12 +42,18 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
   /** Runs {@code work} at this scale. Other threads are not affected. */
   public <T> T call(Supplier<T> work) {
     isUsed = true;
-    return ScopedValue.where(CURRENT, this).call(work::get);
+    Scale outer = CURRENT.get();
+    CURRENT.set(this);
+    try {
+      return work.get();
+    } finally {
+      CURRENT.set(outer);
+    }
   }
 
   /** Returns the scaled batch size, given the {@code usual} number of items in production. */
   public static int count(int usual) {
-    return isUsed ? Math.min(usual, CURRENT.orElse(FULL).countMax) : usual;
+    return isUsed ? Math.min(usual, CURRENT.get().countMax) : usual;
   }
 
   /** The scaled value of a size that is {@code usual} bytes in production; at least 1. */
@@ -57,11 +63,11 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
 
   /** The scaled value of a size that is {@code usual} bytes in production; at least 1. */
   public static long bytes(long usual) {
-    return isUsed ? Math.ceilDiv(usual, CURRENT.orElse(FULL).bytesDivisor) : usual;
+    return isUsed ? Math.ceilDiv(usual, CURRENT.get().bytesDivisor) : usual;
   }
 
   /** Scales a time interval. {@code usual} is the interval in production, in nanoseconds. */
   public static long nanos(long usual) {
-    return isUsed ? Math.ceilDiv(usual, CURRENT.orElse(FULL).timeDivisor) : usual;
+    return isUsed ? Math.ceilDiv(usual, CURRENT.get().timeDivisor) : usual;
   }
 }

@@ -59,7 +59,7 @@ final class AgedBytes {
    */
   long weight(long nowNanos) {
     long tick = nowNanos >> TICK_SHIFT;
-    var _ = advanceTo(tick);
+    var unused = advanceTo(tick);
     return total - current.bytes - previous.bytes + current.weight(tick) + previous.weight(tick);
   }
 

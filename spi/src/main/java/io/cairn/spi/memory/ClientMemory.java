@@ -91,7 +91,7 @@ public final class ClientMemory implements MetricSource {
   // The following fields are rarely written. Every thread that calls settle() reads them.
   private volatile long capacity;
   private volatile long reportedBytes;
-  private volatile LongConsumer listener = _ -> {};
+  private volatile LongConsumer listener = ignored -> {};
 
   /**
    * Creates the memory limit, with no accounts open yet.

@@ -42,12 +42,12 @@ public final class MemoryCharge implements AutoCloseable {
 
   /** Adds {@code count} bytes. A negative count releases bytes, but no more than are charged. */
   public void add(long count) {
-    var _ = account.adjust(this, count, true, false);
+    var unused = account.adjust(this, count, true, false);
   }
 
   /** Sets the size to {@code count} bytes. */
   public void set(long count) {
-    var _ = account.adjust(this, count, false, false);
+    var unused = account.adjust(this, count, false, false);
   }
 
   /** Releases all bytes. The charge may be used again. */

@@ -126,6 +126,7 @@ public final class Histogram {
    * thread. Consumers that were registered earlier still receive each value.
    */
   public void forward(DoubleConsumer further) {
-    var _ = listener.updateAndGet(former -> former == null ? further : former.andThen(further));
+    var unused =
+        listener.updateAndGet(former -> former == null ? further : former.andThen(further));
   }
 }

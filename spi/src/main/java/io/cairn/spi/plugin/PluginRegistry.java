@@ -44,7 +44,8 @@ public final class PluginRegistry {
   public Map<String, List<HealthCheck.Problem>> health() {
     Map<String, List<HealthCheck.Problem>> all = new TreeMap<>();
     for (Map.Entry<String, HealthCheck> check : checks) {
-      List<HealthCheck.Problem> found = all.computeIfAbsent(check.getKey(), _ -> new ArrayList<>());
+      List<HealthCheck.Problem> found =
+          all.computeIfAbsent(check.getKey(), ignored -> new ArrayList<>());
       try {
         found.addAll(check.getValue().problems());
       } catch (RuntimeException | LinkageError e) {

@@ -11,7 +11,7 @@ public sealed interface AuthResult {
   /** Returns a copy of this result with the given header. */
   default AuthResult withHeader(ResponseHeader other) {
     return switch (this) {
-      case Done _ -> new Done(other);
+      case Done ignored -> new Done(other);
       case Status status -> new Status(other, status.enabled(), status.authRevision());
       case Token token -> new Token(other, token.token());
       case Names names -> new Names(other, names.names());

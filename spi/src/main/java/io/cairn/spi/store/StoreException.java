@@ -16,10 +16,17 @@ public final class StoreException extends RuntimeException {
     this.reason = reason;
   }
 
+  /** Creates a refusal with its own message, for Java callers. Transports send only the reason. */
+  public StoreException(Reason reason, String message) {
+    super(message, null, false, false);
+    this.reason = reason;
+  }
+
   /** The reason as a sentence. It is built on demand, because transports do not need it. */
   @Override
   public String getMessage() {
-    return ReasonText.of(reason);
+    String own = super.getMessage();
+    return own == null ? ReasonText.of(reason) : own;
   }
 
   /** Why the request was refused. */

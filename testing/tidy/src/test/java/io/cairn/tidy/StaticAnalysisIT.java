@@ -35,8 +35,6 @@ final class StaticAnalysisIT {
       "-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true"
           + " -XepOpt:NullAway:JSpecifyMode=true";
 
-  private static final Pattern RELEASE = Pattern.compile("<release>(\\d+)</release>");
-
   @TempDir Path scratch;
 
   @Test
@@ -93,12 +91,18 @@ final class StaticAnalysisIT {
             module.resolve("target/test-classes").toString(),
             module.resolve("target/classes").toString(),
             SourceTree.read(libraries).strip());
-    Matcher older = RELEASE.matcher(SourceTree.read(module.resolve("pom.xml")));
-    String release = older.find() ? older.group(1) : String.valueOf(Runtime.version().feature());
-    return Stream.of("src/main/java", "src/test/java")
-        .map(module::resolve)
-        .filter(Files::isDirectory)
-        .map(sources -> new Compilation(sources, classPath, release));
+    String pom = SourceTree.read(module.resolve("pom.xml"));
+    String main = element(pom, "release", String.valueOf(Runtime.version().feature()));
+    return Stream.of(
+            new Compilation(module.resolve("src/main/java"), classPath, main),
+            new Compilation(
+                module.resolve("src/test/java"), classPath, element(pom, "testRelease", main)))
+        .filter(compilation -> Files.isDirectory(compilation.sources()));
+  }
+
+  private static String element(String pom, String name, String otherwise) {
+    Matcher found = Pattern.compile("<" + name + ">(\\d+)<").matcher(pom);
+    return found.find() ? found.group(1) : otherwise;
   }
 
   /** Returns everything that the compiler prints. No class files are written. */

@@ -84,7 +84,7 @@ public final class DirectoryLock implements AutoCloseable {
       }
       acquired = true;
       return new DirectoryLock(real, file);
-    } catch (OverlappingFileLockException _) {
+    } catch (OverlappingFileLockException ignored) {
       throw inUse(directory, "this process, through another class loader");
     } catch (IOException e) {
       String reason =
@@ -135,7 +135,7 @@ public final class DirectoryLock implements AutoCloseable {
     } catch (IOException e) {
       throw new StorageException.Failed("cannot unlock '" + real.resolve(NAME) + "'", e);
     } finally {
-      var _ = System.getProperties().remove(PROPERTY + real);
+      var unused = System.getProperties().remove(PROPERTY + real);
       LOCKED_HERE.remove(real);
     }
   }

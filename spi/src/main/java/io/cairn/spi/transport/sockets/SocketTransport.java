@@ -107,7 +107,7 @@ public final class SocketTransport implements Transport {
   public void stop() {
     stopAccepting();
     connections.forEach(this::closeQuietly);
-    var _ = threads.shutdownNow();
+    var unused = threads.shutdownNow();
     awaitThreads(STOP_MILLIS);
   }
 
@@ -184,7 +184,7 @@ public final class SocketTransport implements Transport {
 
   private void awaitThreads(long millis) {
     try {
-      var _ = threads.awaitTermination(millis, TimeUnit.MILLISECONDS);
+      var unused = threads.awaitTermination(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
