@@ -32,6 +32,7 @@
     <module>backend-memory</module>
     <module>backend-rocksdb</module>
     <module>backend-sqlite</module>
+    <module>interceptor-rate-limit</module>
     <module>client</module>
     <module>support/environment</module>
     <module>kernel</module>
@@ -58,6 +59,7 @@
     <module>testing/client-tests</module>
     <module>testing/end-to-end</module>
     <module>examples</module>
+    <module>testing/plugin-tests</module>
     <module>testing/tidy</module>
   </modules>
 
@@ -326,6 +328,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-http2</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-interceptor-rate-limit</artifactId>
         <version>${revision}</version>
       </dependency>
       <dependency>

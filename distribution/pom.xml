@@ -63,6 +63,10 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-interceptor-rate-limit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-network-grpc</artifactId>
     </dependency>
     <dependency>

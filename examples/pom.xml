@@ -19,9 +19,12 @@
 
   <modules>
     <module>console</module>
+    <module>count-route</module>
     <module>custom-distribution</module>
+    <module>deflate-decorator</module>
     <module>embedded</module>
     <module>htpasswd-login</module>
+    <module>json-policy</module>
     <module>minimal-distribution</module>
     <module>presence</module>
     <module>redis-transport</module>

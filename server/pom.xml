@@ -159,6 +159,11 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-interceptor-rate-limit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-network-grpc</artifactId>
       <scope>test</scope>
     </dependency>

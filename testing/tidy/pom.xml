@@ -163,6 +163,11 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-interceptor-rate-limit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-junit</artifactId>
       <scope>test</scope>
     </dependency>
@@ -191,6 +196,13 @@
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-network-grpc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-plugin-tests</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
     </dependency>
     <dependency>

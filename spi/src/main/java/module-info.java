@@ -14,11 +14,14 @@ module io.cairn.spi {
   exports io.cairn.spi.auth;
   exports io.cairn.spi.consensus;
   exports io.cairn.spi.coordination;
+  exports io.cairn.spi.decorator;
   exports io.cairn.spi.environment;
+  exports io.cairn.spi.interceptor;
   exports io.cairn.spi.memory;
   exports io.cairn.spi.metrics;
   exports io.cairn.spi.network;
   exports io.cairn.spi.plugin;
+  exports io.cairn.spi.route;
   exports io.cairn.spi.storage;
   exports io.cairn.spi.storage.files;
   exports io.cairn.spi.store;

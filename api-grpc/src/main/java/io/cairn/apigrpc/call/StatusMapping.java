@@ -4,6 +4,8 @@ package io.cairn.apigrpc.call;
 import io.cairn.spi.store.Reason;
 import io.grpc.Status;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -199,6 +201,10 @@ public final class StatusMapping {
               "etcdserver: cluster version not found during downgrade");
       case Reason.UnknownAction _ -> Status.UNKNOWN.withDescription("etcdserver: unknown method");
 
+      case Reason.Refused refused ->
+          Status.Code.valueOf(refused.code().name())
+              .toStatus()
+              .withDescription("cairn: refused: " + refused.message());
       case Reason.NotBuiltIn missing ->
           Status.UNIMPLEMENTED.withDescription(
               "cairn: this distribution was built without '" + missing.feature() + "'");
@@ -238,7 +244,10 @@ public final class StatusMapping {
           Reason.WatchIdDuplicate _,
           Reason.ClientMemoryExhausted _ ->
           text(of(reason));
-      case Reason.InvalidAuthToken _, Reason.AuthRevisionOld _, Reason.UserEmpty _ ->
+      case Reason.InvalidAuthToken _,
+          Reason.AuthRevisionOld _,
+          Reason.UserEmpty _,
+          Reason.Refused _ ->
           printedByGo(of(reason));
       default -> printedByGo(of(new Reason.PermissionDenied()));
     };
@@ -247,12 +256,9 @@ public final class StatusMapping {
   private static String printedByGo(Status status) {
     // Spell the status code in camel case, as Go does.
     String code =
-        switch (status.getCode()) {
-          case INVALID_ARGUMENT -> "InvalidArgument";
-          case PERMISSION_DENIED -> "PermissionDenied";
-          case UNAUTHENTICATED -> "Unauthenticated";
-          default -> status.getCode().name().toLowerCase(Locale.ROOT);
-        };
+        Stream.of(status.getCode().name().split("_", -1))
+            .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
+            .collect(Collectors.joining());
     return "rpc error: code = " + code + " desc = " + text(status);
   }
 
@@ -289,12 +295,13 @@ public final class StatusMapping {
   }
 
   /**
-   * Whether {@code reason} depends on the member's state or the call's metadata, rather than on the
-   * request. etcd checks such conditions before it calls a service, so the status code is the same
-   * for all services.
+   * Whether {@code reason} depends on a plugin, the member's state or the call's metadata, rather
+   * than on the request. etcd checks such conditions before it calls a service, so the status code
+   * is the same for all services.
    */
   public static boolean concernsEveryCall(Reason reason) {
     return reason instanceof Reason.NotSupportedForLearner
+        || reason instanceof Reason.Refused
         || reason instanceof Reason.NoLeader
         || reason instanceof Reason.ClientMemoryExhausted;
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.Reason.TimedOut.Cause;
+import io.cairn.spi.store.Refusal;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import java.util.Arrays;
@@ -13,6 +14,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /** Tests each row of the status mapping. The codes and messages are part of the wire format. */
@@ -284,6 +286,10 @@ final class StatusMappingTest {
               new Reason.ClusterVersionUnknown(),
               Code.FAILED_PRECONDITION,
               "etcdserver: cluster version not found during downgrade"),
+          new Row(
+              new Reason.Refused(Refusal.NOT_FOUND, "two\nlines" + "!".repeat(600)),
+              Code.NOT_FOUND,
+              "cairn: refused: two lines" + "!".repeat(503)),
           new Row(new Reason.UnknownAction(), Code.UNKNOWN, "etcdserver: unknown method"),
           new Row(
               new Reason.NotBuiltIn("auth"),
@@ -325,6 +331,13 @@ final class StatusMappingTest {
         .containsExactlyInAnyOrderElementsOf(causes);
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void refusalOfAPluginHasTheCodeOfTheSameName(Refusal code) {
+    assertThat(StatusMapping.of(code.because("no").reason()).getCode().name())
+        .isEqualTo(code.name());
+  }
+
   record CancelRow(Reason reason, String text) {}
 
   static final List<CancelRow> CANCEL_ROWS =
@@ -347,6 +360,9 @@ final class StatusMappingTest {
           new CancelRow(
               new Reason.UserEmpty(),
               "rpc error: code = InvalidArgument desc = etcdserver: user name is empty"),
+          new CancelRow(
+              new Reason.Refused(Refusal.RESOURCE_EXHAUSTED, "slow down"),
+              "rpc error: code = ResourceExhausted desc = cairn: refused: slow down"),
           // Any unexpected reason is reported as a denied permission.
           new CancelRow(
               new Reason.UserNotFound(),

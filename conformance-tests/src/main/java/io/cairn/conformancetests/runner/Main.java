@@ -5,9 +5,12 @@ import io.cairn.conformancetests.StorageKit;
 import io.cairn.conformancetests.archive.ArchiveKit;
 import io.cairn.conformancetests.auth.AccessKit;
 import io.cairn.conformancetests.consensus.ConsensusKit;
+import io.cairn.conformancetests.decorator.DecoratorKit;
+import io.cairn.conformancetests.interceptor.InterceptorKit;
 import io.cairn.conformancetests.login.LoginKit;
 import io.cairn.conformancetests.protocol.ProtocolKit;
 import io.cairn.conformancetests.report.KitCommand;
+import io.cairn.conformancetests.route.RouteKit;
 import io.cairn.conformancetests.tls.TlsKit;
 import io.cairn.conformancetests.transport.TransportKit;
 import java.util.List;
@@ -24,6 +27,9 @@ public final class Main {
           new AccessKit(),
           new ArchiveKit(),
           new LoginKit(),
+          new InterceptorKit(),
+          new DecoratorKit(),
+          new RouteKit(),
           new ProtocolKit());
 
   private Main() {}

@@ -15,6 +15,7 @@ import io.cairn.consensuspostgres.PostgresConsensusModule;
 import io.cairn.consensusraft.runtime.RaftConsensusModule;
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.DropInModule;
+import io.cairn.interceptorratelimit.RateLimitModule;
 import io.cairn.networkgrpc.GrpcPeerNetworkModule;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.tls.TlsModule;
@@ -33,6 +34,7 @@ public final class StandardDistribution implements Distribution {
         MemoryBackendModule.class,
         PostgresConsensusModule.class,
         RaftConsensusModule.class,
+        RateLimitModule.class,
         RbacModule.class,
         RocksDbBackendModule.class,
         S3ArchiveModule.class,

@@ -28,19 +28,10 @@ public record AuditOptions(
     for (Bytes prefix : prefixes) {
       if (range.isSingle()
           ? range.key().startsWith(prefix)
-          : overlaps(KeyRange.prefix(prefix), range)) {
+          : KeyRange.prefix(prefix).overlaps(range)) {
         return true;
       }
     }
     return false;
-  }
-
-  private static boolean overlaps(KeyRange one, KeyRange other) {
-    return !other.isVoid() && beginsWithin(one, other) && beginsWithin(other, one);
-  }
-
-  /** Whether {@code range} begins before the end of {@code other}. */
-  private static boolean beginsWithin(KeyRange range, KeyRange other) {
-    return other.isOpenEnded() || range.key().compareTo(other.end()) < 0;
   }
 }

@@ -5,6 +5,8 @@ import io.cairn.spi.archive.ArchivePlugin;
 import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.auth.LoginPlugin;
 import io.cairn.spi.consensus.ConsensusPlugin;
+import io.cairn.spi.decorator.StorageDecorator;
+import io.cairn.spi.interceptor.InterceptorPlugin;
 import io.cairn.spi.network.NetworkPlugin;
 import io.cairn.spi.plugin.ExtensionPlugin;
 import io.cairn.spi.plugin.Option;
@@ -13,6 +15,7 @@ import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
 import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.plugin.TlsPlugin;
+import io.cairn.spi.route.RoutePlugin;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.transport.TransportPlugin;
 import java.net.URI;
@@ -37,16 +40,19 @@ public record Installed(
     String source,
     boolean isDropIn) {
   private static final Map<Kind, Class<? extends Plugin>> INTERFACES =
-      Map.of(
-          Kind.STORAGE, StorageBackend.class,
-          Kind.CONSENSUS, ConsensusPlugin.class,
-          Kind.AUTH, AccessPlugin.class,
-          Kind.TRANSPORT, TransportPlugin.class,
-          Kind.LOGIN, LoginPlugin.class,
-          Kind.TLS, TlsPlugin.class,
-          Kind.NETWORK, NetworkPlugin.class,
-          Kind.ARCHIVE, ArchivePlugin.class,
-          Kind.EXTENSION, ExtensionPlugin.class);
+      Map.ofEntries(
+          Map.entry(Kind.STORAGE, StorageBackend.class),
+          Map.entry(Kind.CONSENSUS, ConsensusPlugin.class),
+          Map.entry(Kind.AUTH, AccessPlugin.class),
+          Map.entry(Kind.TRANSPORT, TransportPlugin.class),
+          Map.entry(Kind.LOGIN, LoginPlugin.class),
+          Map.entry(Kind.TLS, TlsPlugin.class),
+          Map.entry(Kind.NETWORK, NetworkPlugin.class),
+          Map.entry(Kind.ARCHIVE, ArchivePlugin.class),
+          Map.entry(Kind.EXTENSION, ExtensionPlugin.class),
+          Map.entry(Kind.INTERCEPTOR, InterceptorPlugin.class),
+          Map.entry(Kind.DECORATOR, StorageDecorator.class),
+          Map.entry(Kind.ROUTE, RoutePlugin.class));
 
   /** Validates a plugin that is built into the distribution. */
   public static Installed builtIn(Plugin plugin) {

@@ -40,7 +40,13 @@ public record PluginDescriptor(
     /** {@code io.cairn.spi.archive.ArchivePlugin}. */
     ARCHIVE,
     /** {@link ExtensionPlugin}. */
-    EXTENSION
+    EXTENSION,
+    /** {@code io.cairn.spi.interceptor.InterceptorPlugin}. */
+    INTERCEPTOR,
+    /** {@code io.cairn.spi.decorator.StorageDecorator}. */
+    DECORATOR,
+    /** {@code io.cairn.spi.route.RoutePlugin}. */
+    ROUTE
   }
 
   /** Validates the name and sorts the capabilities. */

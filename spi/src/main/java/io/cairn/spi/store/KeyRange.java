@@ -63,6 +63,12 @@ public record KeyRange(Bytes key, Bytes end) {
     return !isSingle() && !isOpenEnded() && end.compareTo(key) <= 0;
   }
 
+  /** Whether a key can lie in both this range and {@code other}. */
+  public boolean overlaps(KeyRange other) {
+    Bytes first = key.compareTo(other.key) >= 0 ? key : other.key;
+    return contains(first) && other.contains(first);
+  }
+
   /** Whether {@code candidate} lies in the range. */
   public boolean contains(Bytes candidate) {
     if (isSingle()) {

@@ -66,6 +66,12 @@ public record RangeRequest(
         range, 0, 0, SortOrder.NONE, SortTarget.KEY, false, false, false, 0, 0, 0, 0);
   }
 
+  /** Creates a request that counts the keys of {@code range} at the latest revision. */
+  public static RangeRequest countOf(KeyRange range) {
+    return new RangeRequest(
+        range, 0, 0, SortOrder.NONE, SortTarget.KEY, false, false, true, 0, 0, 0, 0);
+  }
+
   /** Whether any filter on revisions is set. */
   public boolean isFiltered() {
     return (minModRevision | maxModRevision | minCreateRevision | maxCreateRevision) != 0;

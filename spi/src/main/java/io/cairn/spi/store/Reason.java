@@ -287,6 +287,29 @@ public sealed interface Reason {
   record NotBuiltIn(String feature) implements Reason {}
 
   /**
+   * A plugin has refused the request; see {@link Refusal#because}.
+   *
+   * @param code the class of the error
+   * @param message the plugin's message for the client
+   */
+  record Refused(Refusal code, String message) implements Reason {
+    private static final int CHARACTERS_MAX = 512;
+
+    /**
+     * Reduces the message to one line of at most 512 characters, which every protocol can carry.
+     */
+    public Refused {
+      int[] line =
+          message
+              .codePoints()
+              .limit(CHARACTERS_MAX)
+              .map(next -> Character.isISOControl(next) ? ' ' : next)
+              .toArray();
+      message = new String(line, 0, line.length);
+    }
+  }
+
+  /**
    * The request failed because of a bug; the member's log has the stack trace.
    *
    * @param what the exception, for a bug report

@@ -108,6 +108,7 @@ final class ReasonText {
       case Reason.DowngradeInProgress() -> "a downgrade is already in progress";
       case Reason.ClusterVersionUnknown() -> "the cluster's version is not yet known";
       case Reason.UnknownAction() -> "the action is not known";
+      case Reason.Refused refused -> refused.message();
       case Reason.NotBuiltIn ignored -> "this distribution was built without the feature";
       case Reason.Internal ignored -> "an internal error occurred; see the member's log";
     };

@@ -53,6 +53,7 @@ final class ModuleRules {
           "authrbac",
           "consensuspostgres",
           "consensusraft",
+          "interceptorratelimit",
           "networkgrpc",
           "tls");
 

@@ -73,6 +73,7 @@ final class PublishedApi {
           "io.cairn.distribution.EnvironmentModule",
           "io.cairn.distribution.HttpModule",
           "io.cairn.distribution.config.ServerConfig",
+          "io.cairn.interceptorratelimit.RateLimitModule",
           "io.cairn.networkgrpc.GrpcPeerNetworkModule",
           "io.cairn.tls.TlsModule");
 

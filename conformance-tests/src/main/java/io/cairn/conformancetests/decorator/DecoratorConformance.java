@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.decorator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.cairn.conformancetests.report.RuleExplainer;
+import io.cairn.conformancetests.report.TestsRule;
+import io.cairn.spi.decorator.StorageDecorator;
+import io.cairn.spi.storage.Cursor;
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageOptions;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.storage.Table;
+import io.cairn.spi.store.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests the rules D2 to D4 of {@link io.cairn.spi.decorator}. The tests of a decorator extend this
+ * class and override only {@link #fixture}. For D1, they run the storage suites on the result of
+ * {@link StorageDecorator#decorate}.
+ */
+public abstract class DecoratorConformance {
+  @RegisterExtension
+  static final RuleExplainer EXPLAINER = new RuleExplainer(DecoratorRules.CATALOGUE);
+
+  private static final Table TABLE = new Table("any", Table.KeyOrder.ANY);
+  private static final List<Mutation> ROWS =
+      IntStream.range(1000, 3000)
+          .<Mutation>mapToObj(i ->
+              new Mutation.Put(TABLE, Bytes.utf8("k" + i), Bytes.utf8(("v" + i).repeat(i % 100))))
+          .toList();
+
+  private ObservedBackend backend;
+  private StorageOptions options;
+
+  /** Called by the test class of a decorator. */
+  protected DecoratorConformance() {}
+
+  /** Returns the fixture that creates the decorators to test. */
+  protected abstract DecoratorFixture fixture();
+
+  @BeforeEach
+  final void createBackend(@TempDir Path real, @TempDir Path shown, @TempDir Path natives) {
+    backend = new ObservedBackend(fixture().open().backend(), real);
+    options = new StorageOptions(shown, List.of(TABLE), 16 << 20, natives);
+  }
+
+  @AfterEach
+  final void disposeBackend() {
+    backend.dispose();
+  }
+
+  @Test
+  @TestsRule(DecoratorRules.D2)
+  final void newInstanceReadsEverythingFromTheWrappedEngine() {
+    try (StorageEngine engine = open()) {
+      engine.commit(ROWS);
+      engine.barrier();
+    }
+
+    try (StorageEngine engine = open()) {
+      assertThat(rowsOf(engine)).isEqualTo(ROWS);
+    }
+    assertThat(options.directory()).as("the decorator's own files").isEmptyDirectory();
+  }
+
+  @Test
+  @TestsRule(DecoratorRules.D3)
+  final void callsReachTheWrappedEngine() {
+    try (StorageEngine engine = open()) {
+      backend.calls.clear();
+      engine.commit(ROWS);
+      assertThat(backend.calls).containsOnlyOnce("commit");
+
+      engine.barrier();
+      engine.reclaim();
+      engine.stopReclaiming();
+    }
+
+    assertThat(backend.calls)
+        .containsSubsequence("commit", "barrier", "reclaim", "stopReclaiming", "close");
+  }
+
+  @Test
+  @TestsRule(DecoratorRules.D4)
+  final void exceptionsKeepTheirClass() {
+    IOException cause = new IOException("injected");
+    for (String call : List.of("open", "view", "commit", "barrier", "reclaim")) {
+      for (StorageException failure :
+          List.of(
+              new StorageException.Full("injected", cause),
+              new StorageException.Damaged("injected"),
+              new StorageException.Failed("injected", cause))) {
+        backend.fail(call, failure);
+
+        assertThat(catchThrowable(this::useEngine))
+            .as("the exception after a failed %s", call)
+            .hasSameClassAs(failure);
+      }
+    }
+  }
+
+  private void useEngine() {
+    try (StorageEngine engine = open()) {
+      var _ = rowsOf(engine);
+      engine.commit(ROWS.subList(0, 1));
+      engine.barrier();
+      engine.reclaim();
+    }
+  }
+
+  private StorageEngine open() {
+    return fixture().open().decorator().open(backend, options);
+  }
+
+  private static List<Mutation> rowsOf(StorageEngine engine) {
+    List<Mutation> rows = new ArrayList<>();
+    try (StorageView view = engine.view();
+        Cursor cursor = view.scan(TABLE, Bytes.EMPTY, Bytes.EMPTY)) {
+      while (cursor.next()) {
+        rows.add(new Mutation.Put(TABLE, cursor.key(), cursor.value()));
+      }
+    }
+    return rows;
+  }
+}

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.interceptor;
+
+import io.cairn.conformancetests.report.Catalogue;
+import io.cairn.conformancetests.report.Rule;
+import java.util.List;
+
+/** The rules of {@link io.cairn.spi.interceptor} that bind a plugin. */
+final class InterceptorRules {
+  static final String I1 = "I1";
+  static final String I2 = "I2";
+  static final String I3 = "I3";
+  static final String I4 = "I4";
+
+  static final Catalogue CATALOGUE =
+      new Catalogue(
+          "interceptor",
+          List.of(
+              Rule.must(I1, "every request is allowed or refused in time")
+                  .withMistake(
+                      "the check expects a put, a user or well-formed text, or lets a parser's"
+                          + " exception escape"),
+              Rule.must(I2, "a forbidden operation is refused anywhere in a transaction")
+                  .withMistake(
+                      "the check looks at the request's kind, or only at its first operation"),
+              Rule.must(I3, "the bytes of a request stay unchanged")
+                  .withMistake("the check decodes a key or value in its backing array"),
+              Rule.must(I4, "concurrent checks decide as single ones do")
+                  .withMistake("the checks share a parser or a buffer")));
+
+  private InterceptorRules() {}
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.route;
+
+import io.cairn.conformancetests.report.Catalogue;
+import io.cairn.conformancetests.report.Rule;
+import java.util.List;
+
+/** The rules of {@link io.cairn.spi.route} that bind a plugin. */
+final class RouteRules {
+  static final String R1 = "R1";
+  static final String R2 = "R2";
+  static final String R3 = "R3";
+
+  static final Catalogue CATALOGUE =
+      new Catalogue(
+          "route",
+          List.of(
+              Rule.must(R1, "no two routes have the same name"),
+              Rule.must(R2, "every request gets a response or a StoreException")
+                  .withMistake(
+                      "the handler expects a parameter or a well-formed body, or copies input into"
+                          + " a header"),
+              Rule.must(R3, "a handler calls the store as its client")
+                  .withMistake("the handler uses Caller.LOCAL, which has every permission")
+                  .withUntested("calls after the first, which the kit's store refuses")));
+
+  private RouteRules() {}
+}

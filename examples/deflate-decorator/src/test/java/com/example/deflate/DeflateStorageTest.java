@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+package com.example.deflate;
+
+import io.cairn.backendmemory.MemoryBackend;
+import io.cairn.conformancetests.StorageConformance;
+import io.cairn.conformancetests.StorageFixture;
+import io.cairn.spi.decorator.StorageDecorator;
+import org.junit.jupiter.api.Tag;
+
+@Tag("slow")
+final class DeflateStorageTest extends StorageConformance {
+  @Override
+  protected StorageFixture fixture() {
+    return () -> StorageDecorator.decorate(new MemoryBackend(), new DeflateDecorator());
+  }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.interceptorratelimit;
+
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.Settings;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The configured limits. A rate is in operations per second, and 0 means no limit.
+ *
+ * @param rate the rate of each client that has no override
+ * @param overrides the rates of particular clients, by name
+ * @param burst how many operations an idle client may send at once; 0 for one second's worth
+ * @param waitNanos how long a request may wait for its turn
+ */
+record Limits(long rate, Map<String, Long> overrides, long burst, long waitNanos) {
+  private static final String RATE = "rate-limit";
+  private static final String OVERRIDES = "rate-limit-overrides";
+  private static final String BURST = "rate-limit-burst";
+  private static final String WAIT = "rate-limit-wait";
+
+  /** The bound keeps all arithmetic in nanoseconds from overflowing. */
+  private static final long COUNT_MAX = 1_000_000_000;
+
+  static final List<Option> OPTIONS =
+      List.of(
+          Option.number(RATE, 0, "Operations per second for each client; 0 for no limit."),
+          Option.of(
+              OVERRIDES, Option.Type.WORDS, "", "Other limits for some clients, as NAME=RATE."),
+          Option.number(
+              BURST, 0, "Operations that an idle client may send at once; 0 for its rate."),
+          Option.of(
+              WAIT, Option.Type.DURATION, "1s", "How long a request above the limit may wait."));
+
+  /** Reads the options, or throws an {@link IllegalArgumentException} that names the wrong one. */
+  static Limits of(Settings settings) {
+    Map<String, Long> overrides = new TreeMap<>();
+    for (String entry : settings.words(OVERRIDES)) {
+      int equals = entry.lastIndexOf('=');
+      if (equals <= 0) {
+        throw new IllegalArgumentException(
+            "--%s needs NAME=RATE, not '%s'".formatted(OVERRIDES, entry));
+      }
+      String name = entry.substring(0, equals).strip();
+      if (overrides.put(name, count(OVERRIDES, entry.substring(equals + 1).strip())) != null) {
+        throw new IllegalArgumentException("--%s names '%s' twice".formatted(OVERRIDES, name));
+      }
+    }
+    long waitNanos = settings.nanos(WAIT);
+    if (waitNanos < 0 || waitNanos > TimeUnit.MINUTES.toNanos(1)) {
+      throw new IllegalArgumentException(
+          "--%s must be between 0s and 1m, not '%s'".formatted(WAIT, settings.text(WAIT)));
+    }
+    return new Limits(
+        count(RATE, settings.text(RATE)), overrides, count(BURST, settings.text(BURST)), waitNanos);
+  }
+
+  boolean isEnabled() {
+    return rate > 0 || overrides.values().stream().anyMatch(each -> each > 0);
+  }
+
+  private static long count(String option, String text) {
+    if (!text.matches("\\d{1,10}") || Long.parseLong(text) > COUNT_MAX) {
+      throw new IllegalArgumentException(
+          "--%s needs a number from 0 to %s, not '%s'".formatted(option, COUNT_MAX, text));
+    }
+    return Long.parseLong(text);
+  }
+}

@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.interceptorratelimit;
+
+import io.cairn.spi.interceptor.AsyncInterceptor;
+import io.cairn.spi.interceptor.InterceptorPlugin;
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.plugin.Settings;
+import java.util.List;
+import java.util.Optional;
+
+/** Limits the requests of each user or certificate name, if a limit is configured. */
+public final class RateLimitPlugin implements InterceptorPlugin {
+  @Override
+  public PluginDescriptor descriptor() {
+    return PluginDescriptor.of(
+        "rate-limit",
+        PluginDescriptor.Kind.INTERCEPTOR,
+        PluginDescriptor.SPI_VERSION,
+        "rate limits per user or certificate name");
+  }
+
+  @Override
+  public List<Option> options() {
+    return Limits.OPTIONS;
+  }
+
+  @Override
+  public void check(Settings settings) {
+    var _ = Limits.of(settings);
+  }
+
+  @Override
+  public Optional<AsyncInterceptor> create(PluginContext context) {
+    return Optional.of(Limits.of(context.settings()))
+        .filter(Limits::isEnabled)
+        .map(limits -> new RateLimiter(limits, context.time(), context.scheduler(), context.log()));
+  }
+}
