@@ -481,6 +481,11 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     return auth;
   }
 
+  /** Identifies the callers of requests. */
+  public Callers callers() {
+    return context.callers();
+  }
+
   /** The published state, for gauges and tests. */
   public StatePublisher published() {
     return replica.statePublisher;

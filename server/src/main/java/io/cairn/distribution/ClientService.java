@@ -134,7 +134,7 @@ final class ClientService {
     }
     metrics.publish();
     started.add("metrics", metrics::close);
-    int timeoutMillis = DataDirectory.requestTimeoutMillis(config.cluster());
+    int timeoutMillis = MemberAssembly.requestTimeoutMillis(config.cluster());
     listeners.forEach(
         each -> started.add("calls in flight", () -> each.transport().drain(timeoutMillis)));
     log.info("ready to serve client requests");

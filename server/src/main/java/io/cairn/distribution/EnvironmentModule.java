@@ -175,7 +175,7 @@ public interface EnvironmentModule {
 
   /** Provides the consensus options. The member's data directory must already be open. */
   @Provides
-  static ConsensusOptions consensusOptions(DataDirectory home) {
-    return home.consensusOptions();
+  static ConsensusOptions consensusOptions(MemberParts parts) {
+    return parts.consensusOptions();
   }
 }

@@ -47,7 +47,6 @@ import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.transport.Transport;
 import io.cairn.spi.transport.TransportPlugin;
 import jakarta.inject.Inject;
-import jakarta.inject.Provider;
 import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -72,7 +71,6 @@ final class MemberParts implements PluginContext {
   private final ServerConfig config;
   private final Optional<Plugins> loaded;
   private final BoundParts bound;
-  private final Provider<ConsensusOptions> consensusOptions;
   private final PluginRegistry registry = new PluginRegistry();
   private final MetricRegistry metrics;
   private final List<Object> services;
@@ -84,13 +82,13 @@ final class MemberParts implements PluginContext {
   private final Map<Kind, @Nullable List<?>> created = new EnumMap<>(Kind.class);
 
   private @Nullable Configuration settings;
+  private @Nullable ConsensusOptions consensusOptions;
 
   @Inject
   MemberParts(
       ServerConfig config,
       Optional<Plugins> loaded,
       BoundParts bound,
-      Provider<ConsensusOptions> consensusOptions,
       MetricRegistry metrics,
       EventLog log,
       Scheduler scheduler,
@@ -102,7 +100,6 @@ final class MemberParts implements PluginContext {
     this.config = config;
     this.loaded = loaded;
     this.bound = bound;
-    this.consensusOptions = consensusOptions;
     this.metrics = metrics;
     this.services = List.of(registry, metrics, log, scheduler, time, disk, exit, memory, tracer);
   }
@@ -198,15 +195,27 @@ final class MemberParts implements PluginContext {
         FileDescriptorBudget.ofThisProcess().peers());
   }
 
-  /** The consensus engine. The member's directory must be open. */
-  Consensus consensus() {
+  ConsensusOptions consensusOptions() {
+    if (consensusOptions == null) {
+      throw new IllegalStateException("the member's directory is not open");
+    }
+    return consensusOptions;
+  }
+
+  /** Creates the consensus engine, which plugins can look up afterwards. */
+  Consensus consensus(ConsensusOptions options) {
+    consensusOptions = options;
+    return consensus();
+  }
+
+  private Consensus consensus() {
     return once(
             Kind.CONSENSUS,
             () ->
                 create(
                         chosen(Choice.CONSENSUS),
                         ConsensusPlugin.class,
-                        engine -> Optional.of(engine.create(this, consensusOptions.get())))
+                        engine -> Optional.of(engine.create(this, consensusOptions())))
                     .stream()
                     .toList())
         .getFirst();

@@ -6,13 +6,16 @@ import io.cairn.cli.command.ToolException;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.ServerConfig;
-import io.cairn.distribution.discovery.PeerUrlMatch;
+import io.cairn.distribution.discovery.FounderDiscovery;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.member.Bootstrap;
+import io.cairn.member.InitialCluster;
+import io.cairn.member.StartRefusal;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
@@ -26,7 +29,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Creates a cluster from a backup. The options and the initial log are the same as when the server
@@ -81,22 +83,14 @@ final class RestoredFounding implements ClusterFounding {
                   Map.of(),
                   _ -> Plugins.of(List.of()))
               .resolve();
-      ServerConfig.Origin parsed = config.cluster().origin();
-      // The other members have not started yet and cannot be asked.
-      Bootstrap.Inquiry noMembers =
-          (url, nanos) ->
-              CompletableFuture.failedFuture(
-                  new IOException("a restored member does not contact its peers"));
-      long self =
-          new Bootstrap(origin.name(), parsed, noMembers, PeerUrlMatch.Resolver.SYSTEM)
-              .decide()
-              .memberId();
+      InitialCluster parsed = MemberAssembly.initialCluster(config);
+      long self = Bootstrap.founderId(parsed, FounderDiscovery.DNS);
       List<Member> members =
           parsed.initial().entrySet().stream()
               .map(member -> member(member.getKey(), member.getValue(), parsed.token()))
               .toList();
       return new Founders(self, members);
-    } catch (ConfigException | StartException e) {
+    } catch (ConfigException | StartRefusal e) {
       throw new ToolException(e.getMessage(), e);
     }
   }
@@ -108,11 +102,11 @@ final class RestoredFounding implements ClusterFounding {
   @Override
   public void placeLog(Path dataDir, Disk disk, Path directory) throws ToolException {
     try {
-      new LogDirectory(dataDir, disk).prepare(Optional.of(directory));
+      new FileVolume(dataDir, disk, Optional.of(directory)).prepareLog();
     } catch (IOException e) {
       throw new ToolException(
           "cannot use --wal-dir=" + directory + ": " + FileFailure.describe(e), e);
-    } catch (StartException e) {
+    } catch (StartRefusal e) {
       throw new ToolException(e.getMessage(), e);
     }
   }

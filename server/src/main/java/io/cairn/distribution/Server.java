@@ -4,29 +4,19 @@ package io.cairn.distribution;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.distribution.config.ServerConfig;
-import io.cairn.distribution.discovery.PeerUrlMatch;
 import io.cairn.distribution.metrics.ServerMetrics;
-import io.cairn.distribution.plugins.Choice;
-import io.cairn.distribution.process.MemoryPlan;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.ProcessLimits;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.kernel.Kernel;
-import io.cairn.kernel.cluster.IdAssignedException;
-import io.cairn.kernel.cluster.MemberIds;
-import io.cairn.kernel.directory.EngineDirectories;
-import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.request.StoreFutures;
+import io.cairn.member.MemberRun;
+import io.cairn.member.StartResult;
 import io.cairn.spi.consensus.ConsensusException;
-import io.cairn.spi.consensus.ConsensusPlugin;
-import io.cairn.spi.consensus.SharedLogPlugin;
+import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.plugin.Extension;
-import io.cairn.spi.plugin.PluginRegistry;
-import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageException;
-import io.cairn.spi.store.ApiVersion;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tls.ListenAddress.Security;
@@ -37,20 +27,21 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Manages the life cycle of one member.
+ * Runs one member in this process.
  *
  * <p>At startup, the server first binds all addresses, so that probes and metrics respond. It then
- * starts the parts in this order: directory, engine, recovery, consensus, other members, clients.
- * The started parts are stopped in reverse order, both at shutdown and when a later step of the
- * start fails. A leader transfers leadership before it disconnects its clients.
+ * starts the member, and finally serves clients. The started parts are stopped in reverse order,
+ * both at shutdown and when a later step of the start fails. A leader transfers leadership before
+ * it disconnects its clients.
  */
 public final class Server {
   /**
@@ -59,28 +50,23 @@ public final class Server {
    */
   private static final int THREADS = 32;
 
+  /** How long a stopping member waits for the upload of its last changes. */
+  private static final long LAST_UPLOAD_SECONDS = 3;
+
   private final ServerConfig config;
-  private final EventLog log;
-  private final DataDirectory home;
   private final ThreadLanes lanes;
   private final StorageFailureExit exit;
   private final MemberParts parts;
   private final ServerMetrics metrics;
-  private final KernelFactory opening;
-  private final AutoRepair repair;
+  private final MemberAssembly assembly;
   private final ClientService clients;
-  private final RequestTracer tracer;
   private final StartedParts started;
-  private final AutoRejoin rejoin;
+  private final EventLog log;
   private final CompletableFuture<Void> departed = new CompletableFuture<>();
 
-  /**
-   * Completes if peers prove during startup that this member has lost its log. The future is
-   * cancelled after startup.
-   */
-  private final CompletableFuture<ConsensusException> loss = new CompletableFuture<>();
-
+  private Optional<MemberRun> member = Optional.empty();
   private @Nullable Kernel opened;
+  private List<InetSocketAddress> bound = List.of();
 
   // Written during startup, and read by the thread that handles signals.
   private volatile TlsProvider tls = TlsProvider.NONE;
@@ -88,31 +74,22 @@ public final class Server {
   @Inject
   Server(
       ServerConfig config,
-      EventLog log,
-      DataDirectory home,
       ThreadLanes lanes,
       StorageFailureExit exit,
       MemberParts parts,
       ServerMetrics metrics,
-      KernelFactory opening,
-      AutoRepair repair,
+      MemberAssembly assembly,
       ClientService clients,
-      RequestTracer tracer,
-      StartedParts started,
-      AutoRejoin rejoin) {
-    this.rejoin = rejoin;
+      StartedParts started) {
     this.config = config;
-    this.log = log;
-    this.home = home;
     this.lanes = lanes;
     this.exit = exit;
     this.parts = parts;
     this.metrics = metrics;
-    this.opening = opening;
-    this.repair = repair;
+    this.assembly = assembly;
     this.clients = clients;
     this.started = started;
-    this.tracer = tracer;
+    this.log = parts.log();
   }
 
   /** Builds a server, without starting it, from the plugins of {@code config}. */
@@ -128,69 +105,47 @@ public final class Server {
    * @throws StartException if the start fails; the log has the reason, and nothing is left running
    */
   public List<InetSocketAddress> start(CompletableFuture<?> stopRequested) throws StartException {
-    return start(stopRequested, () -> {});
+    return addresses(attempt(Optional.empty(), stopRequested));
   }
 
-  /**
-   * Starts the server, and runs {@code recovered} once the state is loaded, before any peer or
-   * client is served.
-   */
-  List<InetSocketAddress> start(CompletableFuture<?> stopRequested, Runnable recovered)
-      throws StartException {
-    StartException failure;
+  /** Translates a result for the public API. */
+  List<InetSocketAddress> addresses(StartResult result) throws StartException {
+    return switch (result) {
+      case StartResult.Serving _, StartResult.Stopped _, StartResult.Removed _ -> bound;
+      case StartResult.Restart restart -> throw new StartException(restart.reason());
+      case StartResult.Refused refused ->
+          throw refused.cause() instanceof StartException own
+              ? own
+              : new StartException(refused.message(), refused.cause());
+    };
+  }
+
+  /** Starts the server. Nothing is left running if the start is refused or needs a restart. */
+  StartResult attempt(Optional<StartResult.Restart> previous, CompletableFuture<?> stopRequested) {
+    StartResult result;
     try {
-      return startSteps(stopRequested, recovered);
-    } catch (StartException e) {
-      failure = e;
-    } catch (StorageException | ConsensusException | IllegalStateException e) {
-      failure = new StartException(e.getMessage(), e);
+      result = await(prepare(stopRequested), previous, stopRequested);
+      if (result instanceof StartResult.Serving(Kernel kernel)) {
+        bound = clients.serve(kernel, started);
+        started.add("leadership", () -> handOver(kernel));
+      }
+    } catch (StartException | StorageException | ConsensusException | IllegalStateException e) {
+      result = new StartResult.Refused(e);
     } catch (IOException e) {
-      failure = new StartException(FileFailure.describe(e), e);
+      result = new StartResult.Refused(FileFailure.describe(e), List.of(), e);
     } catch (RuntimeException | Error e) {
       var _ = started.stop();
       throw e;
     }
-    // Log the failure before stopping the started parts, because an error during the stop could
-    // terminate the process.
-    if (repair.isFetched() || failure.getCause() instanceof IdAssignedException) {
-      log.info(failure.getMessage());
-    } else if (repair.repairsAtNextStart(failure)) {
-      log.error(
-          "the storage engine is damaged; restarting to rebuild it",
-          field("error", failure.getMessage()));
-    } else if (startsAgainAfter(failure)) {
-      log.warn(
-          "this member has lost its log; restarting to rejoin its cluster",
-          field("error", failure.finding()));
-    } else {
-      failure.hints().forEach(log::warn);
-      log.log(EventLog.Level.FATAL, "failed to start", field("error", failure.getMessage()));
+    // Log a refusal first, because an error during the stop could terminate the process.
+    if (result instanceof StartResult.Refused refused) {
+      refused.hints().forEach(log::warn);
+      log.log(EventLog.Level.FATAL, "failed to start", field("error", refused.message()));
     }
-    var _ = started.stop();
-    throw failure;
-  }
-
-  /**
-   * Whether to retry a failed startup with a new {@code Server} instance. Returns true if the retry
-   * can repair the cause of the failure.
-   */
-  boolean startsAgainAfter(StartException failure) {
-    return repair.isFetched()
-        || failure.getCause() instanceof IdAssignedException
-        || repair.repairsAtNextStart(failure)
-        || (failure.isLogLost()
-            && rejoin.isEnabled()
-            && !(parts.chosen(Choice.CONSENSUS).plugin() instanceof SharedLogPlugin));
-  }
-
-  /**
-   * Passes on the failure of the previous startup attempt, which used another {@code Server}
-   * instance. Call this method before starting this server.
-   */
-  void continueAfter(StartException failure) {
-    if (failure.isLogLost()) {
-      rejoin.replaceMember(failure);
+    if (result instanceof StartResult.Refused || result instanceof StartResult.Restart) {
+      var _ = started.stop();
     }
+    return result;
   }
 
   /** Lets the process restart itself for a repair, until {@code stopRequested} completes. */
@@ -226,25 +181,21 @@ public final class Server {
     return departed;
   }
 
-  private List<InetSocketAddress> startSteps(CompletableFuture<?> stopRequested, Runnable recovered)
-      throws StartException, IOException {
+  /** Assembles the member and binds the addresses. */
+  private MemberRun prepare(CompletableFuture<?> stopRequested) throws StartException, IOException {
     FileDescriptorBudget descriptors = FileDescriptorBudget.ofThisProcess();
     descriptors.requireEnough();
     ProcessLimits.requireThreads(THREADS);
     parts.logDropIns();
-    String backendName = parts.chosen(Choice.BACKEND).name();
-    ConsensusPlugin consensus = (ConsensusPlugin) parts.chosen(Choice.CONSENSUS).plugin();
-    started.add("data directory", home::close);
-    if (tracer instanceof AutoCloseable open) {
-      started.add("traces", open::close);
+    FileVolume volume = new FileVolume(config.dataDir(), parts.get(Disk.class), config.walDir());
+    started.add("data directory", volume::unlock);
+    if (parts.get(RequestTracer.class) instanceof AutoCloseable tracer) {
+      started.add("traces", tracer::close);
     }
     started.add("lanes and engine", this::closeLanesAndKernel);
-    StorageBackend backend = parts.backend();
+    MemberRun run = assembly.assemble(volume, stopRequested, this::connected);
+    member = Optional.of(run);
     tls = parts.tls();
-    var _ = parts.access(); // A plugin that cannot start must fail before the directory is created.
-    Optional<Archiving> archiving = Archiving.prepare(config, parts, started);
-    MemberNetwork network = parts.network();
-    started.add("peer network", network::stop);
     List<ListenAddress> peerAddresses = config.listen().peerAddresses();
     log.info(
         "configuring peer listeners",
@@ -252,226 +203,50 @@ public final class Server {
             "listen-peer-urls",
             peerAddresses.stream().map(address -> url(address, address.address())).toList()));
     try {
-      network.bindSecured(peerAddresses);
+      parts.network().bindSecured(peerAddresses);
     } catch (IOException e) {
       throw StartException.cannotListen("--listen-peer-urls", e);
     }
     clients.checkFiles(tls);
     clients.listen(descriptors.clients(), started);
-    long heapBytes = Runtime.getRuntime().maxMemory();
-    MemoryPlan plan =
-        backend.descriptor().offers(StorageBackend.DURABLE)
-            ? MemoryPlan.of(heapBytes, config.memoryBytes())
-            : MemoryPlan.withDataOnHeap(heapBytes, config.memoryBytes());
+    started.add("consensus and state machine", run::stop);
+    started.add("archiver", () -> stopArchiver(run));
+    exit.reportTo(run);
+    StoreFutures.relay(run.departed(), departed);
+    return run;
+  }
+
+  /** Runs all steps of the member's start on this thread, which alone may create plugins' parts. */
+  private static StartResult await(
+      MemberRun run, Optional<StartResult.Restart> previous, CompletableFuture<?> stopRequested) {
+    BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
+    CompletableFuture<StartResult> result = run.start(previous, steps::add, stopRequested);
     try {
-      home.open(
-          new InitialClusterResolver(
-              config.name(), config.cluster().origin(), network, tls, stopRequested, log),
-          backendName,
-          backend.descriptor().offers(StorageBackend.DURABLE),
-          consensus,
-          parts,
-          directory -> opening.opener(backend, plan, descriptors).open(directory));
-    } catch (StartException e) {
-      if (stopRequested.isDone()) {
-        return List.of(); // A stop was requested while waiting for peers.
+      while (!result.isDone()) {
+        steps.take().run();
       }
-      throw e;
+      return result.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return new StartResult.Refused("the start was interrupted", List.of(), e);
     }
-    MemberIdentity self = home.identity();
-    log.info(
-        "starting etcd server",
-        field("local-member-id", MemberIds.text(self.memberId())),
-        field("cluster-id", MemberIds.text(self.clusterId())),
-        field("local-server-version", ApiVersion.SERVER),
-        field("name", config.name()),
-        field("data-dir", config.dataDir().toString()),
-        field("backend", self.backend()),
-        field("boot", self.boot()));
-    if (MemoryPlan.isHeapSmallFor(heapBytes, config.memoryBytes())) {
-      log.warn(
-          "the Java heap is less than half of --memory-budget; the launcher reads the "
-              + "budget from the flag or ETCD_MEMORY_BUDGET, not from the configuration file",
-          field("heap-bytes", heapBytes),
-          field("memory-budget-bytes", config.memoryBytes()));
-    }
-    EngineDirectories engines = opening.engines(backend, plan, descriptors);
-    if (repair.isDue(engines, parts.consensus(), consensus.stoppedMember())) {
-      fetchEngine(engines, network, stopRequested);
-      return List.of();
-    }
-    Kernel kernel = opening.open(engines, plan);
+  }
+
+  private void connected(Kernel kernel) {
     opened = kernel;
     exit.handOverWith(() -> handOver(kernel));
-    StoreFutures.relay(kernel.departed(), departed);
-    started.add("consensus and state machine", kernel::stop);
-    archiving.ifPresent(archive -> archive.attach(kernel, started));
-    repair.attach(kernel, parts.all(PluginRegistry.class).getFirst());
-    CompletableFuture<Void> announced =
-        (consensus instanceof SharedLogPlugin ? register(kernel) : resume(kernel))
-            .toCompletableFuture();
-    home.recordFirstStart();
-    recovered.run();
-    if (config.cluster().forceNew() && !(consensus instanceof SharedLogPlugin)) {
-      // The directory may be a copy from a cluster that still runs. Apply the removal of the other
-      // members first, so that they are never contacted.
-      var _ = awaitAnnounced(announced, stopRequested);
-    }
-    network.start(self.clusterId(), self.memberId(), self.incarnation(), self.boot());
     for (Extension extension : parts.all(Extension.class)) {
       extension.start(kernel);
       started.add("extension", extension::stop);
     }
     parts.logRunning();
-    log.info("now serving peer traffic");
-    boolean isAnnounced = awaitAnnounced(announced, CompletableFuture.anyOf(stopRequested, loss));
-    requireLogKept(network);
-    if (!isAnnounced) {
-      return List.of();
-    }
-    rejoin.started(self.memberId());
-    if (config.cluster().comparesAtStart() && self.boot() > 1) {
-      requireEqualData(kernel, self);
-    }
-    repair.finish(kernel);
-    List<InetSocketAddress> bound = clients.serve(kernel, started);
-    started.add("leadership", () -> handOver(kernel));
-    return bound;
   }
 
-  /**
-   * Replaces the engine with a fetched snapshot, and then throws so that the member restarts.
-   * Returns normally if a stop is requested first, or if an operator has removed the member.
-   */
-  private void fetchEngine(
-      EngineDirectories engines, MemberNetwork network, CompletableFuture<?> stopRequested)
-      throws StartException {
-    MemberIdentity self = home.identity();
-    // Stop waiting if this member has been removed, because no leader would send it a snapshot.
-    CompletableFuture<Void> removed =
-        rejoin.watchRemoval(
-            self, home.findBootstrap().map(Bootstrap::contacts).orElse(List.of()), network);
-    var _ = removed.thenAccept(departed::complete);
+  private void stopArchiver(MemberRun run) throws InterruptedException, ExecutionException {
     try {
-      CompletableFuture<?> ended = CompletableFuture.anyOf(stopRequested, departed);
-      if (repair.fetch(opening.rebuildParts(engines), network, self, started, ended)) {
-        throw new StartException("the storage engine has been replaced; restarting to use it");
-      }
-    } finally {
-      removed.cancel(false);
-    }
-    requireLogKept(network);
-  }
-
-  /**
-   * Starts a member of an operator-managed cluster. The initial membership of such a cluster comes
-   * from the configuration.
-   */
-  private CompletionStage<Void> resume(Kernel kernel) {
-    IgnoredFlagsWarning.warn(
-        config.name(),
-        config.cluster().origin(),
-        home.identity().memberId(),
-        kernel.members().membership().members(),
-        new PeerUrlMatch(PeerUrlMatch.Resolver.SYSTEM),
-        log);
-    home.findBootstrap()
-        .ifPresent(
-            origin -> rejoin.warnAboutOptions(origin, kernel.members().membership().members()));
-    kernel.enableJoins(rejoin.mode());
-    if (rejoin.isEnabled()) {
-      parts.consensus().whenLogIsLost(this::takeOverLoss);
-    }
-    return kernel.start();
-  }
-
-  /**
-   * Handles the discovery that this member has lost its log. If the server is still starting, the
-   * start fails. Otherwise the process restarts, if that is allowed. The data directory records
-   * that the peers have refused this member.
-   */
-  private boolean takeOverLoss(ConsensusException found) {
-    if (loss.complete(found)) {
-      return true;
-    }
-    exit.restartIfAllowed(
-        "other members refuse this data directory; restarting the process to rejoin");
-    return false;
-  }
-
-  /** Fails if other members have proved during startup that this data directory is outdated. */
-  private void requireLogKept(MemberNetwork network) throws StartException {
-    if (!loss.cancel(false)) {
-      throw loss.join();
-    }
-    long self = home.identity().memberId();
-    if (departed.isDone()
-        && home.findBootstrap()
-            .filter(origin -> rejoin.replacesRemoved(self, origin, network))
-            .isPresent()) {
-      throw StartException.logLost(
-          "the data directory is an older copy and belongs to a member that has been replaced");
-    }
-  }
-
-  /** Starts a member that adds itself to a cluster with a shared log. */
-  private CompletionStage<Void> register(Kernel kernel) {
-    started.add(
-        "membership",
-        () -> {
-          if (departed.isDone()) {
-            home.recordRemoval();
-          }
-        });
-    return kernel.startAndRegister(config.cluster().origin().advertisedPeerUrls());
-  }
-
-  /**
-   * Checks that this member's data matches the rest of its cluster. A member must not serve data
-   * that differs.
-   */
-  private void requireEqualData(Kernel kernel, MemberIdentity self) throws StartException {
-    String id = MemberIds.text(self.memberId());
-    log.info("starting initial corruption check", field("local-member-id", id));
-    List<Long> differing;
-    try {
-      differing = kernel.findDifferingMembers().toCompletableFuture().get();
-    } catch (ExecutionException e) {
-      throw new StartException("the member's data could not be read: " + e.getCause(), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new StartException("the start was interrupted", e);
-    }
-    if (!differing.isEmpty()) {
-      throw new StartException(
-          ("%s found data inconsistency with peers %s; if a majority agrees with those"
-                  + " peers, remove this member, add it again and start it with an empty data"
-                  + " directory")
-              .formatted(id, differing.stream().map(MemberIds::text).toList()));
-    }
-    log.info("initial corruption checking passed; no corruption", field("local-member-id", id));
-  }
-
-  /**
-   * Waits until the member's name has been published through the log, which shows that consensus
-   * works. This blocks until a quorum is available.
-   *
-   * @return false if the wait was abandoned
-   */
-  private boolean awaitAnnounced(CompletableFuture<Void> announced, CompletableFuture<?> stopping)
-      throws StartException {
-    try {
-      var _ = CompletableFuture.anyOf(announced, departed, stopping).get();
-      return announced.isDone() && !departed.isDone();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof IdAssignedException assigned) {
-        home.adopt(assigned.id());
-        throw new StartException(assigned.getMessage(), assigned);
-      }
-      throw new StartException("the member could not publish its attributes: " + e.getCause(), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new StartException("the start was interrupted", e);
+      run.stopArchiver().toCompletableFuture().get(LAST_UPLOAD_SECONDS, TimeUnit.SECONDS);
+    } catch (TimeoutException e) {
+      log.warn("stopping before the last changes have reached the archive");
     }
   }
 
@@ -490,7 +265,7 @@ public final class Server {
       kernel
           .handOver()
           .toCompletableFuture()
-          .get(DataDirectory.requestTimeoutMillis(config.cluster()), TimeUnit.MILLISECONDS);
+          .get(MemberAssembly.requestTimeoutMillis(config.cluster()), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       log.warn("leadership transfer failed", field("error", e.toString()));
     } catch (InterruptedException e) {
@@ -511,9 +286,6 @@ public final class Server {
    */
   private void closeLanesAndKernel() {
     lanes.close();
-    Kernel kernel = opened;
-    if (kernel != null) {
-      kernel.close();
-    }
+    member.ifPresent(MemberRun::close);
   }
 }

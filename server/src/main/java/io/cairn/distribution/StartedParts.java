@@ -6,12 +6,14 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.TimeSource;
 import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
 /** Tracks the running components of a server, and the action that stops each component. */
+@Singleton
 final class StartedParts {
   private static final long NANOS_PER_MILLI = 1_000_000;
 

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
+import io.cairn.member.StartResult;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -21,16 +23,11 @@ record StartedServer(Server server, List<InetSocketAddress> addresses) {
   static StartedServer start(Supplier<Server> servers, CompletableFuture<?> stopRequested)
       throws StartException {
     Server server = servers.get();
-    while (true) {
-      try {
-        return new StartedServer(server, server.start(stopRequested));
-      } catch (StartException failure) {
-        if (!server.startsAgainAfter(failure)) {
-          throw failure;
-        }
-        server = servers.get();
-        server.continueAfter(failure);
-      }
+    StartResult result = server.attempt(Optional.empty(), stopRequested);
+    while (result instanceof StartResult.Restart restart) {
+      server = servers.get();
+      result = server.attempt(Optional.of(restart), stopRequested);
     }
+    return new StartedServer(server, server.addresses(result));
   }
 }

@@ -6,6 +6,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.distribution.process.ProcessRestart;
 import io.cairn.environment.HaltingExit;
 import io.cairn.kernel.repair.EngineRebuild;
+import io.cairn.member.MemberRun;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.ThreadSafe;
@@ -28,7 +29,10 @@ import org.jspecify.annotations.Nullable;
 final class StorageFailureExit implements ProcessExit {
   private final EventLog log;
   private final ProcessExit halt;
-  private final Predicate<Throwable> repairsAtNextStart;
+
+  // The server sets this field before it starts the member. A lane reads it when reporting a
+  // failure.
+  private volatile Predicate<Throwable> repairsAtNextStart = _ -> false;
 
   // The server sets this field once its store is open. A lane reads it when reporting a failure.
   private volatile @Nullable Runnable handOver;
@@ -37,12 +41,11 @@ final class StorageFailureExit implements ProcessExit {
   private volatile BooleanSupplier mayRestart = () -> false;
 
   @Inject
-  StorageFailureExit(EventLog log, AutoRepair repair) {
-    this(log, new HaltingExit(log), repair::repairsAtNextStart);
+  StorageFailureExit(EventLog log) {
+    this(log, new HaltingExit(log));
   }
 
-  StorageFailureExit(EventLog log, ProcessExit halt, Predicate<Throwable> repairsAtNextStart) {
-    this.repairsAtNextStart = repairsAtNextStart;
+  StorageFailureExit(EventLog log, ProcessExit halt) {
     this.log = log;
     this.halt = halt;
   }
@@ -53,6 +56,11 @@ final class StorageFailureExit implements ProcessExit {
    */
   void handOverWith(Runnable bounded) {
     handOver = bounded;
+  }
+
+  /** Reports failures to {@code member}, which may arrange a rebuild. */
+  void reportTo(MemberRun member) {
+    repairsAtNextStart = member::repairsAtNextStart;
   }
 
   /** Sets the condition under which the process may restart itself for a repair. */

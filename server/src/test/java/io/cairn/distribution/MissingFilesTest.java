@@ -8,6 +8,7 @@ import io.cairn.cli.command.Terminal;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.kernel.Kernel;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.BackupStream;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -171,9 +172,25 @@ final class MissingFilesTest {
   /** Starts the member, waits for recovery, and stops the member. Recovery needs no peers. */
   private String recover() throws Exception {
     ServerConfig config = Configuration.read(options, Map.of()).resolve();
-    Server server = Server.of(config, Main.open(config.log()));
     CompletableFuture<String> found = new CompletableFuture<>();
-    var _ = server.start(found, () -> found.complete(describe((Kernel) server.store())));
+    CompletableFuture<Server> created = new CompletableFuture<>();
+    EventLog log =
+        new EventLog() {
+          @Override
+          public boolean writes(Level level) {
+            return true;
+          }
+
+          @Override
+          public void log(Level level, String message, Field... fields) {
+            if (message.equals("now serving peer traffic")) {
+              found.complete(describe((Kernel) created.join().store()));
+            }
+          }
+        };
+    Server server = Server.of(config, log);
+    created.complete(server);
+    var _ = server.start(found);
     server.stop();
     return found.join();
   }

@@ -57,7 +57,7 @@ final class RestoredFoundingTest {
 
     founding.placeLog(data, disk, wal);
 
-    new LogDirectory(data, disk).prepare(Optional.of(wal));
+    new FileVolume(data, disk, Optional.of(wal)).prepareLog();
     assertThat(data.resolve("member/wal").toRealPath()).isEqualTo(wal.toRealPath());
   }
 

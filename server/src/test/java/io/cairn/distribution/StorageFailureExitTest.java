@@ -34,8 +34,7 @@ final class StorageFailureExitTest {
           (what, cause) -> {
             done.add("halted: " + what);
             throw new Halted();
-          },
-          _ -> false);
+          });
 
   @Test
   void leadershipIsHandedOverBeforeDamagedStorageEndsTheProcess() {

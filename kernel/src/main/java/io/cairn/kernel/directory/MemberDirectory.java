@@ -157,7 +157,9 @@ public final class MemberDirectory {
    * @throws IllegalStateException if another backend wrote the directory
    */
   public MemberIdentity boot(MemberIdentity identity, String backend) throws IOException {
-    requireBackend(identity, backend);
+    if (!identity.backend().equals(backend)) {
+      throw otherBackend(identity, backend);
+    }
     if (identity.boot() == 0 && !listing.hasCurrent()) {
       useFirstEngine(); // The creation of the directory was interrupted.
     }
@@ -168,13 +170,11 @@ public final class MemberDirectory {
     return next;
   }
 
-  /** Throws {@link IllegalStateException} unless {@code backend} wrote the directory. */
-  public void requireBackend(MemberIdentity identity, String backend) {
-    if (!identity.backend().equals(backend)) {
-      throw new IllegalStateException(
-          "the data directory '%s' was written by backend '%s' and cannot be opened with backend '%s'; 'cairnutl migrate' converts it"
-              .formatted(shownPath, identity.backend(), backend));
-    }
+  /** Returns the refusal for a directory that {@code backend} did not write. */
+  public IllegalStateException otherBackend(MemberIdentity identity, String backend) {
+    return new IllegalStateException(
+        "the data directory '%s' was written by backend '%s' and cannot be opened with backend '%s'; 'cairnutl migrate' converts it"
+            .formatted(shownPath, identity.backend(), backend));
   }
 
   /**

@@ -3,9 +3,15 @@ package io.cairn.distribution.discovery;
 
 import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.Origin;
+import io.cairn.member.InitialCluster;
+import io.cairn.member.Naming;
+import io.cairn.member.PeerUrlMatch;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.tls.TlsProvider;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,15 +22,25 @@ import java.util.concurrent.CompletableFuture;
  * @param stopRequested cancels the wait for other members
  */
 public record FounderDiscovery(
-    MemberNetwork network, TlsProvider tls, CompletableFuture<?> stopRequested, EventLog log) {
+    String name,
+    Origin origin,
+    MemberNetwork network,
+    TlsProvider tls,
+    CompletableFuture<?> stopRequested,
+    EventLog log)
+    implements Naming {
+  /** Uses the system's resolver, and no discovery. */
+  public static final Naming DNS = host -> InetAddress.getByName(host).getHostAddress();
 
-  /**
-   * Finds the founders of the cluster that member {@code name} belongs to. This may block until all
-   * founders are known.
-   */
-  public DiscoveredOrigin find(String name, Origin origin) throws DiscoveryException {
+  @Override
+  public String resolve(String host) throws UnknownHostException {
+    return DNS.resolve(host);
+  }
+
+  @Override
+  public Optional<InitialCluster> discover() {
     return switch (origin.discovery()) {
-      case Discovery.None _ -> new DiscoveredOrigin(name, origin);
+      case Discovery.None _ -> Optional.empty();
       case Discovery.Dns dns -> {
         // A forged DNS record could point to an unrelated host with a valid certificate. Therefore
         // require peer certificates to be valid for the discovery domain. As in etcd, skip this
@@ -33,13 +49,12 @@ public record FounderDiscovery(
         if (!tls.hasPeerCas()) {
           network.expectCertificatesFor(SearchList.withoutRoot(dns.domain()));
         }
-        yield SrvDiscovery.ofSystem()
-            .find(name, origin, dns, new PeerUrlMatch(PeerUrlMatch.Resolver.SYSTEM));
+        yield Optional.of(SrvDiscovery.ofSystem().find(name, origin, dns, new PeerUrlMatch(DNS)));
       }
       case Discovery.Registry registry -> {
         try (RegistryDiscovery discovery =
             new RegistryDiscovery(registry, tls, stopRequested, log)) {
-          yield discovery.find(name, origin);
+          yield Optional.of(discovery.find(name, origin));
         }
       }
     };

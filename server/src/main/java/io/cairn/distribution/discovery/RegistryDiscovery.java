@@ -16,6 +16,8 @@ import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.distribution.config.ServerConfig.RegistryUser;
 import io.cairn.kernel.cluster.MemberIds;
+import io.cairn.member.InitialCluster;
+import io.cairn.member.StartRefusal;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.tls.TlsProvider;
 import io.grpc.Metadata;
@@ -74,9 +76,9 @@ final class RegistryDiscovery implements AutoCloseable {
   /**
    * Registers this member, and returns once all founders have registered.
    *
-   * @throws DiscoveryException if the cluster is full, or unknown to the registry
+   * @throws StartRefusal if the cluster is full, or unknown to the registry
    */
-  DiscoveredOrigin find(String name, Origin configured) throws DiscoveryException {
+  InitialCluster find(String name, Origin configured) {
     List<String> urls = configured.advertisedPeerUrls();
     String self =
         REGISTRY
@@ -95,7 +97,7 @@ final class RegistryDiscovery implements AutoCloseable {
                   .build()));
       registered = registered();
       if (!registered.has(self)) {
-        throw new DiscoveryException("discovery: cluster is full");
+        throw new StartRefusal("discovery: cluster is full");
       }
     }
     int known = -1;
@@ -110,21 +112,21 @@ final class RegistryDiscovery implements AutoCloseable {
       pause(POLL_MILLIS);
       registered = registered();
     }
-    return new DiscoveredOrigin(
-        name, new Origin(founders(registered), configured.joins(), registry.token(), urls));
+    return new InitialCluster(
+        name, founders(registered), configured.joins(), registry.token(), urls);
   }
 
-  private static void requireRoom(Registered registered) throws DiscoveryException {
+  private static void requireRoom(Registered registered) {
     if (registered.members().size() >= registered.size()) {
-      throw new DiscoveryException(
+      throw new StartRefusal(
           "discovery: cluster is full", "failed to bootstrap; discovery token was already used");
     }
   }
 
-  private Registered registered() throws DiscoveryException {
+  private Registered registered() {
     RangeResponse size = range(REGISTRY + registry.token() + "/_config/size", false);
     if (size.getKvsCount() == 0) {
-      throw new DiscoveryException("discovery: size key not found");
+      throw new StartRefusal("discovery: size key not found");
     }
     int count;
     try {
@@ -133,13 +135,13 @@ final class RegistryDiscovery implements AutoCloseable {
       count = 0;
     }
     if (count <= 0) {
-      throw new DiscoveryException("discovery: size key is bad");
+      throw new StartRefusal("discovery: size key is bad");
     }
     return new Registered(
         range(REGISTRY + registry.token() + "/members/", true).getKvsList(), count);
   }
 
-  private RangeResponse range(String key, boolean isPrefix) throws DiscoveryException {
+  private RangeResponse range(String key, boolean isPrefix) {
     RangeRequest.Builder request =
         RangeRequest.newBuilder()
             .setKey(ByteString.copyFrom(key, UTF_8))
@@ -152,14 +154,13 @@ final class RegistryDiscovery implements AutoCloseable {
     return call(stub -> stub.range(request.build()));
   }
 
-  private static Map<String, List<String>> founders(Registered registered)
-      throws DiscoveryException {
+  private static Map<String, List<String>> founders(Registered registered) {
     Map<String, List<String>> founders = new TreeMap<>();
     for (KeyValue member : registered.members().subList(0, registered.size())) {
       for (String part : member.getValue().toStringUtf8().split(",", -1)) {
         int equals = part.indexOf('=');
         if (equals < 1 || part.chars().anyMatch(Character::isISOControl)) {
-          throw new DiscoveryException("discovery: invalid peer URL: " + part);
+          throw new StartRefusal("discovery: invalid peer URL: " + part);
         }
         founders
             .computeIfAbsent(part.substring(0, equals), _ -> new ArrayList<>())
@@ -184,7 +185,7 @@ final class RegistryDiscovery implements AutoCloseable {
   }
 
   /** Tries each endpoint in turn, with exponential backoff when none responds. */
-  private <R> R call(Call<R> call) throws DiscoveryException {
+  private <R> R call(Call<R> call) {
     while (true) {
       String reason = "";
       for (RegistryChannels.Endpoint endpoint : channels.all()) {
@@ -201,7 +202,7 @@ final class RegistryDiscovery implements AutoCloseable {
         }
       }
       if (failures > DOUBLINGS_MAX) {
-        throw new DiscoveryException("discovery: too many retries (" + reason + ")");
+        throw new StartRefusal("discovery: too many retries (" + reason + ")");
       }
       long seconds = 1L << failures++;
       log.warn(
@@ -230,17 +231,17 @@ final class RegistryDiscovery implements AutoCloseable {
     return headers;
   }
 
-  private void pause(long millis) throws DiscoveryException {
+  private void pause(long millis) {
     try {
       var _ = stopRequested.get(millis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       return;
     } catch (ExecutionException e) {
-      throw new DiscoveryException("the start was cancelled", e);
+      throw new StartRefusal("the start was cancelled", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    throw new DiscoveryException("the server was stopped while it waited for the other members");
+    throw new StartRefusal("the server was stopped while it waited for the other members");
   }
 
   @Override

@@ -3,6 +3,9 @@ package io.cairn.distribution.discovery;
 
 import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.Origin;
+import io.cairn.member.InitialCluster;
+import io.cairn.member.PeerUrlMatch;
+import io.cairn.member.StartRefusal;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
@@ -58,16 +61,15 @@ final class SrvDiscovery {
   /**
    * Looks up the founders of the cluster to which a new member belongs.
    *
-   * @throws DiscoveryException if there are no records, or none for this member
+   * @throws StartRefusal if there are no records, or none for this member
    */
-  DiscoveredOrigin find(String name, Origin configured, Discovery.Dns dns, PeerUrlMatch match)
-      throws DiscoveryException {
+  InitialCluster find(String name, Origin configured, Discovery.Dns dns, PeerUrlMatch match) {
     List<String> urls = new ArrayList<>();
     List<String> failures = new ArrayList<>();
     addUrls("https", "_etcd-server-ssl", dns, urls, failures);
     addUrls("http", "_etcd-server", dns, urls, failures);
     if (urls.isEmpty()) {
-      throw new DiscoveryException(
+      throw new StartRefusal(
           "error querying DNS SRV records of '%s' for --discovery-srv: %s"
               .formatted(dns.domain(), String.join("; ", failures)));
     }
@@ -80,7 +82,7 @@ final class SrvDiscovery {
       }
     }
     if (self == null) {
-      throw new DiscoveryException(
+      throw new StartRefusal(
           "cannot find local etcd member \"%s\" in SRV records: --initial-advertise-peer-urls=%s is none of %s"
               .formatted(name, String.join(",", configured.advertisedPeerUrls()), urls));
     }
@@ -88,8 +90,8 @@ final class SrvDiscovery {
     // are derived from the token, and all founders must compute the same IDs, whichever build they
     // run.
     String token = configured.token().equals(DEFAULT_TOKEN) ? dns.domain() : configured.token();
-    return new DiscoveredOrigin(
-        self, new Origin(founders, configured.joins(), token, configured.advertisedPeerUrls()));
+    return new InitialCluster(
+        self, founders, configured.joins(), token, configured.advertisedPeerUrls());
   }
 
   /**

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.distribution.config.ServerConfig.Origin;
+import io.cairn.member.InitialCluster;
+import io.cairn.member.PeerUrlMatch;
+import java.net.URL;
 import java.util.List;
 import java.util.Map;
 import javax.naming.NameNotFoundException;
@@ -37,8 +40,8 @@ final class SrvDiscoveryTest {
   }
 
   @Test
-  void firstNameOfTheSearchListWithRecordsCounts() throws DiscoveryException {
-    assertThat(find("etcd", "t").origin().initial()).containsOnlyKeys(URL);
+  void firstNameOfTheSearchListWithRecordsCounts() {
+    assertThat(find("etcd", "t").initial()).containsOnlyKeys(URL);
   }
 
   @Test
@@ -50,12 +53,12 @@ final class SrvDiscoveryTest {
   }
 
   @Test
-  void tokenDistinguishesClusters() throws DiscoveryException {
-    assertThat(find("etcd", "second").origin().token()).isEqualTo("second");
-    assertThat(find("etcd", "etcd-cluster").origin().token()).as("as in 0.1.0").isEqualTo("etcd");
+  void tokenDistinguishesClusters() {
+    assertThat(find("etcd", "second").token()).isEqualTo("second");
+    assertThat(find("etcd", "etcd-cluster").token()).as("as in 0.1.0").isEqualTo("etcd");
   }
 
-  private static DiscoveredOrigin find(String domain, String token) throws DiscoveryException {
+  private static InitialCluster find(String domain, String token) {
     SrvDiscovery.Lookup lookup =
         name ->
             switch (name) {
@@ -70,6 +73,6 @@ final class SrvDiscoveryTest {
             "m",
             new Origin(Map.of(), false, token, List.of(URL), dns),
             dns,
-            new PeerUrlMatch(PeerUrlMatch.Resolver.SYSTEM));
+            new PeerUrlMatch(FounderDiscovery.DNS));
   }
 }

@@ -4,9 +4,12 @@ package io.cairn.junit;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.tls.ListenAddress;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -103,46 +106,59 @@ final class LocalNetwork {
     }
   }
 
-  /** Creates an endpoint for one run of a member. The endpoint is not open yet. */
-  Endpoint endpoint(long member, long incarnation, long boot, Scheduler scheduler) {
-    return new Endpoint(member, incarnation, boot, scheduler);
+  /** Creates an endpoint for one run of a member. The endpoint is not started yet. */
+  Endpoint endpoint(Scheduler scheduler) {
+    return new Endpoint(scheduler);
   }
 
   /** A member's network endpoint, which lasts until the member stops. */
-  final class Endpoint implements PeerNetwork {
-    private final long self;
-    private final long incarnation;
-    private final long boot;
+  final class Endpoint implements MemberNetwork {
     private final Scheduler scheduler;
     private final Lane lane;
     private final Map<Long, Link> links = new ConcurrentHashMap<>();
     private final Set<Long> forgotten = ConcurrentHashMap.newKeySet();
 
-    // The receivers are registered before open(), which makes them visible to other threads.
+    // The receivers are registered before start(), which makes them visible to other threads.
     private final Map<Channel, Receiver> receivers = new EnumMap<>(Channel.class);
     private @Nullable Responder responder;
     private @Nullable Watcher watcher;
     private Gate gate = (_, _, _) -> null;
     private Supplier<Bytes> evidence = () -> Bytes.EMPTY;
 
-    private Endpoint(long self, long incarnation, long boot, Scheduler scheduler) {
-      this.self = self;
-      this.incarnation = incarnation;
-      this.boot = boot;
+    // Set by start(), before any other member can see this endpoint.
+    private long self;
+    private long incarnation;
+    private long boot;
+
+    private Endpoint(Scheduler scheduler) {
       this.scheduler = scheduler;
       this.lane = scheduler.lane("network");
     }
 
-    /** Connects this member to all others. */
-    void open() {
+    @Override
+    public List<InetSocketAddress> bindSecured(List<ListenAddress> addresses) {
+      return List.of();
+    }
+
+    @Override
+    public void expectCertificatesFor(String name) {
+      // This network has no certificates.
+    }
+
+    @Override
+    public void start(long clusterId, long memberId, long incarnation, long boot) {
       synchronized (LocalNetwork.this) {
+        this.self = memberId;
+        this.incarnation = incarnation;
+        this.boot = boot;
         endpoints.put(self, this);
         connectAll();
       }
     }
 
     /** Disconnects this member, as if its process had exited. */
-    void close() {
+    @Override
+    public void stop() {
       synchronized (LocalNetwork.this) {
         if (endpoints.remove(self, this)) {
           endpoints.values().forEach(other -> other.lose(this));

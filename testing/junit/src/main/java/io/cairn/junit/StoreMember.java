@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.junit;
 
+import static io.cairn.junit.LocalMember.name;
+
 import io.cairn.apigrpc.GrpcSettings;
 import io.cairn.apigrpc.GrpcTransport;
 import io.cairn.authrbac.login.LoginOptions;
@@ -10,14 +12,13 @@ import io.cairn.consensusraft.runtime.RaftSizes;
 import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.environment.SplitMixRng;
 import io.cairn.kernel.Kernel;
-import io.cairn.kernel.cluster.MemberChange;
-import io.cairn.kernel.cluster.MemberIds;
-import io.cairn.kernel.directory.EngineDirectories;
-import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
-import io.cairn.spi.consensus.ConfigurationChange;
+import io.cairn.member.MemberComponent;
+import io.cairn.member.MemberRun;
+import io.cairn.member.MemberSettings;
+import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.environment.EventLog;
@@ -41,7 +42,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.IntStream;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +65,16 @@ final class StoreMember {
   private static final int TXN_OPERATIONS_MAX = 128;
   private static final int WAITING_PROPOSALS_MAX = 20_000;
   private static final int FLUSH_MILLIS = 100;
-  private static final String TOKEN = "test";
+  private static final MemberSettings.Log LOG =
+      new MemberSettings.Log(
+          HEARTBEAT_MILLIS,
+          ELECTION_MILLIS,
+          REQUEST_MILLIS,
+          true,
+          true,
+          32 << 20,
+          WAITING_PROPOSALS_MAX,
+          0);
 
   /**
    * Raft's size limits. They are small enough for hundreds of stores in one JVM, and large enough
@@ -105,8 +115,9 @@ final class StoreMember {
   private record Running(
       MemberLanes lanes,
       LocalNetwork.Endpoint endpoint,
-      MemberComponent parts,
-      RaftConsensus consensus,
+      MemberPlugins parts,
+      MemberRun member,
+      Consensus consensus,
       Kernel kernel,
       CompletionStage<Void> announced) {}
 
@@ -130,21 +141,9 @@ final class StoreMember {
   StoreMember(World world, int number) {
     this.world = world;
     this.number = number;
-    this.id = idOf(number);
+    this.id = LocalMember.id(number);
     this.log = new JournalLog(world.journal(), name(number));
     this.service = new RecordingStore(this::kernel, world.journal(), world.leasesRestarted());
-  }
-
-  static String name(int number) {
-    return "member-" + number;
-  }
-
-  private static List<String> peerUrls(int number) {
-    return List.of("http://" + name(number) + ":2380");
-  }
-
-  private static long idOf(int number) {
-    return MemberIds.ofInitialMember(peerUrls(number), TOKEN);
   }
 
   int number() {
@@ -229,60 +228,58 @@ final class StoreMember {
     }
   }
 
-  private Running open() throws IOException {
+  private Running open() {
     ProcessExit exit = this::fail;
     MemberLanes lanes = new MemberLanes(exit);
     Scheduler scheduler = lanes.by(world.time());
     Rng rng = SplitMixRng.unpredictable();
-    MemberDirectory directory = new MemberDirectory(disk, name(number));
-    MemberIdentity found = directory.read().orElse(null);
-    MemberIdentity identity =
-        found == null
-            ? directory.create("memory", clusterId(), id, rng.next())
-            : directory.boot(found, "memory");
-    LocalNetwork.Endpoint endpoint =
-        world.network().endpoint(id, identity.incarnation(), identity.boot(), scheduler);
-    RaftConsensus consensus =
-        new RaftConsensus(
-            consensusOptions(identity),
-            SIZES,
-            disk,
-            lanes.by(world.raftTime()),
-            world.raftTime(),
-            rng.split("raft"),
-            log,
-            exit,
-            endpoint);
+    LocalNetwork.Endpoint endpoint = world.network().endpoint(scheduler);
     MetricRegistry metrics = new MetricRegistry();
-    MemberComponent parts =
-        DaggerMemberComponent.factory().create(scheduler, world.time(), log, LOGINS, GRPC, metrics);
-    EngineDirectories directories =
-        new EngineDirectories(disk, engines::open, consensus::truncatedIndex);
-    Kernel kernel =
-        Kernel.open(
-            kernelOptions(),
-            new Kernel.Parts(
-                directories.open(),
-                directories,
-                consensus,
-                endpoint,
-                parts.access(),
-                parts.authenticator()),
-            new Kernel.Environment(
-                scheduler,
-                world.time(),
-                rng.split("kernel"),
+    MemberPlugins parts =
+        DaggerMemberPlugins.factory().create(scheduler, world.time(), log, LOGINS, GRPC, metrics);
+    Kernel.Environment environment =
+        new Kernel.Environment(
+            scheduler,
+            world.time(),
+            rng.split("kernel"),
+            log,
+            Probe.NONE,
+            RequestTracer.OFF,
+            KernelOptions.Warnings.NONE,
+            world.leaseTime(),
+            SpareMemory.NONE);
+    Function<ConsensusOptions, Consensus> raft =
+        options ->
+            new RaftConsensus(
+                options,
+                SIZES,
+                disk,
+                lanes.by(world.raftTime()),
+                world.raftTime(),
+                rng.split("raft"),
                 log,
-                Probe.NONE,
-                RequestTracer.OFF,
-                KernelOptions.Warnings.NONE,
-                world.leaseTime(),
-                SpareMemory.NONE));
-    metrics.add(kernel);
-    metrics.add(consensus);
-    CompletionStage<Void> announced = kernel.start();
-    endpoint.open();
-    return new Running(lanes, endpoint, parts, consensus, kernel, announced);
+                exit,
+                endpoint);
+    MemberComponent component =
+        LocalMember.builder(environment, disk, engines, raft, parts)
+            .settings(LocalMember.settings(number, world.members(), LOG))
+            .network(endpoint)
+            .host((self, _) -> kernelOptions(self))
+            .build();
+    CompletableFuture<Void> announced = LocalMember.start(component.member(), scheduler);
+    if (announced.isCompletedExceptionally()) {
+      throw new IllegalStateException(name(number) + " cannot start", announced.exceptionNow());
+    }
+    metrics.add(component.kernel());
+    metrics.add(component.consensus());
+    return new Running(
+        lanes,
+        endpoint,
+        parts,
+        component.member(),
+        component.consensus(),
+        component.kernel(),
+        announced);
   }
 
   private Error fail(String what, Throwable cause) {
@@ -312,15 +309,15 @@ final class StoreMember {
       return;
     }
     running = null;
-    now.endpoint().close();
+    now.endpoint().stop();
     stopServing();
     disk.skipDelays(true);
     try {
       if (failure == null) {
-        now.kernel().stop();
+        now.member().stop();
       }
       now.lanes().close();
-      now.kernel().close();
+      now.member().close();
     } finally {
       disk.skipDelays(false);
     }
@@ -398,37 +395,9 @@ final class StoreMember {
     }
   }
 
-  private long clusterId() {
-    return MemberIds.ofCluster(
-        IntStream.rangeClosed(1, world.members()).mapToObj(StoreMember::idOf).toList());
-  }
-
-  private ConsensusOptions consensusOptions(MemberIdentity identity) {
-    List<ConfigurationChange> founders =
-        IntStream.rangeClosed(1, world.members())
-            .mapToObj(founder ->
-                MemberChange.ofInitialMember(idOf(founder), name(founder), peerUrls(founder))
-                    .encode())
-            .toList();
-    return new ConsensusOptions(
-        identity.clusterId(),
-        id,
-        identity.incarnation(),
-        identity.boot(),
-        founders,
-        HEARTBEAT_MILLIS,
-        ELECTION_MILLIS,
-        true,
-        REQUEST_MILLIS,
-        32 << 20,
-        WAITING_PROPOSALS_MAX,
-        false,
-        0);
-  }
-
-  private KernelOptions kernelOptions() {
+  private KernelOptions kernelOptions(MemberIdentity self) {
     return new KernelOptions(
-        clusterId(),
+        self.clusterId(),
         id,
         REQUEST_BYTES_MAX,
         TXN_OPERATIONS_MAX,

@@ -299,7 +299,7 @@ public final class TestStore implements AutoCloseable {
   /** Restarts one member while the others keep running. */
   public void restart(int member) {
     StoreMember restarted = member(member);
-    journal.note(StoreMember.name(member) + " restarts");
+    journal.note(LocalMember.name(member) + " restarts");
     restarted.stop();
     restarted.start();
     awaitServing(List.of(restarted));
@@ -319,7 +319,7 @@ public final class TestStore implements AutoCloseable {
           "no member can take over from the leader; this needs @CairnStore(members = 3), and all"
               + " members running and connected");
     }
-    journal.note(StoreMember.name(leader.number()) + " (the leader) is killed");
+    journal.note(LocalMember.name(leader.number()) + " (the leader) is killed");
     leader.stop();
     awaitLeader();
     return leader.number();
@@ -332,7 +332,7 @@ public final class TestStore implements AutoCloseable {
   public void partition(int... side) {
     journal.note(
         "partitioned from the other members: "
-            + Arrays.stream(side).mapToObj(StoreMember::name).collect(Collectors.joining(", ")));
+            + Arrays.stream(side).mapToObj(LocalMember::name).collect(Collectors.joining(", ")));
     network.separate(
         Arrays.stream(side).mapToObj(number -> member(number).id()).collect(Collectors.toSet()));
     if (hasMajority()) {

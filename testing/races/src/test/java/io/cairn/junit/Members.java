@@ -12,35 +12,32 @@ import io.cairn.consensusraft.runtime.RaftSizes;
 import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.environment.SplitMixRng;
 import io.cairn.kernel.Kernel;
-import io.cairn.kernel.cluster.MemberChange;
-import io.cairn.kernel.directory.EngineDirectories;
-import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
+import io.cairn.member.MemberComponent;
+import io.cairn.member.MemberHost;
+import io.cairn.member.MemberRun;
+import io.cairn.member.MemberSettings;
 import io.cairn.races.Threads;
 import io.cairn.simulator.postgres.SimulatedPostgres;
-import io.cairn.spi.consensus.ConfigurationChange;
-import io.cairn.spi.consensus.Consensus;
-import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Probe;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricRegistry;
-import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.store.Member;
 import io.cairn.spi.tracing.RequestTracer;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /** Whole members on real lanes. Their disks, network, engines and database are in memory. */
 public final class Members {
-  private static final long CLUSTER = 7;
+  private static final MemberSettings.Log LOG =
+      new MemberSettings.Log(100, 1000, 7000, true, true, 1 << 20, 100, 0);
 
   /** A few writes fill a segment, and a member that misses a few needs a snapshot. */
   private static final RaftSizes SIZES =
@@ -59,40 +56,43 @@ public final class Members {
   private final Threads threads;
   private final LocalNetwork network = new LocalNetwork();
   private final List<Kernel> kernels = new ArrayList<>();
+  private final List<MemberRun> runs = new ArrayList<>();
 
-  private Members(Threads threads, int count, ConsensusFixture engine, Consumer<Kernel> beforeStart)
-      throws IOException {
+  private Members(
+      Threads threads, int count, ConsensusFixture engine, Consumer<Kernel> beforeStart) {
     this.threads = threads;
-    List<ConfigurationChange> founders =
-        IntStream.rangeClosed(1, count)
-            .mapToObj(id ->
-                MemberChange.ofInitialMember(id, "m" + id, List.of("http://m" + id + ":2380"))
-                    .encode())
-            .toList();
+    MemberHost host =
+        new MemberHost() {
+          @Override
+          public KernelOptions kernelOptions(MemberIdentity self, List<Member> joined) {
+            return Members.kernelOptions(self.clusterId(), self.memberId());
+          }
+
+          @Override
+          public void opened(Kernel kernel) {
+            kernels.add(kernel);
+            beforeStart.accept(kernel);
+          }
+        };
     List<CompletionStage<Void>> starts = new ArrayList<>();
-    for (int id = 1; id <= count; id++) {
-      LocalNetwork.Endpoint endpoint = network.endpoint(id, id, 1, threads);
-      Kernel kernel =
-          open(
-              engine,
-              new ConsensusOptions(
-                  CLUSTER, id, id, 1, founders, 100, 1000, true, 7000, 1 << 20, 100, false, 0),
-              endpoint);
-      kernels.add(kernel);
-      beforeStart.accept(kernel);
-      starts.add(kernel.start());
-      endpoint.open();
+    for (int number = 1; number <= count; number++) {
+      runs.add(
+          builder(engine, new SplitMixRng(number))
+              .settings(LocalMember.settings(number, count, LOG))
+              .host(host)
+              .build()
+              .member());
+      starts.add(LocalMember.start(runs.getLast(), threads));
     }
     starts.forEach(threads::await);
   }
 
-  public static Members onRaft(Threads threads, int count) throws IOException {
+  public static Members onRaft(Threads threads, int count) {
     return onRaft(threads, count, threads, _ -> {});
   }
 
   static Members onRaft(
-      Threads threads, int count, TimeSource raftTime, Consumer<Kernel> beforeStart)
-      throws IOException {
+      Threads threads, int count, TimeSource raftTime, Consumer<Kernel> beforeStart) {
     return new Members(
         threads,
         count,
@@ -110,7 +110,7 @@ public final class Members {
         beforeStart);
   }
 
-  static Members onPostgres(Threads threads, int count) throws IOException {
+  static Members onPostgres(Threads threads, int count) {
     Lane database = threads.lane("database");
     SharedSurroundings shared =
         new SharedSurroundings() {
@@ -137,42 +137,13 @@ public final class Members {
     return new Members(threads, count, new SimulatedPostgres().forCluster(shared), _ -> {});
   }
 
-  private Kernel open(ConsensusFixture engine, ConsensusOptions options, PeerNetwork endpoint)
-      throws IOException {
-    long id = options.memberId();
+  private MemberComponent.Builder builder(ConsensusFixture engine, Rng rng) {
     MemoryDisk disk = new MemoryDisk();
-    Rng rng = new SplitMixRng(id);
-    MemberIdentity identity = new MemberDirectory(disk, "m" + id).create("memory", CLUSTER, id, id);
-    Consensus consensus =
-        engine.member(
-            options,
-            new Surroundings(
-                disk,
-                threads,
-                threads,
-                rng.split("consensus"),
-                Threads.LOG,
-                Threads.EXIT,
-                endpoint));
-    EngineDirectories engines =
-        new EngineDirectories(
-            disk,
-            new RestartableEngines(disk)::open,
-            () -> consensus instanceof RaftConsensus raft ? raft.truncatedIndex() : 0);
-    engines.keepIndexImage(identity);
-    MemberComponent auth =
-        DaggerMemberComponent.factory()
-            .create(
-                threads,
-                threads,
-                Threads.LOG,
-                LOGINS,
-                new GrpcSettings(1, 1 << 20, 1 << 20, 10_000),
-                new MetricRegistry());
-    return Kernel.open(
-        kernelOptions(id),
-        new Kernel.Parts(
-            engines.open(), engines, consensus, endpoint, auth.access(), auth.authenticator()),
+    LocalNetwork.Endpoint endpoint = network.endpoint(threads);
+    var around =
+        new Surroundings(
+            disk, threads, threads, rng.split("consensus"), Threads.LOG, Threads.EXIT, endpoint);
+    var environment =
         new Kernel.Environment(
             threads,
             threads,
@@ -182,14 +153,25 @@ public final class Members {
             RequestTracer.OFF,
             KernelOptions.Warnings.NONE,
             threads,
-            _ -> 1 << 20));
+            _ -> 1 << 20);
+    var grpc = new GrpcSettings(1, 1 << 20, 1 << 20, 10_000);
+    MemberPlugins plugins =
+        DaggerMemberPlugins.factory()
+            .create(threads, threads, Threads.LOG, LOGINS, grpc, new MetricRegistry());
+    return LocalMember.builder(
+            environment,
+            disk,
+            new RestartableEngines(disk),
+            options -> engine.member(options, around),
+            plugins)
+        .network(endpoint);
   }
 
   /** Records leave memory after a few writes, so that reads and watchers reach the engine. */
-  private static KernelOptions kernelOptions(long id) {
-    KernelOptions usual = KernelOptions.defaults(CLUSTER, id);
+  private static KernelOptions kernelOptions(long cluster, long id) {
+    KernelOptions usual = KernelOptions.defaults(cluster, id);
     return new KernelOptions(
-        CLUSTER,
+        cluster,
         id,
         usual.maxRequestBytes(),
         usual.maxTxnOps(),
@@ -220,7 +202,7 @@ public final class Members {
   }
 
   long idOf(Kernel member) {
-    return kernels.indexOf(member) + 1L;
+    return member.memberStatus().memberId();
   }
 
   void isolate(Kernel member) {
@@ -236,8 +218,8 @@ public final class Members {
     // A leader waits for a timeout if its successor has stopped.
     threads.await(
         CompletableFuture.runAsync(
-            () -> kernels.forEach(Kernel::stop), threads.lane("stop")::execute));
+            () -> runs.forEach(MemberRun::stop), threads.lane("stop")::execute));
     threads.stop();
-    kernels.forEach(Kernel::close);
+    runs.forEach(MemberRun::close);
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.InstanceOfAssertFactories.list;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.kernel.cluster.ClusterDescription;
+import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.cluster.Membership;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.spi.consensus.ConfigurationChange;
@@ -40,9 +40,10 @@ final class BootstrapTest {
 
   @Test
   void onlyMemberHasTheIdsThatEtcdGivesIt() throws Exception {
-    Origin origin = founding(Map.of("default", List.of("http://localhost:2380")), "etcd-cluster");
+    InitialCluster origin =
+        founding(Map.of("default", List.of("http://localhost:2380")), "etcd-cluster");
 
-    Bootstrap.Outcome outcome = bootstrap("default", origin).decide();
+    Joiner.Ids outcome = decide("default", origin);
 
     assertThat(Long.toHexString(outcome.memberId())).isEqualTo("8e9e05c52164694d");
     assertThat(Long.toHexString(outcome.clusterId())).isEqualTo("cdf818194e3a8c32");
@@ -52,20 +53,20 @@ final class BootstrapTest {
   @Test
   void foundersAgreeOnTheClusterAndDifferInThemselves() throws Exception {
     Map<String, List<String>> initial = Map.of("a", List.of(A), "b", List.of(B), "c", List.of(C));
-    Bootstrap.Outcome a = bootstrap("a", founding(initial, "t", A)).decide();
-    Bootstrap.Outcome b = bootstrap("b", founding(initial, "t", B)).decide();
-    Bootstrap.Outcome other = bootstrap("a", founding(initial, "u", A)).decide();
+    Joiner.Ids a = decide("a", founding(initial, "t", A));
+    Joiner.Ids b = decide("b", founding(initial, "t", B));
+    Joiner.Ids other = decide("a", founding(initial, "u", A));
 
     assertThat(a.clusterId()).isEqualTo(b.clusterId()).isNotEqualTo(other.clusterId());
     assertThat(a.memberId()).isNotEqualTo(b.memberId()).isNotEqualTo(other.memberId());
-    assertThat(a.joinedMembers()).isEmpty();
+    assertThat(a.members()).isEmpty();
   }
 
   @Test
   void onlyFoundersLogBeginsWithMembers() throws Exception {
     Map<String, List<String>> initial = Map.of("a", List.of(A), "b", List.of(B));
     Bootstrap bootstrap = bootstrap("a", founding(initial, "t", A));
-    Bootstrap.Outcome outcome = bootstrap.decide();
+    Joiner.Ids outcome = bootstrap.found().join();
 
     assertThat(bootstrap.firstEntries(identity(outcome.clusterId(), outcome.memberId())))
         .hasSize(2)
@@ -85,7 +86,7 @@ final class BootstrapTest {
     addresses.put("127.0.0.1", "127.0.0.1");
     Map<String, List<String>> initial = Map.of("a", List.of("http://host-a:2380"));
 
-    Bootstrap.Outcome outcome = bootstrap("a", founding(initial, "t", A)).decide();
+    Joiner.Ids outcome = decide("a", founding(initial, "t", A));
 
     assertThat(outcome.memberId()).isNotZero();
   }
@@ -131,10 +132,10 @@ final class BootstrapTest {
   void mistakeIsNamed(Mistake mistake) {
     addresses.put("127.0.0.1", "127.0.0.1");
     addresses.put("127.0.0.2", "127.0.0.2");
-    Origin origin = founding(mistake.initial(), "t", mistake.advertised());
+    InitialCluster origin = founding(mistake.initial(), "t", mistake.advertised());
 
-    assertThatThrownBy(() -> bootstrap(mistake.name(), origin).decide())
-        .isInstanceOf(StartException.class)
+    assertThatThrownBy(() -> decide(mistake.name(), origin))
+        .isInstanceOf(StartRefusal.class)
         .hasMessage(mistake.says());
   }
 
@@ -151,18 +152,18 @@ final class BootstrapTest {
             "forgot to set --initial-cluster?", "forgot to set --initial-advertise-peer-urls?");
   }
 
-  private List<String> hints(Origin origin) {
-    return catchThrowableOfType(StartException.class, () -> bootstrap("c", origin).decide())
-        .hints();
+  private List<String> hints(InitialCluster origin) {
+    return catchThrowableOfType(StartRefusal.class, () -> decide("c", origin)).hints();
   }
 
   @Test
   void advertisedUrlThatIsNotInTheClusterIsNamed() {
     addresses.put("127.0.0.1", "127.0.0.1");
     addresses.put("127.0.0.2", "127.0.0.2");
-    Origin origin = new Origin(Map.of("a", List.of(A)), false, "t", List.of(A, B));
+    InitialCluster origin =
+        new InitialCluster("", Map.of("a", List.of(A)), false, "t", List.of(A, B));
 
-    assertThatThrownBy(() -> bootstrap("a", origin).decide())
+    assertThatThrownBy(() -> decide("a", origin))
         .hasMessage(
             "--initial-advertise-peer-urls has "
                 + B
@@ -173,11 +174,11 @@ final class BootstrapTest {
   @Test
   void founderThatTheOthersKnowAlreadyIsRefused() throws Exception {
     Map<String, List<String>> initial = Map.of("a", List.of(A), "b", List.of(B), "c", List.of(C));
-    Bootstrap.Outcome first = bootstrap("a", founding(initial, "t", A)).decide();
+    Joiner.Ids first = decide("a", founding(initial, "t", A));
     Member started = new Member(first.memberId(), "a", List.of(A), List.of("http://c:1"), false);
     answers.put(C, describe(first.clusterId(), List.of(started), List.of()));
 
-    assertThatThrownBy(() -> bootstrap("a", founding(initial, "t", A)).decide())
+    assertThatThrownBy(() -> decide("a", founding(initial, "t", A)))
         .hasMessage(
             "member " + Long.toHexString(first.memberId()) + " has already been bootstrapped");
   }
@@ -185,11 +186,11 @@ final class BootstrapTest {
   @Test
   void founderThatWasRemovedMeanwhileIsRefused() throws Exception {
     Map<String, List<String>> initial = Map.of("a", List.of(A), "b", List.of(B));
-    Bootstrap.Outcome first = bootstrap("a", founding(initial, "t", A)).decide();
+    Joiner.Ids first = decide("a", founding(initial, "t", A));
     answers.put(
         B, describe(first.clusterId(), List.of(member(9, "b", B)), List.of(first.memberId())));
 
-    assertThatThrownBy(() -> bootstrap("a", founding(initial, "t", A)).decide())
+    assertThatThrownBy(() -> decide("a", founding(initial, "t", A)))
         .hasMessageContaining("has been permanently removed from the cluster");
   }
 
@@ -199,11 +200,11 @@ final class BootstrapTest {
     answers.put(
         B, describe(CLUSTER, List.of(member(1, "a", A), member(2, "b", B), self), List.of()));
 
-    Bootstrap.Outcome outcome = bootstrap("c", joining(abc())).decide();
+    Joiner.Ids outcome = decide("c", joining(abc()));
 
     assertThat(outcome.clusterId()).isEqualTo(CLUSTER);
     assertThat(outcome.memberId()).isEqualTo(-3);
-    assertThat(outcome.joinedMembers()).hasSize(3).contains(self);
+    assertThat(outcome.members()).hasSize(3).contains(self);
     assertThat(asked).doesNotContain(C);
   }
 
@@ -215,19 +216,19 @@ final class BootstrapTest {
         describe(
             CLUSTER, List.of(member(1, "a", A), member(2, "b", B), member(3, "", C)), List.of()));
 
-    assertThat(bootstrap("c", joining(abc())).decide().memberId()).isEqualTo(3);
+    assertThat(decide("c", joining(abc())).memberId()).isEqualTo(3);
   }
 
   @Test
   void clusterWithoutReachableMemberCannotBeJoined() {
     answers.put(A, Bytes.utf8("HTTP/1.1 400 Bad Request"));
 
-    assertThatThrownBy(() -> bootstrap("c", joining(abc())).decide())
+    assertThatThrownBy(() -> decide("c", joining(abc())))
         .hasMessage(
             "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
                 + " the given URLs")
-        .asInstanceOf(type(StartException.class))
-        .extracting(StartException::hints, list(String.class))
+        .asInstanceOf(type(StartRefusal.class))
+        .extracting(StartRefusal::hints, list(String.class))
         .satisfiesExactly(
             first -> assertThat(first).startsWith("could not get cluster response from " + A),
             second ->
@@ -238,7 +239,7 @@ final class BootstrapTest {
   @Test
   void clusterWithOtherMembersCannotBeJoined() {
     answers.put(A, describe(CLUSTER, List.of(member(1, "a", A), member(2, "b", B)), List.of()));
-    assertThatThrownBy(() -> bootstrap("c", joining(abc())).decide())
+    assertThatThrownBy(() -> decide("c", joining(abc())))
         .hasMessage(
             "error validating peerURLs a="
                 + A
@@ -254,7 +255,7 @@ final class BootstrapTest {
             CLUSTER,
             List.of(member(1, "a", A), member(2, "b", B), member(3, "", "http://127.0.0.4:1")),
             List.of()));
-    assertThatThrownBy(() -> bootstrap("c", joining(abc())).decide())
+    assertThatThrownBy(() -> decide("c", joining(abc())))
         .hasMessageContaining("PeerURLs: no match found for existing member (c, [" + C + "])")
         .hasMessageContaining("3=http://127.0.0.4:1");
   }
@@ -268,7 +269,7 @@ final class BootstrapTest {
             List.of(member(1, "a", A), member(2, "b", B), member(0xcafe, "c", C)),
             List.of()));
 
-    assertThatThrownBy(() -> bootstrap("c", joining(abc())).decide())
+    assertThatThrownBy(() -> decide("c", joining(abc())))
         .hasMessageContainingAll("another data directory", "etcdctl member remove cafe");
   }
 
@@ -286,7 +287,7 @@ final class BootstrapTest {
                     ""))
             .encode());
 
-    assertThatThrownBy(() -> bootstrap("c", joining(abc())).decide())
+    assertThatThrownBy(() -> decide("c", joining(abc())))
         .hasMessage("incompatible with current running cluster");
   }
 
@@ -308,9 +309,10 @@ final class BootstrapTest {
     return new MemberIdentity("memory", cluster, member, 1, 1);
   }
 
-  private static Origin founding(
+  private static InitialCluster founding(
       Map<String, List<String>> initial, String token, String... advertised) {
-    return new Origin(
+    return new InitialCluster(
+        "",
         initial,
         false,
         token,
@@ -319,14 +321,24 @@ final class BootstrapTest {
             : List.of(advertised));
   }
 
-  private static Origin joining(Map<String, List<String>> initial) {
-    return new Origin(initial, true, "ignored", List.of(C));
+  private static InitialCluster joining(Map<String, List<String>> initial) {
+    return new InitialCluster("", initial, true, "ignored", List.of(C));
   }
 
-  private Bootstrap bootstrap(String name, Origin origin) {
+  private Joiner.Ids decide(String name, InitialCluster origin) {
+    Bootstrap bootstrap = bootstrap(name, origin);
+    CompletableFuture<Joiner.Ids> ids =
+        origin.joins() ? bootstrap.join(Runnable::run) : bootstrap.found();
+    if (ids.isCompletedExceptionally()) {
+      throw (StartRefusal) ids.exceptionNow();
+    }
+    return ids.resultNow();
+  }
+
+  private Bootstrap bootstrap(String name, InitialCluster origin) {
     return new Bootstrap(
-        name,
-        origin,
+        new InitialCluster(
+            name, origin.initial(), origin.joins(), origin.token(), origin.advertisedPeerUrls()),
         (url, timeout) -> {
           asked.add(url);
           Bytes answer = answers.get(url);

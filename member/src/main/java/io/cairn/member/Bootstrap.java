@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.member;
 
-import io.cairn.distribution.config.ServerConfig.Origin;
-import io.cairn.distribution.discovery.PeerUrlMatch;
 import io.cairn.kernel.cluster.ClusterDescription;
 import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.cluster.MemberChange;
@@ -13,7 +11,7 @@ import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.store.ApiVersion;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Member;
-import java.net.UnknownHostException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -21,12 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Error messages use etcd's wording where etcd has an equivalent.
  */
-final class Bootstrap {
+public final class Bootstrap {
   private static final long GUARD_SECONDS = 1;
   private static final long JOIN_SECONDS = 10;
   private static final List<String> ADVERTISED_BY_DEFAULT = List.of("http://localhost:2380");
@@ -49,34 +45,29 @@ final class Bootstrap {
     CompletionStage<Bytes> ask(String url, long timeoutNanos);
   }
 
-  /**
-   * The member's cluster ID and member ID.
-   *
-   * @param joinedMembers the members of the running cluster that this member joins; empty if this
-   *     member creates a new cluster
-   */
-  record Outcome(long clusterId, long memberId, List<Member> joinedMembers) {}
-
   private final String name;
-  private final Origin origin;
+  private final InitialCluster origin;
   private final Inquiry inquiry;
+  private final Naming naming;
   private final PeerUrlMatch match;
 
-  Bootstrap(String name, Origin origin, Inquiry inquiry, PeerUrlMatch.Resolver resolver) {
-    this.name = name;
+  Bootstrap(InitialCluster origin, Inquiry inquiry, Naming naming) {
+    this.name = origin.self();
     this.origin = origin;
     this.inquiry = inquiry;
-    this.match = new PeerUrlMatch(resolver);
+    this.naming = naming;
+    this.match = new PeerUrlMatch(naming);
   }
 
   /**
-   * Determines the cluster ID and member ID. This may block while other members are queried.
+   * Returns the id of a founder without contacting its peers.
    *
-   * @throws StartException if the configuration contradicts itself or the cluster
+   * @throws StartRefusal if the configuration contradicts itself
    */
-  Outcome decide() throws StartException {
-    List<String> own = checkInitialCluster();
-    return origin.joins() ? join(own) : found(own);
+  public static long founderId(InitialCluster origin, Naming naming) {
+    return new Bootstrap(origin, (_, _) -> new CompletableFuture<>(), naming)
+        .founderIds()
+        .memberId();
   }
 
   /**
@@ -84,21 +75,18 @@ final class Bootstrap {
    * the configured cluster, because a joining member must get its entries from the leader.
    */
   List<ConfigurationChange> firstEntries(MemberIdentity self) {
-    Map<String, Long> ids = founders();
-    Long own = ids.get(name);
     boolean founded =
         !origin.joins()
-            && own != null
-            && own == self.memberId()
-            && MemberIds.ofCluster(List.copyOf(ids.values())) == self.clusterId();
+            && origin.initial().containsKey(name)
+            && idOf(peerUrls()) == self.memberId()
+            && clusterId() == self.clusterId();
     if (!founded) {
       return List.of();
     }
     return origin.initial().entrySet().stream()
-        .map(member -> {
-          long id = MemberIds.ofInitialMember(member.getValue(), origin.token());
-          return MemberChange.ofInitialMember(id, member.getKey(), member.getValue()).encode();
-        })
+        .map(each ->
+            MemberChange.ofInitialMember(idOf(each.getValue()), each.getKey(), each.getValue()))
+        .map(MemberChange::encode)
         .toList();
   }
 
@@ -117,27 +105,25 @@ final class Bootstrap {
    * member has no data directory. The member may create a cluster only if it is configured as an
    * initial member of a new cluster.
    */
-  Joiner.Candidate candidate() throws StartException {
+  Joiner.Candidate candidate() {
     if (origin.joins() || !origin.initial().containsKey(name)) {
       return new Joiner.Candidate(
           peerUrls(), contacts(), 0, 0, Optional.empty(), origin.joins(), false);
     }
-    Outcome ids = founderIds(checkInitialCluster());
-    Joiner.Ids founder = new Joiner.Ids(ids.clusterId(), ids.memberId(), List.of());
+    Joiner.Ids ids = founderIds();
     return new Joiner.Candidate(
-        peerUrls(), contacts(), 0, ids.memberId(), Optional.of(founder), false, false);
+        peerUrls(), contacts(), 0, ids.memberId(), Optional.of(ids), false, false);
   }
 
-  private Map<String, Long> founders() {
-    Map<String, Long> ids = new TreeMap<>();
-    origin
-        .initial()
-        .forEach(
-            (member, urls) -> ids.put(member, MemberIds.ofInitialMember(urls, origin.token())));
-    return ids;
+  private long idOf(List<String> peerUrls) {
+    return naming.founderId(peerUrls, origin.token());
   }
 
-  private List<String> checkInitialCluster() throws StartException {
+  private long clusterId() {
+    return naming.clusterId(origin.initial().values().stream().map(this::idOf).toList());
+  }
+
+  private List<String> checkInitialCluster() {
     if (origin.initial().isEmpty()) {
       throw startError("initial cluster unset and no discovery endpoints found");
     }
@@ -157,29 +143,18 @@ final class Bootstrap {
     return own;
   }
 
-  private Outcome found(List<String> own) throws StartException {
-    Outcome ids = founderIds(own);
-    refuseIfBootstrapped(ids.clusterId(), ids.memberId());
-    return ids;
+  private Joiner.Ids founderIds() {
+    checkAdvertised(checkInitialCluster());
+    return new Joiner.Ids(clusterId(), idOf(peerUrls()), List.of());
   }
 
-  private Outcome founderIds(List<String> own) throws StartException {
-    checkAdvertised(own);
-    Map<String, Long> ids = founders();
-    Long self = ids.get(name);
-    if (self == null) {
-      throw new IllegalStateException("expected this member to be one of the initial members");
-    }
-    return new Outcome(MemberIds.ofCluster(List.copyOf(ids.values())), self, List.of());
-  }
-
-  private void checkAdvertised(List<String> own) throws StartException {
+  private void checkAdvertised(List<String> own) {
     List<String> advertised = origin.advertisedPeerUrls();
     String given = named(own);
     boolean same;
     try {
       same = match.isSame(own, advertised);
-    } catch (UnknownHostException e) {
+    } catch (IOException e) {
       throw startError(
           "failed to resolve %s to match --initial-cluster=%s (%s)"
               .formatted(String.join(",", advertised), given, e.getMessage()));
@@ -218,28 +193,37 @@ final class Bootstrap {
   }
 
   /**
-   * Fails if a running member reports that this member has been started before. This check keeps a
-   * member from voting twice after losing its directory. The check passes if no member responds,
-   * because the whole cluster may be starting for the first time.
+   * Returns the ids of a founder. The future fails if a running member reports that this member has
+   * been started before. This check keeps a member from voting twice after losing its directory.
+   * The check passes if no member responds, because the whole cluster may be starting for the first
+   * time.
    */
-  private void refuseIfBootstrapped(long clusterId, long self) throws StartException {
-    for (Asked asked : askOthers(GUARD_SECONDS)) {
-      ClusterDescription description = await(asked, GUARD_SECONDS).description();
-      if (description == null || description.clusterId() != clusterId) {
-        continue;
-      }
-      Member known = description.membership().findMember(self).orElse(null);
-      if (known != null && !known.clientUrls().isEmpty()) {
-        throw new StartException(
-            "member " + MemberIds.text(self) + " has already been bootstrapped",
-            List.of(
-                "if its data directory is lost, remove the member and add it again, or use"
-                    + " --auto-rejoin"));
-      }
-      if (description.membership().isRemoved(self)) {
-        throw new StartException(
-            "member " + MemberIds.text(self) + " has been permanently removed from the cluster");
-      }
+  CompletableFuture<Joiner.Ids> found() {
+    Joiner.Ids ids = founderIds();
+    CompletableFuture<?>[] checks =
+        askOthers(GUARD_SECONDS).stream()
+            .map(asked -> asked.thenAccept(each -> refuseIfBootstrapped(ids, each.description())))
+            .toArray(CompletableFuture<?>[]::new);
+    return CompletableFuture.allOf(checks).thenApply(_ -> ids);
+  }
+
+  private static void refuseIfBootstrapped(
+      Joiner.Ids ids, @Nullable ClusterDescription description) {
+    if (description == null || description.clusterId() != ids.clusterId()) {
+      return;
+    }
+    long self = ids.memberId();
+    Member known = description.membership().findMember(self).orElse(null);
+    if (known != null && !known.clientUrls().isEmpty()) {
+      throw new StartRefusal(
+          "member " + MemberIds.text(self) + " has already been bootstrapped",
+          List.of(
+              "if its data directory is lost, remove the member and add it again, or use"
+                  + " --auto-rejoin"));
+    }
+    if (description.membership().isRemoved(self)) {
+      throw new StartRefusal(
+          "member " + MemberIds.text(self) + " has been permanently removed from the cluster");
     }
   }
 
@@ -247,31 +231,44 @@ final class Bootstrap {
    * Joins a running cluster. Some members may not have learned of the new member yet, so their
    * description of the cluster may be outdated. The descriptions are tried in turn until the join
    * succeeds.
+   *
+   * @param executor resolves host names, which may block
    */
-  private Outcome join(List<String> own) throws StartException {
-    StartException refusal = null;
-    List<String> silent = new ArrayList<>();
-    for (Asked asked : askOthers(JOIN_SECONDS)) {
-      Response response = await(asked, JOIN_SECONDS);
-      if (response.description() == null) {
-        silent.add("could not get cluster response from " + asked.url() + ": " + response.why());
-      } else {
-        try {
-          return join(own, response.description());
-        } catch (StartException e) {
-          refusal = e;
-        }
-      }
-    }
-    throw refusal != null
-        ? refusal
-        : new StartException(
-            "cannot fetch cluster info from peer urls: could not retrieve cluster information from"
-                + " the given URLs",
-            silent);
+  CompletableFuture<Joiner.Ids> join(Executor executor) {
+    var _ = checkInitialCluster();
+    return joinThrough(askOthers(JOIN_SECONDS), 0, null, executor);
   }
 
-  private Outcome join(List<String> own, ClusterDescription cluster) throws StartException {
+  private CompletableFuture<Joiner.Ids> joinThrough(
+      List<CompletableFuture<Response>> asked,
+      int next,
+      @Nullable StartRefusal refusal,
+      Executor executor) {
+    if (next == asked.size()) {
+      throw refusal != null
+          ? refusal
+          : new StartRefusal(
+              "cannot fetch cluster info from peer urls: could not retrieve cluster information"
+                  + " from the given URLs",
+              asked.stream().map(each -> each.join().why()).toList());
+    }
+    return asked
+        .get(next)
+        .thenComposeAsync(
+            response -> {
+              if (response.description() == null) {
+                return joinThrough(asked, next + 1, refusal, executor);
+              }
+              try {
+                return CompletableFuture.completedFuture(idsIn(response.description()));
+              } catch (StartRefusal e) {
+                return joinThrough(asked, next + 1, e, executor);
+              }
+            },
+            executor);
+  }
+
+  private Joiner.Ids idsIn(ClusterDescription cluster) {
     List<Member> present = cluster.membership().members();
     if (present.size() != origin.initial().size()) {
       throw unmatched("member count is unequal");
@@ -284,7 +281,7 @@ final class Bootstrap {
             "PeerURLs: no match found for existing member (%s, %s); the cluster has %s"
                 .formatted(configured.getKey(), configured.getValue(), shown(present)));
       }
-      self = configured.getValue().equals(own) ? member : self;
+      self = configured.getKey().equals(name) ? member : self;
     }
     if (self == null) {
       throw new IllegalStateException(
@@ -292,16 +289,16 @@ final class Bootstrap {
     }
     String id = MemberIds.text(self.id());
     if (!self.name().isEmpty()) {
-      throw new StartException(
+      throw new StartRefusal(
           ("member %s has already been started with another data directory; remove it with"
                   + " 'etcdctl member remove %s', add it again, and start with an empty directory")
               .formatted(id, id));
     }
     if (minor(cluster.membership().clusterVersion()) > minor(ApiVersion.CLUSTER)
         || cluster.membership().level() > FeatureLevel.NEWEST) {
-      throw new StartException("incompatible with current running cluster");
+      throw new StartRefusal("incompatible with current running cluster");
     }
-    return new Outcome(cluster.clusterId(), self.id(), present);
+    return new Joiner.Ids(cluster.clusterId(), self.id(), present);
   }
 
   private @Nullable Member matching(List<String> urls, List<Member> present) {
@@ -315,74 +312,39 @@ final class Bootstrap {
   }
 
   /** Requests a description of the cluster from each of the other members. */
-  private List<Asked> askOthers(long seconds) {
-    List<Asked> asked = new ArrayList<>();
-    origin
-        .initial()
-        .forEach((member, urls) -> {
-          if (!member.equals(name)) {
-            urls.forEach(url -> asked.add(ask(url, TimeUnit.SECONDS.toNanos(seconds))));
-          }
-        });
-    return asked;
+  private List<CompletableFuture<Response>> askOthers(long seconds) {
+    return contacts().stream().map(url -> ask(url, TimeUnit.SECONDS.toNanos(seconds))).toList();
   }
 
-  /** A request in flight. */
-  private record Asked(String url, CompletableFuture<Response> response) {}
-
-  /**
-   * The result of a request.
-   *
-   * @param description the response; null if there is none
-   * @param why the reason why there is no response
-   */
+  /** A member's description of its cluster, or else the reason why there is none. */
   private record Response(@Nullable ClusterDescription description, String why) {
-    static Response of(ClusterDescription description) {
-      return description.membership().members().isEmpty()
-          ? new Response(null, "the member does not know its cluster yet")
-          : new Response(description, "");
-    }
-
-    /** The result for a member that does not respond, or whose response cannot be decoded. */
-    static Response without(Throwable failure) {
-      Throwable first = failure;
-      while (first.getCause() != null) {
-        first = first.getCause();
-      }
-      return new Response(null, String.valueOf(first.getMessage()));
+    static Response none(String url, @Nullable String why) {
+      return new Response(null, "could not get cluster response from " + url + ": " + why);
     }
   }
 
-  private Asked ask(String url, long nanos) {
-    return new Asked(
-        url,
-        inquiry
-            .ask(url, nanos)
-            .thenApply(ClusterDescription::decode)
-            .thenApply(Response::of)
-            .exceptionally(Response::without)
-            .toCompletableFuture());
+  private CompletableFuture<Response> ask(String url, long nanos) {
+    return inquiry
+        .ask(url, nanos)
+        .thenApply(ClusterDescription::decode)
+        .thenApply(cluster ->
+            cluster.membership().members().isEmpty()
+                ? Response.none(url, "the member does not know its cluster yet")
+                : new Response(cluster, ""))
+        .exceptionally(failure -> Response.none(url, rootCause(failure).getMessage()))
+        .toCompletableFuture();
   }
 
-  private static Response await(Asked asked, long seconds) throws StartException {
-    try {
-      return asked.response().get(2 * seconds, TimeUnit.SECONDS);
-    } catch (TimeoutException e) {
-      return new Response(null, "the request timed out");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("a failed request was not converted to a result", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new StartException("the start was interrupted", e);
-    }
+  private static Throwable rootCause(Throwable failure) {
+    return failure.getCause() == null ? failure : rootCause(failure.getCause());
   }
 
-  private StartException unmatched(String why) {
+  private StartRefusal unmatched(String why) {
     return startError("error validating peerURLs " + shown() + ": " + why);
   }
 
-  private StartException startError(String message) {
-    return new StartException(message, hints());
+  private StartRefusal startError(String message) {
+    return new StartRefusal(message, hints());
   }
 
   /**

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.member;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.distribution.config.ServerConfig.Origin;
-import io.cairn.distribution.discovery.PeerUrlMatch;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Member;
@@ -34,12 +32,7 @@ final class IgnoredFlagsWarning {
    * @param match compares URLs by address, because two host names may refer to the same address
    */
   static void warn(
-      String name,
-      Origin origin,
-      long self,
-      List<Member> members,
-      PeerUrlMatch match,
-      EventLog log) {
+      InitialCluster origin, long self, List<Member> members, PeerUrlMatch match, EventLog log) {
     if (members.isEmpty()) {
       return;
     }
@@ -51,7 +44,7 @@ final class IgnoredFlagsWarning {
     }
     Set<String> ignored = new TreeSet<>();
     origin.initial().forEach((member, urls) -> ignored.addAll(unknown(member, urls, known)));
-    ignored.addAll(unknown(name, own, known));
+    ignored.addAll(unknown(origin.self(), own, known));
     if (ignored.isEmpty()) {
       return;
     }
@@ -65,7 +58,7 @@ final class IgnoredFlagsWarning {
             known.containsAll(own)
                 ? "change members with 'etcdctl member add', 'update' or 'remove'"
                 : "if '%s' has moved, run 'etcdctl member update %s --peer-urls=%s'"
-                    .formatted(name, MemberIds.text(self), String.join(",", own))));
+                    .formatted(origin.self(), MemberIds.text(self), String.join(",", own))));
   }
 
   private static List<String> unknown(String member, List<String> urls, Set<String> known) {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.member;
 
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.SmallFile;
@@ -18,19 +18,17 @@ record SharedLogMarks(Disk disk, String shownPath) {
   private static final String ENGINE = MemberDirectory.MEMBER + "/SHARED_LOG";
   private static final String REMOVED = MemberDirectory.MEMBER + "/REMOVED";
 
-  /**
-   * Refuses a directory that another consensus engine has used. As an exception, {@code
-   * --force-new-cluster} allows switching to an engine with a shared log.
-   *
-   * @param shared the name of the chosen engine, if its log is shared
-   */
-  void check(Optional<String> shared, boolean isForced) throws IOException, StartException {
-    Optional<String> recorded =
-        disk.exists(ENGINE) ? Optional.of(SmallFile.read(disk, ENGINE).strip()) : Optional.empty();
-    if (recorded.equals(shared) || (shared.isPresent() && isForced)) {
-      return;
-    }
-    throw new StartException(
+  /** Returns the consensus engine that has used the directory, if its log is shared. */
+  Optional<String> findEngine() throws IOException {
+    return disk.exists(ENGINE)
+        ? Optional.of(SmallFile.read(disk, ENGINE).strip())
+        : Optional.empty();
+  }
+
+  /** Returns the refusal for a directory whose {@link #findEngine engine} is not {@code shared}. */
+  StartRefusal otherEngine(Optional<String> shared) throws IOException {
+    Optional<String> recorded = findEngine();
+    return new StartRefusal(
         recorded.isPresent()
             ? "the data directory '%s' belongs to a store with --consensus %s; start with that option, or move the store with 'etcdctl snapshot save' and 'cairnutl snapshot restore'"
                 .formatted(shownPath, recorded.get())

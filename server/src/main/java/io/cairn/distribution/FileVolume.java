@@ -2,9 +2,13 @@
 package io.cairn.distribution;
 
 import io.cairn.environment.FileDisk;
+import io.cairn.environment.FileFailure;
 import io.cairn.kernel.directory.MemberDirectory;
+import io.cairn.member.StartRefusal;
+import io.cairn.member.Volume;
 import io.cairn.spi.consensus.StoppedMember;
 import io.cairn.spi.environment.Disk;
+import io.cairn.spi.storage.files.DirectoryLock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -15,29 +19,53 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The directory of the member's log. With {@code --wal-dir} the operator chooses the directory, for
- * example on a dedicated disk, and {@code member/wal} is a symbolic link to that directory. Every
- * reader finds the log through the link, even a server that is later started without the option.
+ * A data directory in the file system. With {@code --wal-dir} the operator chooses the log's
+ * directory, for example on a dedicated disk, and {@code member/wal} is a symbolic link to that
+ * directory. Every reader finds the log through the link, even a server that is later started
+ * without the option.
  */
-final class LogDirectory {
+final class FileVolume implements Volume {
+  private final Path dataDir;
   private final Path link;
   private final Disk disk;
+  private final Optional<Path> wanted;
+  private Optional<DirectoryLock> lock = Optional.empty();
 
-  LogDirectory(Path dataDir, Disk disk) {
+  FileVolume(Path dataDir, Disk disk, Optional<Path> walDir) {
+    this.dataDir = dataDir;
     this.link = dataDir.resolve(MemberDirectory.WAL);
     this.disk = disk;
+    this.wanted = walDir;
   }
 
-  /**
-   * Creates the symbolic link to a new member's log directory. For an existing member, checks the
-   * link instead.
-   *
-   * @param wanted the directory that the operator has named, if any
-   * @throws StartException if the log is elsewhere, or its directory is gone or in use
-   */
-  void prepare(Optional<Path> wanted) throws IOException, StartException {
+  @Override
+  public Disk disk() {
+    return disk;
+  }
+
+  @Override
+  public String path() {
+    return dataDir.toString();
+  }
+
+  @Override
+  public void lock() {
+    lock = Optional.of(DirectoryLock.acquire(dataDir.resolve(MemberDirectory.MEMBER)));
+  }
+
+  void unlock() {
+    lock.ifPresent(DirectoryLock::close);
+  }
+
+  @Override
+  public String describe(IOException failure) {
+    return FileFailure.describe(failure);
+  }
+
+  @Override
+  public void prepareLog() throws IOException {
     if (Files.isSymbolicLink(link) && !Files.isDirectory(link)) {
-      throw new StartException(
+      throw new StartRefusal(
           "the log directory '%s' is missing; is its disk mounted?"
               .formatted(Files.readSymbolicLink(link)));
     }
@@ -50,7 +78,7 @@ final class LogDirectory {
     }
     if (Files.isDirectory(link)) {
       if (!Files.isDirectory(target) || !Files.isSameFile(link, target)) {
-        throw new StartException(
+        throw new StartRefusal(
             ("the member's log is in '%s', not in --wal-dir=%s; omit the option, or "
                     + "move the files there and make '%s' a symbolic link to it")
                 .formatted(link.toRealPath(), wanted.get(), link));
@@ -62,23 +90,18 @@ final class LogDirectory {
             target,
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     requireUnused(target);
-    linkTo(target);
+    linkLog();
   }
 
-  /** Makes {@code directory} the log directory, whatever it contains. */
-  void linkTo(Path directory) throws IOException {
-    Path target = directory.toAbsolutePath().normalize();
+  @Override
+  public void linkLog() throws IOException {
+    Path target = wanted.orElseThrow().toAbsolutePath().normalize();
     var _ = Files.createSymbolicLink(link, target);
     disk.syncDirectory(MemberDirectory.MEMBER);
   }
 
-  /**
-   * The error for a member that has run before but has no log. Such a member must not start,
-   * because it has forgotten its votes and the entries that it acknowledged.
-   *
-   * @param wanted the directory that the operator has named, if any
-   */
-  StartException lost(Optional<Path> wanted) throws IOException {
+  @Override
+  public StartRefusal missingLog() throws IOException {
     String found;
     if (Files.isSymbolicLink(link)) {
       found = "'%s' has no log files; is its disk mounted?".formatted(Files.readSymbolicLink(link));
@@ -90,64 +113,52 @@ final class LogDirectory {
     } else {
       found = "'%s' has no log files.".formatted(link);
     }
-    String message =
-        "this member has run before, but its log is missing: "
-            + found
-            + " If the log is lost, remove the member from its cluster and add it again with an"
-            + " empty data directory, or restore a backup if it is the only member";
     // The log may still be intact: its disk may be unmounted, or the link to its directory may be
     // missing.
     boolean mayBeElsewhere =
-        isLinked() ? !Files.isDirectory(link) : wanted.isPresent() && !isLink(wanted.get());
-    return mayBeElsewhere ? new StartException(message) : StartException.logLost(message);
+        isLogLinked() ? !Files.isDirectory(link) : wanted.isPresent() && !isLink(wanted.get());
+    return StartRefusal.missingLog(found, !mayBeElsewhere);
   }
 
-  /** Whether the log is in a directory that the operator has chosen. */
-  boolean isLinked() {
+  @Override
+  public boolean isLogLinked() {
     return Files.isSymbolicLink(link);
   }
 
   /**
-   * Fails if the log directory chosen for a new member already contains a log. {@link #prepare}
-   * makes the same check. If the log names its owner, the failure counts as a lost log, and the
-   * cluster decides whether that owner is this member.
+   * If the log names its owner, the failure counts as a lost log, and the cluster decides whether
+   * that owner is this member.
    */
-  void requireUnused(Optional<Path> wanted, StoppedMember stopped)
-      throws IOException, StartException {
-    if (findOrphan(wanted, stopped).isPresent()) {
-      throw StartException.logLost(
+  @Override
+  public void requireUnusedLog(StoppedMember stopped) throws IOException {
+    if (findOrphanLog(stopped).isPresent()) {
+      throw StartRefusal.logLost(
           "the data directory is empty, but --wal-dir=%s holds a log"
               .formatted(wanted.orElseThrow()));
     }
-    if (isUnlinked(wanted)) {
+    if (isUnlinked()) {
       requireUnused(wanted.orElseThrow().toAbsolutePath().normalize());
     }
   }
 
-  /** Returns the owner of a log in {@code wanted} to which the data directory has no link. */
-  Optional<StoppedMember.LogOwner> findOrphan(Optional<Path> wanted, StoppedMember stopped)
-      throws IOException {
-    return isUnlinked(wanted)
+  @Override
+  public Optional<StoppedMember.LogOwner> findOrphanLog(StoppedMember stopped) throws IOException {
+    return isUnlinked()
         ? stopped.findLogOwner(new FileDisk(wanted.orElseThrow()), ".")
         : Optional.empty();
   }
 
-  private boolean isUnlinked(Optional<Path> wanted) {
+  private boolean isUnlinked() {
     return wanted.filter(Files::isDirectory).isPresent()
         && !Files.exists(link, LinkOption.NOFOLLOW_LINKS);
   }
 
-  private boolean isLink(Path wanted) {
-    return wanted.toAbsolutePath().normalize().equals(link.toAbsolutePath().normalize());
+  private boolean isLink(Path path) {
+    return path.toAbsolutePath().normalize().equals(link.toAbsolutePath().normalize());
   }
 
-  /**
-   * Removes the log and the link to it, so that the member can start from scratch. If the operator
-   * chose the log directory, unrelated files in it are kept.
-   *
-   * @param isOfLog whether a file of that name belongs to the log
-   */
-  void remove(Predicate<String> isOfLog) throws IOException {
+  @Override
+  public void removeLog(Predicate<String> isOfLog) throws IOException {
     for (String name : disk.list(MemberDirectory.WAL)) {
       if (isOfLog.test(name)) {
         disk.remove(MemberDirectory.WAL + "/" + name);
@@ -165,10 +176,10 @@ final class LogDirectory {
    * Fails if the directory contains another member's log segments. Other entries, such as {@code
    * lost+found}, are allowed.
    */
-  private static void requireUnused(Path target) throws IOException, StartException {
+  private static void requireUnused(Path target) throws IOException {
     try (Stream<Path> files = Files.list(target)) {
       if (files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"))) {
-        throw new StartException(
+        throw new StartRefusal(
             ("--wal-dir=%s holds the log of another member, or this member's data"
                     + " directory is missing; mount the data directory. If it is lost, remove the"
                     + " member and add it again with an empty --wal-dir, which --auto-rejoin does")

@@ -1,126 +1,140 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.member;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.distribution.config.ServerConfig;
+import io.cairn.kernel.Kernel;
+import io.cairn.kernel.cluster.JoinMode;
+import io.cairn.kernel.cluster.Joiner;
 import io.cairn.kernel.directory.EngineSwap;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.restore.Restoration;
 import io.cairn.restore.Seed;
+import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.SeedableLogPlugin;
 import io.cairn.spi.consensus.SeedableLogPlugin.Seen;
-import io.cairn.spi.consensus.SharedLogPlugin;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageView;
 import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides under which ids a member uses a shared log. No case discards the member's keys, because
- * they may be the last copy, and a refusal leaves the directory as it was.
- *
- * <table>
- *   <caption>What a start does</caption>
- *   <tr><th>directory</th><th>log</th><th>ordinary start</th><th>forced start</th></tr>
- *   <tr><td>empty</td><td>exists</td><td>joins</td><td>joins</td></tr>
- *   <tr><td>empty</td><td>missing</td><td>creates, unless told to join</td><td>refuses</td></tr>
- *   <tr><td>has data</td><td>its own</td><td>continues</td><td>continues</td></tr>
- *   <tr><td>has data</td><td>another</td><td>waits</td><td>refuses</td></tr>
- *   <tr><td>has data</td><td>missing</td><td>waits</td><td>seeds a new cluster</td></tr>
- * </table>
- *
- * <p>The consensus engine creates a seeded log later. A start that is interrupted before that finds
- * the log missing again, and repeats all steps.
+ * An external system keeps the log, and members add themselves to the cluster. No method discards
+ * the member's keys, because they may be the last copy, and a refusal leaves the directory as it
+ * was.
  */
-final class SharedLogIdentity {
-  /** Opens the storage engine in a directory of the member. */
-  interface EngineOpener {
-    StorageEngine open(String directory) throws IOException;
-  }
-
-  private final ServerConfig config;
-  private final Disk disk;
+@Singleton
+final class SharedLogReplication implements Replication {
+  private final MemberSettings settings;
+  private final MemberDirectory directory;
+  private final SharedLogMarks marks;
+  private final Naming naming;
   private final Rng rng;
   private final TimeSource time;
   private final EventLog log;
-  private final MemberDirectory directory;
-  private final SharedLogMarks marks;
+  private final ConsensusSource.SharedLog shared;
+  private boolean isLookedUp;
+  private OptionalLong store = OptionalLong.empty();
 
   @Inject
-  SharedLogIdentity(ServerConfig config, Disk disk, Rng rng, TimeSource time, EventLog log) {
-    this.config = config;
-    this.disk = disk;
+  SharedLogReplication(
+      ConsensusSource consensus,
+      MemberSettings settings,
+      MemberDirectory directory,
+      SharedLogMarks marks,
+      Naming naming,
+      Rng rng,
+      TimeSource time,
+      EventLog log) {
+    this.settings = settings;
+    this.directory = directory;
+    this.marks = marks;
+    this.naming = naming;
     this.rng = rng;
     this.time = time;
     this.log = log;
-    this.directory = new MemberDirectory(disk, config.dataDir().toString());
-    this.marks = new SharedLogMarks(disk, config.dataDir().toString());
+    this.shared = consensus.sharedLog().orElseThrow();
   }
 
-  /** Returns the cluster of a member with an empty directory. */
-  long clusterToJoin(SharedLogPlugin plugin, PluginContext context, CompletableFuture<?> stop)
-      throws StartException {
-    boolean isForced = config.cluster().forceNew();
-    boolean mayCreate = !isForced && !config.cluster().origin().joins();
-    if (mayCreate || !(plugin instanceof SeedableLogPlugin seedable)) {
-      return plugin.openCluster(context, stop);
-    }
-    return seedable
-        .findCluster(context, stop)
-        .orElseThrow(() ->
-            isForced
-                ? noSeed()
-                : new StartException(
-                    "--initial-cluster-state=existing is set, but the database has no such store;"
-                        + " check the database and the schema, or start this member again when the"
-                        + " first member is ready"));
+  @Override
+  public Optional<String> sharedLogName() {
+    return Optional.of(shared.plugin().descriptor().name());
+  }
+
+  @Override
+  public List<ConfigurationChange> prepareLog(MemberIdentity self) throws IOException {
+    marks.recordEngine(shared.plugin().descriptor().name());
+    return List.of();
+  }
+
+  @Override
+  public JoinMode joinMode() {
+    return JoinMode.MANUAL;
+  }
+
+  @Override
+  public CompletionStage<Void> start(Kernel kernel) {
+    return kernel.startAndRegister(settings.cluster().advertisedPeerUrls());
+  }
+
+  @Override
+  public boolean startsAlone() {
+    return false;
+  }
+
+  @Override
+  public void departed() throws IOException {
+    marks.recordRemoval();
+    log.info("this member has been removed; at its next start it joins again as a new member");
+  }
+
+  boolean isSeedable() {
+    return shared.plugin() instanceof SeedableLogPlugin;
   }
 
   /**
-   * Prepares a start with {@code --force-new-cluster}, and returns the identity to start with.
-   *
-   * @param cluster the cluster of the log; empty if the log is missing
-   * @param durable whether the storage backend keeps its data across restarts
+   * Returns the cluster of a seedable log; empty if the log is missing. The first call may block.
    */
-  MemberIdentity force(
-      MemberIdentity found,
-      OptionalLong cluster,
-      SeedableLogPlugin plugin,
-      EngineOpener engines,
-      boolean durable)
-      throws IOException, StartException {
-    if (cluster.isEmpty()) {
-      try (StorageEngine engine = engines.open(new EngineSwap(disk, directory).current())) {
-        return seed(found, plugin, engine, durable);
-      }
+  OptionalLong findStore() {
+    if (!isLookedUp) {
+      store =
+          ((SeedableLogPlugin) shared.plugin())
+              .findCluster(shared.context(), shared.stopRequested());
+      isLookedUp = true;
     }
-    if (cluster.getAsLong() != found.clusterId() || !marks.hasUsedSharedLog()) {
-      throw new StartException(
-          "--force-new-cluster never overwrites a store, and the schema holds that of cluster %x; name a new schema"
-              .formatted(cluster.getAsLong()));
-    }
-    return found;
+    return store;
+  }
+
+  boolean hasFollowedStore(MemberIdentity found) throws IOException {
+    return findStore().equals(OptionalLong.of(found.clusterId())) && marks.hasUsedSharedLog();
+  }
+
+  /**
+   * Returns the ids of a new member, and creates the log unless it was found. The call may block.
+   */
+  Joiner.Ids join() {
+    long cluster =
+        store.orElseGet(
+            () -> shared.plugin().openCluster(shared.context(), shared.stopRequested()));
+    return new Joiner.Ids(cluster, naming.newId(rng), List.of());
   }
 
   /** Gives a removed member a new id. Its data is still a valid earlier state of the store. */
-  MemberIdentity renewIfRemoved(MemberIdentity found) throws IOException {
-    if (!marks.isRemoved()) {
-      return found;
-    }
+  MemberIdentity renew(MemberIdentity found) throws IOException {
     log.info("this member was removed from its cluster; joining again under a new id");
-    return rename(found.withIds(found.clusterId(), newId()));
+    return rename(found.withIds(found.clusterId(), naming.newId(rng)));
   }
 
   /** Makes the next start use the id under which an operator has added this member. */
@@ -131,9 +145,22 @@ final class SharedLogIdentity {
     directory.reidentify(current.withIds(current.clusterId(), id).withBoot(boot));
   }
 
+  /**
+   * Prepares the member's data as the seed of a missing log, and returns the identity to start
+   * with. The consensus engine creates the log later. A start that is interrupted before that
+   * repeats all steps.
+   */
+  MemberIdentity seed(MemberIdentity found, StorageSource storage) throws IOException {
+    try (StorageEngine engine =
+        storage.opener().open(new EngineSwap(marks.disk(), directory).current())) {
+      return seed(found, (SeedableLogPlugin) shared.plugin(), engine, storage.isDurable());
+    }
+  }
+
   private MemberIdentity seed(
       MemberIdentity found, SeedableLogPlugin plugin, StorageEngine engine, boolean durable)
-      throws IOException, StartException {
+      throws IOException {
+    Disk disk = marks.disk();
     StoredNumbers stored;
     try (StorageView view = engine.view()) {
       stored = StoredNumbers.of(view);
@@ -143,7 +170,7 @@ final class SharedLogIdentity {
     boolean isWhole = seen.filter(known -> known.index() <= stored.appliedIndex()).isPresent();
     if (stored.appliedTerm() == Restoration.TERM && (wasShared ? isWhole : found.boot() == 1)) {
       // No client has used this state since its restore, which has already chosen the revision.
-      MemberIdentity restored = rename(found.withIds(newId(), found.memberId()));
+      MemberIdentity restored = rename(found.withIds(newClusterId(), found.memberId()));
       plugin.detach(disk, new Seen(stored.appliedIndex(), stored.revision()));
       return restored;
     }
@@ -152,7 +179,7 @@ final class SharedLogIdentity {
       requireAcceptedLoss(stored, seen, hasData);
     }
     // The new cluster id comes first, so that the former log never continues the changed state.
-    MemberIdentity founder = rename(found.withIds(newId(), newId()));
+    MemberIdentity founder = rename(found.withIds(newClusterId(), naming.newId(rng)));
     long revision = Seed.rewrite(engine, founder.memberId(), seen.map(Seen::revision).orElse(0L));
     plugin.detach(disk, new Seen(stored.appliedIndex(), revision));
     log.warn(
@@ -163,7 +190,7 @@ final class SharedLogIdentity {
   }
 
   private void requireAcceptedLoss(StoredNumbers stored, Optional<Seen> seen, boolean hasData)
-      throws IOException, StartException {
+      throws IOException {
     boolean wasShared = marks.hasUsedSharedLog();
     String reached =
         seen.map(known ->
@@ -175,12 +202,12 @@ final class SharedLogIdentity {
                     : "the log of its former consensus engine may hold later writes");
     String loss =
         "the storage engine in '%s' ends at revision %d (index %d), but %s"
-            .formatted(config.dataDir(), stored.revision(), stored.appliedIndex(), reached);
-    if (hasData && config.values().isTrue("accept-data-loss")) {
+            .formatted(marks.shownPath(), stored.revision(), stored.appliedIndex(), reached);
+    if (hasData && settings.start().acceptsDataLoss()) {
       log.warn("continuing because of --accept-data-loss", field("loss", loss));
       return;
     }
-    throw new StartException(
+    throw new StartRefusal(
         "--force-new-cluster may lose acknowledged writes: %s. %s. %s"
             .formatted(
                 loss,
@@ -200,13 +227,7 @@ final class SharedLogIdentity {
     return next;
   }
 
-  private long newId() {
+  private long newClusterId() {
     return rng.next() | 1;
-  }
-
-  private StartException noSeed() {
-    return new StartException(
-        "--force-new-cluster creates the store from this member's data, but '%s' has none; check --data-dir, or omit the option to create an empty store"
-            .formatted(config.dataDir()));
   }
 }

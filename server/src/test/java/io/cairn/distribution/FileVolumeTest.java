@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.environment.FileDisk;
+import io.cairn.member.StartRefusal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class LogDirectoryTest {
+final class FileVolumeTest {
   @TempDir Path scratch;
 
   private Path link;
@@ -60,7 +61,7 @@ final class LogDirectoryTest {
     Files.delete(target);
 
     assertThatThrownBy(() -> prepare(Optional.empty()))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(StartRefusal.class)
         .hasMessageContaining("'" + target + "' is missing; is its disk mounted?");
   }
 
@@ -69,7 +70,7 @@ final class LogDirectoryTest {
     Files.createDirectory(link);
 
     assertThatThrownBy(() -> prepare(Optional.of(target)))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(StartRefusal.class)
         .hasMessageContaining("the member's log is in '" + link + "'");
     assertThat(target).doesNotExist();
   }
@@ -80,7 +81,7 @@ final class LogDirectoryTest {
     var _ = Files.createFile(target.resolve("1.wal"));
 
     assertThatThrownBy(() -> prepare(Optional.of(target)))
-        .isInstanceOf(StartException.class)
+        .isInstanceOf(StartRefusal.class)
         .hasMessageContaining("holds the log of another member");
   }
 
@@ -92,7 +93,7 @@ final class LogDirectoryTest {
     var _ = Files.createFile(Files.createDirectory(target.resolve("other")).resolve("2.wal"));
     var _ = Files.createFile(target.resolve("notes"));
 
-    directory().remove(name -> name.endsWith(".wal"));
+    volume(Optional.empty()).removeLog(name -> name.endsWith(".wal"));
 
     assertThat(link).doesNotExist();
     assertThat(target.resolve("1.wal")).doesNotExist();
@@ -101,11 +102,11 @@ final class LogDirectoryTest {
   }
 
   private void prepare(Optional<Path> wanted) throws Exception {
-    directory().prepare(wanted);
+    volume(wanted).prepareLog();
   }
 
-  private LogDirectory directory() {
+  private FileVolume volume(Optional<Path> wanted) {
     Path dataDir = scratch.resolve("data");
-    return new LogDirectory(dataDir, new FileDisk(dataDir));
+    return new FileVolume(dataDir, new FileDisk(dataDir), wanted);
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution.discovery;
+package io.cairn.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.member;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.distribution.config.ServerConfig.Origin;
-import io.cairn.distribution.discovery.PeerUrlMatch;
-import io.cairn.environment.JsonEventLog;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.Member;
-import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -23,20 +18,20 @@ final class IgnoredFlagsWarningTest {
   @Test
   void movedMemberIsToldHowToUpdateItsAddress() {
     assertThat(warning(Map.of("a", List.of(NEW)), NEW, MEMBERS))
-        .contains("--initial-advertise-peer-urls have no effect", "\"ignored\":[\"a=" + NEW + "\"]")
+        .contains("--initial-advertise-peer-urls have no effect", "ignored=[a=" + NEW + "]")
         .contains("etcdctl member update a1 --peer-urls=" + NEW);
   }
 
   @Test
   void addressThatOnlyTheMemberItselfAdvertisesIsNamed() {
     assertThat(warning(Map.of("a", List.of(OLD)), NEW, MEMBERS))
-        .contains("\"ignored\":[\"a=" + NEW + "\"]", "etcdctl member update a1");
+        .contains("ignored=[a=" + NEW + "]", "etcdctl member update a1");
   }
 
   @Test
   void memberThatTheClusterDoesNotKnowIsNamed() {
     assertThat(warning(Map.of("a", List.of(OLD), "b", List.of(NEW)), OLD, MEMBERS))
-        .contains("\"ignored\":[\"b=" + NEW + "\"]", "etcdctl member add");
+        .contains("ignored=[b=" + NEW + "]", "etcdctl member add");
   }
 
   @Test
@@ -51,15 +46,28 @@ final class IgnoredFlagsWarningTest {
 
   private static String warning(
       Map<String, List<String>> initial, String advertised, List<Member> members) {
-    ByteArrayOutputStream written = new ByteArrayOutputStream();
-    EventLog log = new JsonEventLog(List.of(written), EventLog.Level.INFO, JsonEventLog.Form.JSON);
+    StringBuilder written = new StringBuilder();
+    EventLog log =
+        new EventLog() {
+          @Override
+          public boolean writes(Level level) {
+            return true;
+          }
+
+          @Override
+          public void log(Level level, String message, Field... fields) {
+            written.append(message);
+            for (Field each : fields) {
+              written.append(" " + each.name() + "=" + each.value());
+            }
+          }
+        };
     IgnoredFlagsWarning.warn(
-        "a",
-        new Origin(initial, false, "t", List.of(advertised)),
+        new InitialCluster("a", initial, false, "t", List.of(advertised)),
         0xa1,
         members,
         new PeerUrlMatch(host -> host.equals("a.test") ? "10.0.0.1" : host),
         log);
-    return written.toString(UTF_8);
+    return written.toString();
   }
 }

@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.member;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.distribution.config.ServerConfig;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.EngineDirectories;
-import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.Repair;
 import io.cairn.kernel.directory.Repairs;
 import io.cairn.kernel.maintenance.DamagedStorage;
@@ -17,9 +15,7 @@ import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.plugin.HealthCheck;
-import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.storage.StorageException;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -27,15 +23,12 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs a damaged engine across a restart. When the damage makes the server fail, this class
+ * Repairs a damaged engine across a restart. When the damage makes the member fail, this class
  * requests a {@linkplain EngineRebuild rebuild}. It runs the rebuild at the next start.
  */
 @ThreadSafe
@@ -51,20 +44,19 @@ final class AutoRepair {
           "It is rebuilt when a majority of the members is intact and connected. The member's log"
               + " names the cause.");
 
-  private final ServerConfig config;
+  private final MemberSettings settings;
+  private final MemberHost host;
   private final Disk disk;
   private final Repairs repairs;
   private final TimeSource time;
   private final EventLog log;
+  private final StoppedMember stopped;
   private final EngineRebuild rebuild;
 
   // Tells whether another copy of the data may exist, which a rebuild requires. The field is null
   // if rebuilds are disabled. It is written during startup, and read by the lane that handles a
   // failure.
   private volatile @Nullable Source source;
-
-  // Used only by the thread that starts the member.
-  private boolean isFetched;
 
   // Guarded by this.
   private boolean isRequested;
@@ -74,8 +66,17 @@ final class AutoRepair {
   }
 
   @Inject
-  AutoRepair(ServerConfig config, Disk disk, Repairs repairs, TimeSource time, EventLog log) {
-    this.config = config;
+  AutoRepair(
+      MemberSettings settings,
+      MemberHost host,
+      ConsensusSource consensus,
+      Disk disk,
+      Repairs repairs,
+      TimeSource time,
+      EventLog log) {
+    this.settings = settings;
+    this.host = host;
+    this.stopped = consensus.stopped();
     this.disk = disk;
     this.repairs = repairs;
     this.time = time;
@@ -87,12 +88,11 @@ final class AutoRepair {
    * Prepares the engines of an open data directory, and returns whether the member must {@link
    * #fetch} a snapshot instead of opening the store.
    */
-  boolean isDue(EngineDirectories engines, Consensus consensus, StoppedMember stopped)
-      throws IOException {
+  boolean isDue(EngineDirectories engines, Consensus consensus) throws IOException {
     // Disable repairs under --force-new-cluster. A repair restarts the server with the same
     // options, which would remove any members that have joined since the last start.
-    if (config.values().isTrue("auto-repair")
-        && !config.cluster().forceNew()
+    if (settings.upkeep().autoRepair()
+        && !settings.start().forceNew()
         && EngineRebuild.isPossibleWith(consensus)) {
       source = () -> !consensus.needsMajority() || stopped.hasMetOthers(disk);
     }
@@ -104,52 +104,23 @@ final class AutoRepair {
     return isDue;
   }
 
-  /**
-   * Starts the network and waits for a snapshot.
-   *
-   * @return true if the engine has been replaced; false if a stop was requested first
-   */
-  boolean fetch(
-      EngineRebuild.Parts parts,
-      MemberNetwork network,
-      MemberIdentity self,
-      StartedParts started,
-      CompletableFuture<?> stopRequested)
-      throws StartException {
-    EngineRebuild.Fetch fetch = rebuild.fetch(parts);
-    started.add("rebuild", fetch::stop);
-    network.start(self.clusterId(), self.memberId(), self.incarnation(), self.boot());
-    try {
-      var _ = CompletableFuture.anyOf(fetch.installed(), stopRequested).get();
-    } catch (ExecutionException e) {
-      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-      throw new StartException(
-          "the storage engine cannot be rebuilt: " + cause.getMessage(), cause);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new StartException("the start was interrupted", e);
-    }
-    isFetched = !stopRequested.isDone();
-    return isFetched;
-  }
-
-  /** Whether {@link #fetch} has replaced the engine. If so, the member must restart. */
-  boolean isFetched() {
-    return isFetched;
+  /** Begins to fetch a snapshot. */
+  EngineRebuild.Fetch fetch(EngineRebuild.Parts parts) {
+    return rebuild.fetch(parts);
   }
 
   /** Makes {@code kernel} look for damage and report it. Call it before the kernel starts. */
-  void attach(Kernel kernel, PluginRegistry registry) {
+  void attach(Kernel kernel) {
     // Register the health check only once it has something to report. Until then, /readyz lists the
     // same checks as etcd does.
     if (source != null) {
       kernel.enableRebuild(
-          () -> registry.addCheck(CHECK, () -> List.of(AWAITS_REBUILD)), this::repairsAtNextStart);
+          () -> host.addCheck(CHECK, () -> List.of(AWAITS_REBUILD)), this::repairsAtNextStart);
     }
     if (!repairs.history().isEmpty()) {
-      registry.addCheck(CHECK, this::recentRepairs);
+      host.addCheck(CHECK, this::recentRepairs);
     }
-    long periodNanos = config.values().nanos("scrub-period");
+    long periodNanos = settings.upkeep().scrubNanos();
     if (periodNanos > 0) {
       kernel.scrubEvery(periodNanos);
     }
@@ -157,7 +128,7 @@ final class AutoRepair {
 
   /** Marks a pending rebuild as finished. Call this method once the member is up to date. */
   void finish(Kernel kernel) throws IOException {
-    if (config.cluster().forceNew()) {
+    if (settings.start().forceNew()) {
       rebuild.cancel();
     }
     rebuild.finish(kernel.corruptionAlarm());

@@ -21,7 +21,7 @@ import jakarta.inject.Singleton;
 /** The plugins of a member. The API and access control are the same as in a server. */
 @Singleton
 @Component(modules = {GrpcTransportModule.class, HttpApiModule.class, RbacBindings.class})
-interface MemberComponent {
+interface MemberPlugins {
   AccessControl access();
 
   Authenticator authenticator();
@@ -33,7 +33,7 @@ interface MemberComponent {
   @Component.Factory
   interface Factory {
     /** Creates a component that uses the member's own clock and lanes. */
-    MemberComponent create(
+    MemberPlugins create(
         @BindsInstance Scheduler scheduler,
         @BindsInstance TimeSource time,
         @BindsInstance EventLog log,

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution.discovery;
+package io.cairn.member;
 
 import io.cairn.spi.store.Member;
-import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
@@ -18,9 +17,6 @@ public final class PeerUrlMatch {
   /** Finds the address of a host. */
   @FunctionalInterface
   public interface Resolver {
-    /** The system resolver. */
-    Resolver SYSTEM = host -> InetAddress.getByName(host).getHostAddress();
-
     /** Returns the address of {@code host}. */
     String resolve(String host) throws UnknownHostException;
   }
@@ -57,7 +53,7 @@ public final class PeerUrlMatch {
    * Whether {@code url} matches one of {@code urls}, either as a string or after its host name is
    * resolved.
    */
-  boolean names(List<String> urls, String url) {
+  public boolean names(List<String> urls, String url) {
     if (urls.contains(url)) {
       return true;
     }

@@ -1,0 +1,75 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.member;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import dagger.Module;
+import dagger.Provides;
+import io.cairn.kernel.Kernel;
+import io.cairn.kernel.directory.EngineDirectories;
+import io.cairn.kernel.options.KernelOptions;
+import io.cairn.spi.auth.AccessPlugin;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.storage.StorageEngine;
+import jakarta.inject.Singleton;
+
+/** Provides the kernel, and shares its environment with the other parts. */
+@Module
+interface KernelModule {
+  @Provides
+  static TimeSource time(Kernel.Environment environment) {
+    return environment.time();
+  }
+
+  @Provides
+  static EventLog log(Kernel.Environment environment) {
+    return environment.log();
+  }
+
+  /** The steps of the start and the join lane take turns in using this generator. */
+  @Provides
+  @Singleton
+  static Rng rng(Kernel.Environment environment) {
+    return environment.rng().split("member");
+  }
+
+  @Provides
+  static KernelOptions options(MemberHost host, DataDirectory home) {
+    return host.kernelOptions(home.identity(), home.joinedMembers());
+  }
+
+  @Provides
+  static Kernel.Parts parts(
+      EngineDirectories engines,
+      Consensus consensus,
+      MemberNetwork network,
+      AccessPlugin.Parts access,
+      StorageEngine engine) {
+    return new Kernel.Parts(
+        engine, engines, consensus, network, access.control(), access.authenticator());
+  }
+
+  @Provides
+  @Singleton
+  static Kernel kernel(
+      KernelOptions options, Kernel.Environment environment, EventLog log, Kernel.Parts parts) {
+    long begun = environment.time().nanos();
+    Kernel kernel;
+    try {
+      kernel = Kernel.open(options, parts, environment);
+    } catch (RuntimeException e) {
+      parts.engine().close();
+      throw e;
+    }
+    log.info(
+        "kvstore restored",
+        field("current-rev", kernel.published().state().revision()),
+        field("applied-index", kernel.published().state().appliedIndex()),
+        field("took", (environment.time().nanos() - begun) / 1_000 + "µs"));
+    return kernel;
+  }
+}

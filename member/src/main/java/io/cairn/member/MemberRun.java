@@ -1,0 +1,337 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.member;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import dagger.Lazy;
+import io.cairn.archive.archiver.Archiver;
+import io.cairn.kernel.Kernel;
+import io.cairn.kernel.cluster.IdAssignedException;
+import io.cairn.kernel.cluster.MemberIds;
+import io.cairn.kernel.directory.EngineDirectories;
+import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.kernel.repair.EngineRebuild;
+import io.cairn.kernel.request.StoreFutures;
+import io.cairn.member.StartResult.Restart;
+import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.network.MemberNetwork;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One run of a member. A start opens the directory, then either fetches a new engine or recovers
+ * the state, starts consensus, and admits peers.
+ *
+ * <p>The host ends a run with {@link #stopArchiver} and {@link #stop}, stops the network and the
+ * lanes, and calls {@link #close}. These calls must not overlap with a step of the start.
+ */
+@Singleton
+public final class MemberRun implements AutoCloseable {
+  /** The parts that can be created only when the directory is open. */
+  static final class Parts {
+    private final Lazy<Consensus> consensus;
+    private final Lazy<EngineDirectories> engines;
+    private final Lazy<EngineRebuild.Parts> rebuild;
+    private final Lazy<Kernel> kernel;
+    private final Lazy<Optional<Archiver>> archiver;
+
+    @Inject
+    Parts(
+        Lazy<Consensus> consensus,
+        Lazy<EngineDirectories> engines,
+        Lazy<EngineRebuild.Parts> rebuild,
+        Lazy<Kernel> kernel,
+        Lazy<Optional<Archiver>> archiver) {
+      this.consensus = consensus;
+      this.engines = engines;
+      this.rebuild = rebuild;
+      this.kernel = kernel;
+      this.archiver = archiver;
+    }
+  }
+
+  private final MemberSettings settings;
+  private final MemberHost host;
+  private final DataDirectory home;
+  private final Replication replication;
+  private final AutoRepair repair;
+  private final AutoRejoin rejoin;
+  private final MemberNetwork network;
+  private final Parts parts;
+  private final EventLog log;
+  private final CompletableFuture<StartResult> result = new CompletableFuture<>();
+  private final CompletableFuture<Void> departed = new CompletableFuture<>();
+
+  /** Completes if peers prove during the start that the log is lost. It is cancelled afterwards. */
+  private final CompletableFuture<ConsensusException> loss = new CompletableFuture<>();
+
+  private Optional<Kernel> opened = Optional.empty();
+  private Optional<Archiver> archiver = Optional.empty();
+  private Optional<EngineRebuild.Fetch> fetch = Optional.empty();
+
+  @Inject
+  MemberRun(
+      MemberSettings settings,
+      MemberHost host,
+      DataDirectory home,
+      Replication replication,
+      AutoRepair repair,
+      AutoRejoin rejoin,
+      MemberNetwork network,
+      Parts parts,
+      EventLog log) {
+    this.settings = settings;
+    this.host = host;
+    this.home = home;
+    this.replication = replication;
+    this.repair = repair;
+    this.rejoin = rejoin;
+    this.network = network;
+    this.parts = parts;
+    this.log = log;
+  }
+
+  /**
+   * Starts the member. The steps run on the calling thread until one has to wait for peers or
+   * lanes.
+   *
+   * @param previous the result of this process's previous run, if that asked for a restart
+   * @param executor runs the later steps, one at a time. They may block on the disk
+   */
+  public CompletableFuture<StartResult> start(
+      Optional<Restart> previous, Executor executor, CompletableFuture<?> stopRequested) {
+    // Discovery and shared logs end their blocking calls with an exception if a stop is requested.
+    Steps steps =
+        new Steps(
+            executor,
+            result,
+            failure ->
+                stopRequested.isDone() && !home.isOpen()
+                    ? new StartResult.Stopped()
+                    : failed(failure));
+    steps.after(
+        CompletableFuture.completedFuture(previous),
+        restart -> home.open(restart, steps, _ -> openEngine(steps)));
+    // A callback on stopRequested itself would keep this run's memory reachable after a restart.
+    var _ =
+        CompletableFuture.anyOf(stopRequested, result)
+            .whenCompleteAsync((_, _) -> steps.end(new StartResult.Stopped()), executor);
+    return result;
+  }
+
+  private void openEngine(Steps steps) throws IOException {
+    if (repair.isDue(parts.engines.get(), parts.consensus.get())) {
+      fetchEngine(steps);
+      return;
+    }
+    Kernel kernel = parts.kernel.get();
+    opened = Optional.of(kernel);
+    host.clientMemory().ifPresent(kernel::shareHeapWith);
+    if (settings.start().learnerServesReads()) {
+      kernel.memberStatus().serveReadsAsLearner();
+    }
+    kernel.enableJoins(replication.joinMode());
+    repair.attach(kernel);
+    host.publish(kernel);
+    archiver = parts.archiver.get();
+    StoreFutures.relay(kernel.departed(), departed);
+    if (replication.rejoins()) {
+      parts.consensus.get().whenLogIsLost(this::takeOverLoss);
+    }
+    host.opened(kernel);
+    CompletableFuture<Void> announced = replication.start(kernel).toCompletableFuture();
+    home.recordFirstStart();
+    CompletableFuture<?> settled =
+        CompletableFuture.anyOf(announced, departed, loss).handle((_, _) -> true);
+    CompletableFuture<?> mayConnect =
+        replication.startsAlone()
+            ? CompletableFuture.anyOf(announced, departed)
+            : CompletableFuture.allOf();
+    steps.after(
+        mayConnect,
+        _ -> {
+          connect();
+          host.connected(kernel);
+          log.info("now serving peer traffic");
+          steps.after(settled, _ -> settle(kernel, announced, steps));
+        });
+  }
+
+  private void connect() {
+    MemberIdentity self = home.identity();
+    network.start(self.clusterId(), self.memberId(), self.incarnation(), self.boot());
+  }
+
+  private void fetchEngine(Steps steps) throws IOException {
+    // No leader would send a snapshot to a removed member.
+    var _ = steps.untilEnd(rejoin.watchRemoval(home.identity())).thenAccept(departed::complete);
+    EngineRebuild.Fetch begun = repair.fetch(parts.rebuild.get());
+    fetch = Optional.of(begun);
+    connect();
+    CompletableFuture<?> ended = CompletableFuture.anyOf(begun.installed(), departed);
+    steps.after(
+        explained(ended, "the storage engine cannot be rebuilt"),
+        _ -> {
+          if (departed.isDone()) {
+            leave(steps);
+          } else {
+            restart("the storage engine has been replaced; restarting to use it", steps);
+          }
+        });
+  }
+
+  /** Continues when the cluster has accepted or refused the member. */
+  private void settle(Kernel kernel, CompletableFuture<Void> announced, Steps steps)
+      throws IOException {
+    if (!loss.cancel(false)) {
+      throw loss.join();
+    }
+    if (announced.state() == Future.State.FAILED
+        && announced.exceptionNow() instanceof IdAssignedException assigned) {
+      home.adopt(assigned.id());
+      restart(String.valueOf(assigned.getMessage()), steps);
+    } else if (departed.isDone()) {
+      leave(steps);
+    } else {
+      steps.after(
+          explained(announced, "the member could not publish its attributes"),
+          _ -> serve(kernel, steps));
+    }
+  }
+
+  private void serve(Kernel kernel, Steps steps) throws IOException {
+    rejoin.started(home.identity().memberId());
+    boolean compares = settings.start().comparesData() && home.identity().boot() > 1;
+    steps.after(
+        compares ? requireEqualData(kernel) : CompletableFuture.allOf(),
+        _ -> {
+          repair.finish(kernel);
+          steps.end(new StartResult.Serving(kernel));
+        });
+  }
+
+  private CompletableFuture<Void> requireEqualData(Kernel kernel) {
+    String id = MemberIds.text(home.identity().memberId());
+    EventLog.Field self = field("local-member-id", id);
+    log.info("starting initial corruption check", self);
+    return explained(kernel.findDifferingMembers(), "the member's data could not be read")
+        .thenAccept(differing -> {
+          if (!differing.isEmpty()) {
+            throw new StartRefusal(
+                ("%s found data inconsistency with peers %s; if a majority agrees with those"
+                        + " peers, remove this member, add it again and start it with an empty"
+                        + " data directory")
+                    .formatted(id, differing.stream().map(MemberIds::text).toList()));
+          }
+          log.info("initial corruption checking passed; no corruption", self);
+        });
+  }
+
+  /** Ends the start of a member whose id has been removed from the cluster. */
+  private void leave(Steps steps) throws IOException {
+    steps.after(
+        replication.rejoins()
+            ? rejoin.replacesRemoved(home.identity().memberId())
+            : CompletableFuture.completedFuture(false),
+        isReplaced -> {
+          if (isReplaced) {
+            throw StartRefusal.logLost(
+                "the data directory is an older copy and belongs to a member that has been"
+                    + " replaced");
+          }
+          steps.end(new StartResult.Removed());
+        });
+  }
+
+  private void restart(String reason, Steps steps) {
+    log.info(reason);
+    steps.end(new Restart(reason, false));
+  }
+
+  private StartResult failed(Throwable failure) {
+    StartResult.Refused refused =
+        failure instanceof IOException io
+            ? new StartResult.Refused(home.describe(io), List.of(), io)
+            : new StartResult.Refused(failure);
+    Restart restart =
+        new Restart(refused.message(), replication.rejoins() && StartRefusal.isLogLost(failure));
+    if (repairsAtNextStart(failure)) {
+      log.error(
+          "the storage engine is damaged; restarting to rebuild it",
+          field("error", restart.reason()));
+    } else if (restart.rejoins()) {
+      log.warn(
+          "this member has lost its log; restarting to rejoin its cluster",
+          field("error", restart.finding()));
+    } else {
+      return refused;
+    }
+    return restart;
+  }
+
+  private static <T extends @Nullable Object> CompletableFuture<T> explained(
+      CompletionStage<T> stage, String what) {
+    return stage
+        .toCompletableFuture()
+        .exceptionally(failure -> {
+          Throwable cause = StoreFutures.cause(failure);
+          throw new IllegalStateException(what + ": " + cause.getMessage(), cause);
+        });
+  }
+
+  private boolean takeOverLoss(ConsensusException found) {
+    if (loss.complete(found)) {
+      return true;
+    }
+    host.restartToRejoin();
+    return false;
+  }
+
+  /**
+   * Reports a fatal failure, from any thread. Returns whether the next start rebuilds the engine,
+   * because this failure or an earlier one was caused by damage.
+   */
+  public boolean repairsAtNextStart(Throwable failure) {
+    return repair.repairsAtNextStart(failure);
+  }
+
+  /** Completes when this member has been removed from its cluster and has to stop. */
+  public CompletionStage<Void> departed() {
+    return departed;
+  }
+
+  /** Stops the continuous backup. The stage completes when the last changes have been uploaded. */
+  public CompletionStage<Void> stopArchiver() {
+    return archiver.map(Archiver::stop).orElseGet(CompletableFuture::allOf);
+  }
+
+  /** Abandons an unfinished start, stops consensus, and makes all applied entries durable. */
+  public void stop() {
+    result.complete(new StartResult.Stopped());
+    try {
+      if (departed.isDone()) {
+        replication.departed();
+      }
+    } catch (IOException e) {
+      log.error("cannot record the removal of this member", field("error", home.describe(e)));
+    }
+    fetch.ifPresent(EngineRebuild.Fetch::stop);
+    opened.ifPresent(Kernel::stop);
+  }
+
+  /** Releases the memory and the engine. The lanes must have stopped, because reads run on them. */
+  @Override
+  public void close() {
+    opened.ifPresent(Kernel::close);
+  }
+}

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.member;
+
+/** The options that decide how a member starts and repairs itself. */
+public record MemberSettings(InitialCluster cluster, Log log, Start start, Upkeep upkeep) {
+  /**
+   * The timing and limits of consensus. {@link io.cairn.spi.consensus.ConsensusOptions} describes
+   * them.
+   */
+  public record Log(
+      int heartbeatMillis,
+      int electionMillis,
+      int requestTimeoutMillis,
+      boolean preVote,
+      boolean initialElectionTickAdvance,
+      long waitingBytesMax,
+      int waitingProposalsMax,
+      long snapshotBytesPerSecondMax) {}
+
+  /**
+   * What the operator demands of this start.
+   *
+   * @param forceNew whether the member continues alone, or seeds a missing shared log
+   * @param acceptsDataLoss whether a seed may lack acknowledged writes
+   * @param comparesData whether the member compares its data with its peers' before it serves
+   * @param learnerServesReads whether a learner serves reads instead of asking for promotion
+   */
+  public record Start(
+      boolean forceNew, boolean acceptsDataLoss, boolean comparesData, boolean learnerServesReads) {
+    public static final Start ORDINARY = new Start(false, false, false, false);
+  }
+
+  /**
+   * What the member does without an operator.
+   *
+   * @param autoRepair whether it rebuilds a damaged engine
+   * @param autoRejoin whether it obtains a new id when its log is lost
+   * @param scrubNanos the period in which it verifies its whole engine; 0 for never
+   */
+  public record Upkeep(boolean autoRepair, boolean autoRejoin, long scrubNanos) {
+    public static final Upkeep NONE = new Upkeep(false, false, 0);
+  }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.member;
+
+import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.storage.StorageException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the steps of a start one after another, without blocking between them. A step ends by
+ * calling {@link #after} or {@link #end}, or by throwing. Defects and errors are not caught.
+ */
+final class Steps {
+  /** Continues the start with a value that it has waited for. */
+  interface Step<T extends @Nullable Object> {
+    void run(T value) throws IOException;
+  }
+
+  private final Executor executor;
+  private final Function<Throwable, StartResult> whenFailed;
+  private final CompletableFuture<StartResult> result;
+
+  Steps(
+      Executor executor,
+      CompletableFuture<StartResult> result,
+      Function<Throwable, StartResult> whenFailed) {
+    this.executor = executor;
+    this.result = result;
+    this.whenFailed = whenFailed;
+  }
+
+  Executor executor() {
+    return executor;
+  }
+
+  /**
+   * Runs {@code next} when {@code awaited} is complete, which may be at once. If it fails, so does
+   * the start.
+   */
+  <T extends @Nullable Object> void after(CompletableFuture<T> awaited, Step<T> next) {
+    if (result.isDone()) {
+      return;
+    }
+    if (!awaited.isDone()) {
+      var _ = awaited.whenComplete((_, _) -> executor.execute(() -> after(awaited, next)));
+      return;
+    }
+    try {
+      next.run(awaited.join());
+    } catch (CompletionException | UncheckedIOException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      end(whenFailed.apply(Objects.requireNonNullElse(e.getCause(), e)));
+    } catch (IOException | StorageException | ConsensusException | IllegalStateException e) {
+      end(whenFailed.apply(e));
+    }
+  }
+
+  /** Returns {@code work}, which is cancelled when the start ends. */
+  <T extends @Nullable Object> CompletableFuture<T> untilEnd(CompletableFuture<T> work) {
+    var _ = result.thenRun(() -> work.cancel(false));
+    return work;
+  }
+
+  /** Ends the start, unless it has ended. No further step runs. */
+  void end(StartResult outcome) {
+    result.complete(outcome);
+  }
+}

@@ -1,0 +1,367 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.archive.archiver.ArchiveOptions;
+import io.cairn.archive.format.ArchiveKeys;
+import io.cairn.distribution.config.ArchiveSettings;
+import io.cairn.distribution.config.Configuration;
+import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.discovery.FounderDiscovery;
+import io.cairn.distribution.metrics.ServerMetrics;
+import io.cairn.distribution.plugins.Choice;
+import io.cairn.distribution.process.IndexLimit;
+import io.cairn.distribution.process.MemoryPlan;
+import io.cairn.environment.FileDisk;
+import io.cairn.environment.FileFailure;
+import io.cairn.environment.SystemMemory;
+import io.cairn.environment.TimedStore;
+import io.cairn.kernel.Kernel;
+import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.kernel.directory.Repairs;
+import io.cairn.kernel.options.KernelOptions;
+import io.cairn.kernel.options.SpareMemory;
+import io.cairn.kernel.state.Tables;
+import io.cairn.member.ConsensusSource;
+import io.cairn.member.InitialCluster;
+import io.cairn.member.MemberComponent;
+import io.cairn.member.MemberHost;
+import io.cairn.member.MemberRun;
+import io.cairn.member.MemberSettings;
+import io.cairn.member.StorageSource;
+import io.cairn.member.Volume;
+import io.cairn.restore.RestoredRows;
+import io.cairn.spi.archive.ObjectStore;
+import io.cairn.spi.auth.AccessPlugin;
+import io.cairn.spi.consensus.ConsensusPlugin;
+import io.cairn.spi.consensus.SharedLogPlugin;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Probe;
+import io.cairn.spi.environment.Rng;
+import io.cairn.spi.memory.ClientMemory;
+import io.cairn.spi.metrics.MetricSource;
+import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.plugin.HealthCheck;
+import io.cairn.spi.plugin.PluginRegistry;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageOptions;
+import io.cairn.spi.store.Member;
+import io.cairn.spi.tls.TlsProvider;
+import io.cairn.spi.tracing.RequestTracer;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/** Gives {@link MemberComponent} the server's options, plugins and environment. */
+final class MemberAssembly {
+  private static final String NATIVES = "natives";
+  private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final long SNAPSHOT_BYTES_PER_SECOND_MAX = 1L << 30;
+
+  /** This allows an object of the usual size to be uploaded at 200 KiB/s. */
+  private static final Duration ARCHIVE_TIMEOUT = Duration.ofSeconds(60);
+
+  private final ServerConfig config;
+  private final EventLog log;
+  private final FileDisk disk;
+  private final ServerMetrics metrics;
+  private final MemberParts parts;
+  private final Repairs repairs;
+  private final StorageFailureExit exit;
+  private final StartedParts started;
+
+  @Inject
+  MemberAssembly(
+      ServerConfig config,
+      EventLog log,
+      FileDisk disk,
+      ServerMetrics metrics,
+      MemberParts parts,
+      Repairs repairs,
+      StorageFailureExit exit,
+      StartedParts started) {
+    this.config = config;
+    this.log = log;
+    this.disk = disk;
+    this.metrics = metrics;
+    this.parts = parts;
+    this.repairs = repairs;
+    this.exit = exit;
+    this.started = started;
+  }
+
+  /** Returns the request timeout. As in etcd, it is five seconds plus two election timeouts. */
+  static int requestTimeoutMillis(ServerConfig.Cluster cluster) {
+    return 5_000 + 2 * cluster.electionMillis();
+  }
+
+  static InitialCluster initialCluster(ServerConfig config) {
+    ServerConfig.Origin origin = config.cluster().origin();
+    return new InitialCluster(
+        config.name(),
+        origin.initial(),
+        origin.joins(),
+        origin.token(),
+        origin.advertisedPeerUrls());
+  }
+
+  /**
+   * Creates the plugins' parts and the member. A plugin that cannot start therefore fails before
+   * the directory is created.
+   *
+   * @param whenConnected see {@link MemberHost#connected}
+   */
+  MemberRun assemble(
+      Volume volume, CompletableFuture<?> stopRequested, Consumer<Kernel> whenConnected)
+      throws IOException {
+    ConsensusPlugin consensus = (ConsensusPlugin) parts.chosen(Choice.CONSENSUS).plugin();
+    Optional<ConsensusSource.SharedLog> sharedLog =
+        consensus instanceof SharedLogPlugin shared
+            ? Optional.of(new ConsensusSource.SharedLog(shared, parts, stopRequested))
+            : Optional.empty();
+    StorageBackend backend = parts.backend();
+    boolean isDurable = backend.descriptor().offers(StorageBackend.DURABLE);
+    MemoryPlan plan = planMemory(isDurable);
+    parts.get(ClientMemory.class).setCapacity(plan.clientBytes());
+    TlsProvider tls = parts.tls();
+    AccessPlugin.Parts access = parts.access();
+    Host host = new Host(plan, openArchive(), whenConnected);
+    MemberNetwork network = parts.network();
+    started.add("peer network", network::stop);
+    return MemberComponent.builder()
+        .settings(settings(plan))
+        .environment(environment())
+        .volume(volume)
+        .repairs(repairs)
+        .network(network)
+        .naming(
+            new FounderDiscovery(
+                config.name(), config.cluster().origin(), network, tls, stopRequested, log))
+        .storage(
+            new StorageSource(
+                parts.chosen(Choice.BACKEND).name(),
+                isDurable,
+                directory -> openEngine(backend, directory, plan)))
+        .consensus(new ConsensusSource(parts::consensus, consensus.stoppedMember(), sharedLog))
+        .access(access)
+        .host(host)
+        .build()
+        .member();
+  }
+
+  private MemoryPlan planMemory(boolean isDurable) {
+    long heapBytes = Runtime.getRuntime().maxMemory();
+    if (MemoryPlan.isHeapSmallFor(heapBytes, config.memoryBytes())) {
+      log.warn(
+          "the Java heap is less than half of --memory-budget; the launcher reads the "
+              + "budget from the flag or ETCD_MEMORY_BUDGET, not from the configuration file",
+          field("heap-bytes", heapBytes),
+          field("memory-budget-bytes", config.memoryBytes()));
+    }
+    return isDurable
+        ? MemoryPlan.of(heapBytes, config.memoryBytes())
+        : MemoryPlan.withDataOnHeap(heapBytes, config.memoryBytes());
+  }
+
+  private MemberSettings settings(MemoryPlan plan) {
+    ServerConfig.Cluster cluster = config.cluster();
+    Configuration values = config.values();
+    return new MemberSettings(
+        initialCluster(config),
+        new MemberSettings.Log(
+            cluster.heartbeatMillis(),
+            cluster.electionMillis(),
+            requestTimeoutMillis(cluster),
+            cluster.preVote(),
+            cluster.initialElectionTickAdvance(),
+            plan.waitingBytes(),
+            plan.waitingProposals(),
+            SNAPSHOT_BYTES_PER_SECOND_MAX),
+        new MemberSettings.Start(
+            cluster.forceNew(),
+            values.isTrue("accept-data-loss"),
+            cluster.comparesAtStart(),
+            values.isTrue("learner-serves-reads")),
+        new MemberSettings.Upkeep(
+            values.isTrue("auto-repair"),
+            values.isTrue("auto-rejoin"),
+            values.nanos("scrub-period")));
+  }
+
+  private Kernel.Environment environment() {
+    // A configured budget limits the whole process, so the kernel may borrow nothing beyond it.
+    SpareMemory spare =
+        config.memoryBytes() == 0
+            ? borrowed -> MemoryPlan.spareBytes(SystemMemory.read(), borrowed)
+            : SpareMemory.NONE;
+    return new Kernel.Environment(
+        parts.scheduler(),
+        parts.time(),
+        parts.get(Rng.class),
+        log,
+        Probe.NONE,
+        parts.get(RequestTracer.class),
+        config.limits().warnings(),
+        parts.time(),
+        spare);
+  }
+
+  /**
+   * The object store is closed before the lanes stop, so that no lane stays blocked in a call to
+   * it.
+   */
+  private Optional<ArchiveOptions> openArchive() throws IOException {
+    ArchiveSettings settings = ArchiveSettings.of(parts.settings()).orElse(null);
+    if (settings == null) {
+      return Optional.empty();
+    }
+    ArchiveKeys keys = settings.readKeys();
+    ObjectStore store = new TimedStore(parts.archive(settings), ARCHIVE_TIMEOUT);
+    started.add("object store", store::close);
+    log.info(
+        "this member writes the archive while it is the leader",
+        field("url", settings.url().toString()),
+        field("key-id", keys.toString()));
+    return Optional.of(
+        ArchiveOptions.forHeap(
+            parts.heapBytes(), store, keys, settings.policy(), config.cluster().forceNew()));
+  }
+
+  private StorageEngine openEngine(StorageBackend backend, String directory, MemoryPlan plan) {
+    try {
+      disk.createDirectories(NATIVES);
+    } catch (IOException e) {
+      throw new StorageException.Failed(FileFailure.describe(e), e);
+    }
+    StorageEngine engine =
+        backend.open(
+            new StorageOptions(
+                disk.resolve(directory),
+                Tables.ALL,
+                plan.engineBytes(),
+                disk.resolve(NATIVES),
+                FileDescriptorBudget.ofThisProcess().engineFiles()));
+    if (!backend.descriptor().offers(StorageBackend.DURABLE)) {
+      loadRestoredRows(engine, directory, plan);
+    }
+    return metrics.measured(engine);
+  }
+
+  private void loadRestoredRows(StorageEngine engine, String directory, MemoryPlan plan) {
+    try {
+      RestoredRows.load(
+          disk,
+          directory,
+          batch -> {
+            // The last batch may exceed the limit, as the last writes to a full store do.
+            if (engine.size().inUseBytes() > plan.dataBytesMax()) {
+              throw new IllegalStateException(
+                  "the restored data exceeds the %d MiB that this backend may keep in memory; raise --memory-budget"
+                      .formatted(plan.dataBytesMax() >> 20));
+            }
+            engine.commit(batch);
+          });
+    } catch (RuntimeException e) {
+      engine.close();
+      throw e;
+    }
+  }
+
+  private KernelOptions kernelOptions(MemberIdentity self, List<Member> joined, MemoryPlan plan) {
+    KernelOptions defaults = KernelOptions.defaults(self.clusterId(), self.memberId());
+    KernelOptions.Flush flush = defaults.flush();
+    return new KernelOptions(
+        self.clusterId(),
+        self.memberId(),
+        config.listen().transport().requestBytesMax(),
+        config.limits().txnOperationsMax(),
+        plan.quotaBytes(config.limits().quotaBytes()),
+        config.cluster().electionMillis(),
+        requestTimeoutMillis(config.cluster()),
+        true,
+        KernelOptions.Watch.of(
+            (int) (config.limits().progressIntervalNanos() / NANOS_PER_MILLI),
+            config.listen().transport().requestBytesMax()),
+        new KernelOptions.Cluster(
+            config.name(),
+            config.listen().advertisedClientUrls(),
+            config.cluster().strictReconfiguration(),
+            config.cluster().learnersMax(),
+            config.cluster().leaseCheckpoints(),
+            config.cluster().corruptionAlarms(),
+            joined,
+            config.cluster().comparisons()),
+        config.limits().compaction(),
+        plan.kernel().withIndexBytes(indexBytes()),
+        new KernelOptions.Flush(
+            flush.operations(),
+            flush.bytes(),
+            flush.millis(),
+            plan.unflushedBytes(),
+            flush.barrierBytes()));
+  }
+
+  private long indexBytes() {
+    long budget =
+        config.memoryBytes() == 0 ? 2 * Runtime.getRuntime().maxMemory() : config.memoryBytes();
+    IndexLimit limit = new IndexLimit(SystemMemory.read().totalBytes(), budget);
+    limit.warnIfShort(config.limits().indexBytes(), log);
+    return limit.bytes(config.limits().indexBytes());
+  }
+
+  private final class Host implements MemberHost {
+    private final MemoryPlan plan;
+    private final Optional<ArchiveOptions> archive;
+    private final Consumer<Kernel> whenConnected;
+    private final PluginRegistry registry = parts.get(PluginRegistry.class);
+
+    Host(MemoryPlan plan, Optional<ArchiveOptions> archive, Consumer<Kernel> whenConnected) {
+      this.plan = plan;
+      this.archive = archive;
+      this.whenConnected = whenConnected;
+    }
+
+    @Override
+    public KernelOptions kernelOptions(MemberIdentity self, List<Member> joined) {
+      return MemberAssembly.this.kernelOptions(self, joined, plan);
+    }
+
+    @Override
+    public Optional<ArchiveOptions> archive() {
+      return archive;
+    }
+
+    @Override
+    public Optional<ClientMemory> clientMemory() {
+      return parts.find(ClientMemory.class);
+    }
+
+    @Override
+    public void publish(MetricSource source) {
+      metrics.add(source);
+    }
+
+    @Override
+    public void addCheck(String name, HealthCheck check) {
+      registry.addCheck(name, check);
+    }
+
+    @Override
+    public void connected(Kernel kernel) {
+      whenConnected.accept(kernel);
+    }
+
+    @Override
+    public void restartToRejoin() {
+      exit.restartIfAllowed(
+          "other members refuse this data directory; restarting the process to rejoin");
+    }
+  }
+}
