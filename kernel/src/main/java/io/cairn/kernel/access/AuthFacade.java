@@ -164,6 +164,19 @@ public final class AuthFacade implements AuthService {
         .administer(caller, _ -> CompletableFuture.completedFuture(new AuthResult.Done(header())));
   }
 
+  /**
+   * Gives the store its first users, unless it has ever had a user or role. Call this method after
+   * the member has published its attributes, and before it serves clients.
+   *
+   * @param changes the requests, with passwords; called only if they are needed, and must not block
+   * @return completes when this member has applied the first users, whichever member proposed them
+   */
+  public CompletableFuture<Void> initialize(Supplier<List<AuthRequest>> changes) {
+    return authenticator instanceof LoginAuthenticator logins && access.isManageable()
+        ? new UserBootstrap(context, features, logins, changes).run()
+        : StoreFutures.refused(new Reason.NotBuiltIn("access control"));
+  }
+
   /** Responds to a request in a distribution that has no access control. */
   private CompletableFuture<AuthResult> withoutUsers(AuthRequest request) {
     return switch (request) {

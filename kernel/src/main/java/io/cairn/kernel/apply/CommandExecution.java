@@ -148,6 +148,10 @@ final class CommandExecution {
       }
       case Command.PluginLogin(var login) ->
           execute(new Auth(login.request()), identity, entry, mutations);
+      case Command.InitialUsers users -> {
+        mutations.addAll(InitialUsersExecution.run(users, registries.access(), entry.index()));
+        yield new HeaderResult(header(keys.revision()));
+      }
       case MemberAttributes attributes -> {
         if (!registries.members().publish(attributes, mutations)) {
           throw new StoreException(new Reason.MemberNotFound());

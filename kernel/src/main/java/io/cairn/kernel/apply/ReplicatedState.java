@@ -446,7 +446,7 @@ public final class ReplicatedState implements StateMachine {
    * is removed. Granting a permission rewrites the whole role, so a batch of 100 grants would
    * otherwise hold 100 copies of the role.
    */
-  private static void supersede(List<Mutation> mutations, List<Mutation> rows) {
+  static void supersede(List<Mutation> mutations, List<Mutation> rows) {
     Set<Bytes> written = new TreeSet<>();
     for (Mutation row : rows) {
       if (row instanceof Mutation.Put put && put.table().equals(Tables.AUTH)) {

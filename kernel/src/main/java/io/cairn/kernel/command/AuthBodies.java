@@ -89,6 +89,20 @@ final class AuthBodies {
     return size;
   }
 
+  static int size(List<AuthRequest> requests) {
+    return requests.stream()
+        .mapToInt(request -> MessageWriter.messageSize(number(request), size(request)))
+        .reduce(0, Math::addExact);
+  }
+
+  /** Writes the requests in order, each under the field number that it has in an envelope. */
+  static void write(MessageWriter out, List<AuthRequest> requests) {
+    for (AuthRequest request : requests) {
+      out.open(number(request), size(request));
+      write(out, request);
+    }
+  }
+
   static void write(MessageWriter out, AccountLogin login) {
     out.text(1, login.fingerprint());
     out.text(2, login.account().user());
@@ -194,6 +208,14 @@ final class AuthBodies {
               first, new KeyRange(bytes(fields[2]), bytes(fields[3])));
       default -> throw in.malformed("this member does not support command type '" + number + "'");
     };
+  }
+
+  static List<AuthRequest> readAll(WireCursor in) {
+    List<AuthRequest> requests = new ArrayList<>();
+    while (in.hasMore()) {
+      requests.add(read(CommandCodec.delimitedField(in), new WireCursor(in.bytes())));
+    }
+    return requests;
   }
 
   static AccountLogin readLogin(WireCursor in) {

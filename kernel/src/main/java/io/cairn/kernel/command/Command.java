@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.command;
 
+import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.AccountLogin;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.AuthRequest;
@@ -147,6 +148,29 @@ public sealed interface Command<R> {
    * @param request the request, with a hash or fingerprint in place of a password
    */
   record Auth(AuthRequest request) implements Command<AuthResult> {}
+
+  /**
+   * Makes all of the changes or none. The command is refused if users or roles have ever been
+   * changed, so it takes effect at most once in the life of a store.
+   *
+   * @param changes the requests, with hashes in place of passwords
+   */
+  record InitialUsers(List<AuthRequest> changes) implements Command<HeaderResult> {
+    /** Copies the list. */
+    public InitialUsers {
+      changes = List.copyOf(changes);
+    }
+
+    /** Whether access control is still that of a new store. Each change raises its revision. */
+    public static boolean appliesTo(AccessView access) {
+      return !access.enabled() && access.revision() <= 1;
+    }
+
+    @Override
+    public Feature feature() {
+      return Feature.INITIAL_USERS;
+    }
+  }
 
   /** Issues a token for an account that is kept outside the store. */
   record PluginLogin(AccountLogin login) implements Command<AuthResult> {

@@ -12,6 +12,7 @@ import io.cairn.kernel.command.Command.ClusterVersion;
 import io.cairn.kernel.command.Command.Compaction;
 import io.cairn.kernel.command.Command.DeleteRange;
 import io.cairn.kernel.command.Command.DowngradeInfo;
+import io.cairn.kernel.command.Command.InitialUsers;
 import io.cairn.kernel.command.Command.LeaseCheckpoint;
 import io.cairn.kernel.command.Command.LeaseGrant;
 import io.cairn.kernel.command.Command.LeaseRevoke;
@@ -47,6 +48,7 @@ final class CommandBodies {
   private static final int ARCHIVE_TIMELINE = 3001;
   private static final int CONDITIONAL_CHECKPOINT = 3002;
   private static final int PLUGIN_LOGIN = 3003;
+  private static final int INITIAL_USERS = 3004;
 
   private CommandBodies() {}
 
@@ -63,6 +65,7 @@ final class CommandBodies {
           checkpoint.decidedInTerm() == 0 ? LEASE_CHECKPOINT : CONDITIONAL_CHECKPOINT;
       case ArchiveTimeline _ -> ARCHIVE_TIMELINE;
       case PluginLogin _ -> PLUGIN_LOGIN;
+      case InitialUsers _ -> INITIAL_USERS;
       case AlarmCommand _ -> ALARM;
       case MemberAttributes _ -> MEMBER_ATTRIBUTES;
       case ClusterVersion _ -> CLUSTER_VERSION;
@@ -107,6 +110,7 @@ final class CommandBodies {
           MessageWriter.flagSize(1, !target.isEmpty()) + textSize(2, target);
       case ArchiveTimeline(long id) -> numberSize(1, id);
       case PluginLogin(var login) -> AuthBodies.size(login);
+      case InitialUsers(var changes) -> AuthBodies.size(changes);
       case RaiseLevel(int level) -> numberSize(1, level);
       case Auth(var request) -> AuthBodies.size(request);
     };
@@ -169,6 +173,7 @@ final class CommandBodies {
       }
       case ArchiveTimeline(long id) -> out.number(1, id);
       case PluginLogin(var login) -> AuthBodies.write(out, login);
+      case InitialUsers(var changes) -> AuthBodies.write(out, changes);
       case RaiseLevel(int level) -> out.number(1, level);
       case Auth(var request) -> AuthBodies.write(out, request);
       case ClusterVersion version -> out.text(1, version.version());
@@ -204,6 +209,7 @@ final class CommandBodies {
       case CONDITIONAL_CHECKPOINT -> readCheckpoint(in, true);
       case ARCHIVE_TIMELINE -> new ArchiveTimeline(numbers(in, 1)[1]);
       case PLUGIN_LOGIN -> new PluginLogin(AuthBodies.readLogin(in));
+      case INITIAL_USERS -> new InitialUsers(AuthBodies.readAll(in));
       case ALARM -> {
         long[] numbers = numbers(in, 3);
         yield new AlarmCommand(action(numbers[1]), new Alarm(numbers[2], kind(numbers[3])));

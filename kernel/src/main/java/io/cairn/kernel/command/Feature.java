@@ -20,6 +20,9 @@ public enum Feature {
   /** {@link Command.LeaseCheckpoint} with conditions. */
   CONDITIONAL_CHECKPOINT("conditional-checkpoint"),
 
+  /** {@link Command.InitialUsers}. */
+  INITIAL_USERS("initial-users"),
+
   /** {@link Command.PluginLogin}. */
   PLUGIN_LOGIN("plugin-login");
 

@@ -57,6 +57,7 @@ public enum OperationKind {
       case Command.LeaseCheckpoint _ -> LEASE_CHECKPOINT;
       case Command.ArchiveTimeline _ -> ARCHIVE_TIMELINE;
       case Command.PluginLogin _ -> AUTHENTICATE;
+      case Command.InitialUsers _ -> of(new AuthRequest.Enable());
       case Command.AlarmCommand _ -> ALARM;
       case Command.MemberAttributes _ -> MEMBER_ATTRIBUTES;
       case Command.ClusterVersion _ -> CLUSTER_VERSION;

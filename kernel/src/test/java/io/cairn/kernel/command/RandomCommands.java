@@ -41,7 +41,7 @@ final class RandomCommands {
   }
 
   Command<?> next() {
-    return switch (random.nextInt(16)) {
+    return switch (random.nextInt(17)) {
       case 0 -> new Put(put());
       case 1 -> new DeleteRange(delete());
       case 2 -> new Txn(txn(0));
@@ -69,6 +69,7 @@ final class RandomCommands {
       case 9 -> new ClusterVersion(text());
       case 10 -> new RaiseLevel(random.nextInt(1 << 20));
       case 11 -> new Auth(auth());
+      case 16 -> new Command.InitialUsers(list(5, this::auth));
       default -> new DowngradeInfo(text());
     };
   }

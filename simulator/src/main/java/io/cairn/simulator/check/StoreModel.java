@@ -183,6 +183,7 @@ public final class StoreModel {
           Command.DowngradeInfo _,
           Command.ArchiveTimeline _,
           Command.PluginLogin _,
+          Command.InitialUsers _,
           Command.RaiseLevel _ ->
           null;
     };
@@ -280,6 +281,13 @@ public final class StoreModel {
           Command.ArchiveTimeline _,
           Command.RaiseLevel _ ->
           new HeaderResult(header(revision));
+      case Command.InitialUsers(List<AuthRequest> changes) -> {
+        if (!Command.InitialUsers.appliesTo(access.view())) {
+          yield new Reason.UserExists();
+        }
+        changes.forEach(change -> execute(new Command.Auth(change), index, term));
+        yield new HeaderResult(header(revision));
+      }
       case Command.PluginLogin(var login) ->
           execute(new Command.Auth(login.request()), index, term);
       case Command.Auth(AuthRequest request) -> {

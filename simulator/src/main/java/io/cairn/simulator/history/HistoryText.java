@@ -219,6 +219,7 @@ public final class HistoryText {
           Command.DowngradeInfo _,
           Command.ArchiveTimeline _,
           Command.PluginLogin _,
+          Command.InitialUsers _,
           Command.RaiseLevel _ ->
           "nothing";
       case Command.Auth(AuthRequest change) -> "auth " + AuthText.format(change);
