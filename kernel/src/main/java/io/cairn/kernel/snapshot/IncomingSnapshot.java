@@ -9,7 +9,6 @@ import io.cairn.kernel.state.Tables;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.environment.OnLane;
-import io.cairn.spi.environment.Scale;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
@@ -18,7 +17,6 @@ import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.WireCursor;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,13 +38,12 @@ final class IncomingSnapshot implements SnapshotSink {
   static final Bytes RECEIVING = Bytes.utf8("receiving");
 
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
-  private static final long BARRIER_BYTES = 64 << 20;
-  private static final int REMOVALS_MAX = 10_000;
 
   private final Destination transfers;
   private final Consumer<ReceivedState> installation;
 
   private StorageEngine engine;
+  private BulkLoader rows;
   private ResumePoint progress;
 
   /**
@@ -54,8 +51,6 @@ final class IncomingSnapshot implements SnapshotSink {
    * this number never decreases.
    */
   private int stage;
-
-  private long bytesSinceBarrier;
 
   /**
    * The sender lists the records that it still has, and the received records are checked against
@@ -90,6 +85,7 @@ final class IncomingSnapshot implements SnapshotSink {
     this.transfers = transfers;
     this.installation = installation;
     this.engine = engine;
+    this.rows = new BulkLoader(BulkLoader.Target.of(engine), (_, _) -> {});
     this.progress = progress;
   }
 
@@ -147,11 +143,6 @@ final class IncomingSnapshot implements SnapshotSink {
       default -> throw in.malformed("unknown snapshot part type '" + kind + "'");
     }
     stage = kind;
-    bytesSinceBarrier += part.length();
-    if (bytesSinceBarrier >= Scale.bytes(BARRIER_BYTES)) {
-      engine.barrier();
-      bytesSinceBarrier = 0;
-    }
   }
 
   @Override
@@ -167,8 +158,8 @@ final class IncomingSnapshot implements SnapshotSink {
     builder = null;
     received = built;
     try {
-      engine.commit(List.of(new Mutation.Delete(Tables.META, RECEIVING)));
-      engine.barrier();
+      rows.add(new Mutation.Delete(Tables.META, RECEIVING));
+      rows.finish();
     } catch (StorageException.Full full) {
       remains = NextEngine.Remains.FULL;
       throw full;
@@ -216,6 +207,7 @@ final class IncomingSnapshot implements SnapshotSink {
     if (resumeAfter == null) {
       if (!progress.last().isEmpty()) {
         engine = transfers.openAnew(engine);
+        rows = new BulkLoader(BulkLoader.Target.of(engine), (_, _) -> {});
       }
       progress = new ResumePoint(begin.cluster(), begin.sender(), -1, 0, Bytes.EMPTY);
     } else if (resumeAfter.equals(progress.last())) {
@@ -234,7 +226,6 @@ final class IncomingSnapshot implements SnapshotSink {
   private void records(WireCursor in) {
     long compactRevision = Math.max(progress.compactRevision(), in.varint());
     long revision = Math.max(progress.revision(), in.varint());
-    List<Mutation> batch = new ArrayList<>();
     PartFormat.Keys keys = new PartFormat.Keys();
     Bytes last = progress.last();
     while (in.hasMore()) {
@@ -244,12 +235,12 @@ final class IncomingSnapshot implements SnapshotSink {
         throw in.malformed("the records are out of order");
       }
       last = key;
-      batch.add(new Mutation.Put(Tables.REVISIONS, key, RECORDS.seal(key, in.bytes())));
+      rows.queue(new Mutation.Put(Tables.REVISIONS, key, RECORDS.seal(key, in.bytes())));
     }
     ResumePoint next =
         new ResumePoint(progress.cluster(), progress.sender(), compactRevision, revision, last);
-    batch.add(receiving(next));
-    engine.commit(batch);
+    rows.queue(receiving(next));
+    rows.commit();
     progress = next;
   }
 
@@ -271,7 +262,6 @@ final class IncomingSnapshot implements SnapshotSink {
     boolean lastOnes = in.bool();
     WireCursor listed = new WireCursor(in.bytes());
     PartFormat.Keys keys = new PartFormat.Keys();
-    Removals removals = new Removals();
     try (StorageView view = engine.view();
         Cursor held = view.scan(Tables.REVISIONS, compared, until)) {
       while (listed.hasMore()) {
@@ -280,7 +270,7 @@ final class IncomingSnapshot implements SnapshotSink {
         while (!found && held.next() && held.key().compareTo(key) <= 0) {
           found = held.key().equals(key);
           if (!found) {
-            removals.add(held.key());
+            remove(held.key());
           }
         }
         if (!found) {
@@ -291,10 +281,10 @@ final class IncomingSnapshot implements SnapshotSink {
         compared = OutgoingSnapshot.keyAfter(key);
       }
       while (lastOnes && held.next()) {
-        removals.add(held.key());
+        remove(held.key());
       }
     }
-    removals.commit();
+    rows.commit();
     survivorsOpen = !lastOnes;
   }
 
@@ -305,21 +295,20 @@ final class IncomingSnapshot implements SnapshotSink {
             .filter(known -> known.name().equals(name) && !known.equals(Tables.REVISIONS))
             .findFirst()
             .orElseThrow(() -> in.malformed("unknown table '" + name + "'"));
-    List<Mutation> batch = new ArrayList<>();
     if (!tablesCleared) {
       // Remove the leftovers of an earlier transfer.
       for (Table small : Tables.ALL) {
         if (!small.equals(Tables.REVISIONS)) {
-          batch.add(new Mutation.DeleteRange(small, Bytes.EMPTY, Bytes.EMPTY));
+          rows.queue(new Mutation.DeleteRange(small, Bytes.EMPTY, Bytes.EMPTY));
         }
       }
-      batch.add(receiving(progress));
+      rows.queue(receiving(progress));
       tablesCleared = true;
     }
     while (in.hasMore()) {
-      batch.add(new Mutation.Put(table, in.bytes(), in.bytes()));
+      rows.queue(new Mutation.Put(table, in.bytes(), in.bytes()));
     }
-    engine.commit(batch);
+    rows.commit();
   }
 
   private static Mutation receiving(ResumePoint progress) {
@@ -357,24 +346,9 @@ final class IncomingSnapshot implements SnapshotSink {
     }
   }
 
-  /** Deletes records in batches. */
-  private final class Removals {
-    private final List<Mutation> batch = new ArrayList<>();
-
-    void add(Bytes key) {
-      batch.add(new Mutation.Delete(Tables.REVISIONS, key));
-      if (batch.size() == Scale.count(REMOVALS_MAX)) {
-        commit();
-      }
-    }
-
-    void commit() {
-      if (!batch.isEmpty()) {
-        discardIndex();
-        engine.commit(batch);
-        batch.clear();
-      }
-    }
+  private void remove(Bytes key) {
+    discardIndex();
+    rows.add(new Mutation.Delete(Tables.REVISIONS, key));
   }
 
   /**

@@ -9,6 +9,9 @@ import io.cairn.kernel.lease.LeaseRecord;
 import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.maintenance.AlarmRegistry;
 import io.cairn.kernel.records.RecordFormat;
+import io.cairn.kernel.snapshot.BulkLoader;
+import io.cairn.kernel.snapshot.BulkLoader.Progress;
+import io.cairn.kernel.snapshot.BulkLoader.Target;
 import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.consensus.ConfigurationChange;
@@ -26,7 +29,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Converts a backup into the rows of an engine. The first pass checks everything and writes
@@ -50,9 +52,7 @@ public final class Restoration {
    */
   private static final long GRANT_INDEX = 1;
 
-  private static final int BATCH_ROWS = 10_000;
-  private static final long BATCH_BYTES = 8 << 20;
-  private static final long BARRIER_BYTES = 64 << 20;
+  private static final int ROWS_PER_PROGRESS = 10_000;
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
 
   /**
@@ -65,47 +65,6 @@ public final class Restoration {
    * @param digest the digest over all rows
    */
   public record Content(long revision, long compactRevision, long rows, long bytes, Bytes digest) {}
-
-  /** Receives periodic progress reports. */
-  @FunctionalInterface
-  public interface Progress {
-    /**
-     * Reports that {@code rows} rows have been processed, with a total of {@code bytes} bytes of
-     * keys and values.
-     */
-    void at(long rows, long bytes);
-  }
-
-  /** Receives the restored rows, table by table and in key order. */
-  public interface Target {
-    /** Stores a batch, which is not empty. */
-    void write(List<Mutation.Put> rows);
-
-    /** Makes all rows durable. No rows follow. */
-    void finish();
-
-    /** Returns a target that writes to the empty {@code engine}. */
-    static Target of(StorageEngine engine) {
-      return new Target() {
-        private long unsyncedBytes;
-
-        @Override
-        public void write(List<Mutation.Put> rows) {
-          engine.commit(List.copyOf(rows));
-          rows.forEach(row -> unsyncedBytes += row.key().length() + (long) row.value().length());
-          if (unsyncedBytes >= BARRIER_BYTES) {
-            engine.barrier();
-            unsyncedBytes = 0;
-          }
-        }
-
-        @Override
-        public void finish() {
-          engine.barrier();
-        }
-      };
-    }
-  }
 
   private final RestoreSource source;
   private final List<ConfigurationChange> founders;
@@ -135,7 +94,7 @@ public final class Restoration {
 
   /** Performs a dry run, which reads and validates the whole source without writing anything. */
   public Content check(Progress progress) throws IOException {
-    return new Run(null, progress).run();
+    return fill(new Target(_ -> {}, () -> {}), progress);
   }
 
   /** Writes everything to the empty {@code engine} and makes it durable. */
@@ -165,7 +124,7 @@ public final class Restoration {
             Bytes value = cursor.value();
             digest.add(key, value);
             bytes += key.length() + (long) value.length();
-            if (++rows % BATCH_ROWS == 0) {
+            if (++rows % ROWS_PER_PROGRESS == 0) {
               progress.at(rows, bytes);
             }
           }
@@ -177,17 +136,11 @@ public final class Restoration {
 
   /** The state of one restore pass. */
   private final class Run {
-    private final @Nullable Target target;
-    private final Progress progress;
+    private final BulkLoader loader;
     private final ContentDigest digest = new ContentDigest();
-    private List<Mutation.Put> batch = new ArrayList<>();
-    private long batchBytes;
-    private long rows;
-    private long bytes;
 
-    Run(@Nullable Target target, Progress progress) {
-      this.target = target;
-      this.progress = progress;
+    Run(Target target, Progress progress) {
+      this.loader = new BulkLoader(target, progress);
     }
 
     Content run() throws IOException {
@@ -218,11 +171,8 @@ public final class Restoration {
       puts(alarms());
       digest.begin(Tables.META);
       puts(numbers(revision, compactRevision));
-      commit();
-      if (target != null) {
-        target.finish();
-      }
-      return new Content(revision, compactRevision, rows, bytes, digest.result());
+      loader.finish();
+      return new Content(revision, compactRevision, loader.rows(), loader.bytes(), digest.result());
     }
 
     private void putLease(LeaseRegistry.Lease lease) {
@@ -242,29 +192,11 @@ public final class Restoration {
 
     private void put(Mutation.Put mutation) {
       digest.add(mutation.key(), mutation.value());
-      long size = mutation.key().length() + (long) mutation.value().length();
-      rows++;
-      bytes += size;
-      batchBytes += size;
-      if (target != null) {
-        batch.add(mutation);
-      }
-      if (batchBytes >= BATCH_BYTES || batch.size() >= BATCH_ROWS) {
-        commit();
-      }
-    }
-
-    private void commit() {
-      if (target != null && !batch.isEmpty()) {
-        target.write(batch);
-        batch = new ArrayList<>();
-      }
-      batchBytes = 0;
-      progress.at(rows, bytes);
+      loader.add(mutation);
     }
   }
 
-  private static Mutation.Put requirePut(Mutation mutation) {
+  static Mutation.Put requirePut(Mutation mutation) {
     if (mutation instanceof Mutation.Put put) {
       return put;
     }

@@ -24,7 +24,7 @@ import java.util.zip.CRC32C;
  * Tables#ALL} (1), and then its key and its value, each after a length (4). Numbers are big endian.
  */
 @OnLane("caller")
-public final class RestoredRows implements Restoration.Target, AutoCloseable {
+public final class RestoredRows implements AutoCloseable {
   private static final String NAME = "/RESTORED";
 
   private final DiskFile file;
@@ -67,8 +67,9 @@ public final class RestoredRows implements Restoration.Target, AutoCloseable {
     }
   }
 
-  @Override
-  public void write(List<Mutation.Put> rows) {
+  /** Appends a block of puts. */
+  public void write(List<Mutation> batch) {
+    List<Mutation.Put> rows = batch.stream().map(Restoration::requirePut).toList();
     int length =
         rows.stream()
             .mapToInt(row -> 1 + 2 * Integer.BYTES + row.key().length() + row.value().length())
@@ -88,7 +89,7 @@ public final class RestoredRows implements Restoration.Target, AutoCloseable {
     end += block.capacity();
   }
 
-  @Override
+  /** Ends the file, and makes it durable. */
   public void finish() {
     write(List.of());
     try {

@@ -10,6 +10,7 @@ import io.cairn.kernel.backup.DatabaseReader;
 import io.cairn.kernel.backup.WrittenDatabase;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.snapshot.BulkLoader;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.auth.RoleRecord;
 import io.cairn.spi.auth.UserRecord;
@@ -45,7 +46,7 @@ final class BackupFuzzTarget {
   private static final List<String> BUCKETS = List.copyOf(new EtcdBuckets().all.keySet());
   private static final List<ConfigurationChange> FOUNDERS =
       List.of(MemberChange.ofInitialMember(1, "m1", List.of("http://one:2380")).encode());
-  private static final Restoration.Progress SILENT = (_, _) -> {};
+  private static final BulkLoader.Progress SILENT = (_, _) -> {};
 
   private BackupFuzzTarget() {}
 

@@ -15,6 +15,7 @@ import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.maintenance.AlarmRegistry;
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.snapshot.BulkLoader;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.auth.AccessTable;
@@ -45,7 +46,7 @@ final class RestorationTest {
       List.of(
           MemberChange.ofInitialMember(17, "m1", List.of("http://one:2380")).encode(),
           MemberChange.ofInitialMember(4, "m2", List.of("http://two:2380")).encode());
-  private static final Restoration.Progress SILENT = (rows, bytes) -> {};
+  private static final BulkLoader.Progress SILENT = (rows, bytes) -> {};
 
   private final StorageEngine engine =
       new MemoryBackend().open(new StorageOptions(Path.of("."), Tables.ALL, 1 << 20, Path.of(".")));

@@ -16,6 +16,7 @@ import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.NewDirectory;
+import io.cairn.kernel.snapshot.BulkLoader;
 import io.cairn.restore.Restoration;
 import io.cairn.restore.RestoredRows;
 import io.cairn.spi.consensus.AppliedPoint;
@@ -55,7 +56,7 @@ public final class RestoredMember {
   /** Writes the restored content. */
   @FunctionalInterface
   public interface Filling {
-    Restoration.Content fill(Restoration.Target target) throws IOException;
+    Restoration.Content fill(BulkLoader.Target target) throws IOException;
   }
 
   private final ClusterFounding founding;
@@ -280,7 +281,8 @@ public final class RestoredMember {
     Restoration.Content content;
     if (!backend.descriptor().offers(StorageBackend.DURABLE)) {
       try (RestoredRows rows = RestoredRows.create(disk, directory)) {
-        content = filling.fill(rows);
+        content = filling.fill(new BulkLoader.Target(rows::write, () -> {}));
+        rows.finish();
       }
       ProgressLine.Step comparing = progress.rows("comparing", content.rows());
       RestoredRows.load(disk, directory, batch -> comparing.add(batch.size()));
@@ -288,7 +290,7 @@ public final class RestoredMember {
       return content;
     }
     try (StorageEngine engine = StoppedMember.open(disk, backend, directory)) {
-      content = filling.fill(Restoration.Target.of(engine));
+      content = filling.fill(BulkLoader.Target.of(engine));
     }
     // Reopen the engine, so that the comparison sees what the member will see at its first start.
     try (StorageEngine engine = StoppedMember.open(disk, backend, directory)) {

@@ -2,6 +2,8 @@
 package io.cairn.restore.migration;
 
 import io.cairn.kernel.records.RecordFormat;
+import io.cairn.kernel.snapshot.BulkLoader;
+import io.cairn.kernel.snapshot.BulkLoader.Progress;
 import io.cairn.kernel.state.StoredNumbers;
 import io.cairn.kernel.state.Tables;
 import io.cairn.spi.environment.OnLane;
@@ -12,8 +14,6 @@ import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
@@ -26,10 +26,7 @@ import java.util.function.LongConsumer;
  */
 @OnLane("caller")
 public final class EngineCopy {
-  private static final int BATCH_ROWS = 10_000;
   private static final int ROWS_PER_PROGRESS = 1_000;
-  private static final long BATCH_BYTES = 8 << 20;
-  private static final long BARRIER_BYTES = 64 << 20;
   private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
 
   /**
@@ -40,16 +37,6 @@ public final class EngineCopy {
    * @param revision the store's revision
    */
   public record Content(long rows, long bytes, long revision) {}
-
-  /** Receives a progress report after each batch. */
-  @FunctionalInterface
-  public interface Progress {
-    /**
-     * Reports that {@code rows} rows have been processed, with a total of {@code bytes} bytes of
-     * keys and values.
-     */
-    void at(long rows, long bytes);
-  }
 
   private final Progress progress;
   private long rows;
@@ -83,50 +70,22 @@ public final class EngineCopy {
    * durable.
    */
   public static Content copy(StorageEngine source, StorageEngine target, Progress progress) {
-    return copy(source, target, BATCH_BYTES, progress);
-  }
-
-  /**
-   * Copies the tables in batches. A batch is committed as soon as it holds {@code batchBytes}
-   * bytes.
-   */
-  static Content copy(
-      StorageEngine source, StorageEngine target, long batchBytes, Progress progress) {
-    EngineCopy copy = new EngineCopy(progress);
+    BulkLoader loader = new BulkLoader(BulkLoader.Target.of(target), progress);
     try (StorageView view = source.view()) {
-      long barrier = 0;
       for (Table table : Tables.ALL) {
         try (Cursor from = view.scan(table, Bytes.EMPTY, Bytes.EMPTY)) {
-          for (List<Mutation> batch = copy.batch(table, from, batchBytes);
-              !batch.isEmpty();
-              batch = copy.batch(table, from, batchBytes)) {
-            target.commit(batch);
-            if (copy.bytes - barrier >= BARRIER_BYTES) {
-              target.barrier();
-              barrier = copy.bytes;
+          while (from.next()) {
+            Mutation.Put row = new Mutation.Put(table, from.key(), from.value());
+            if (table.equals(Tables.REVISIONS)) {
+              var _ = RECORDS.open(row.key(), row.value());
             }
-            progress.at(copy.rows, copy.bytes);
+            loader.add(row);
           }
         }
       }
-      target.barrier();
-      return new Content(copy.rows, copy.bytes, StoredNumbers.of(view).revision());
+      loader.finish();
+      return new Content(loader.rows(), loader.bytes(), StoredNumbers.of(view).revision());
     }
-  }
-
-  private List<Mutation> batch(Table table, Cursor from, long batchBytes) {
-    List<Mutation> batch = new ArrayList<>();
-    for (long filled = 0; batch.size() < BATCH_ROWS && filled < batchBytes && from.next(); ) {
-      Bytes key = from.key();
-      Bytes value = from.value();
-      if (table.equals(Tables.REVISIONS)) {
-        var _ = RECORDS.open(key, value);
-      }
-      batch.add(new Mutation.Put(table, key, value));
-      filled += key.length() + (long) value.length();
-      count(key, value);
-    }
-    return batch;
   }
 
   /**
@@ -156,8 +115,8 @@ public final class EngineCopy {
         throw new IllegalStateException(
             "the copy of table '%s' differs at key %s".formatted(table.name(), key));
       }
-      count(key, value);
-      if (rows % ROWS_PER_PROGRESS == 0) {
+      bytes += key.length() + (long) value.length();
+      if (++rows % ROWS_PER_PROGRESS == 0) {
         progress.at(rows, bytes);
       }
     }
@@ -165,10 +124,5 @@ public final class EngineCopy {
       throw new IllegalStateException(
           "the copy of table '%s' has the extra key %s".formatted(table.name(), theirs.key()));
     }
-  }
-
-  private void count(Bytes key, Bytes value) {
-    rows++;
-    bytes += key.length() + (long) value.length();
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
+import io.cairn.kernel.snapshot.BulkLoader;
 import io.cairn.kernel.state.Tables;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.spi.storage.Mutation;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 final class EngineCopyTest {
-  private static final EngineCopy.Progress IGNORED = (rows, bytes) -> {};
+  private static final BulkLoader.Progress IGNORED = (rows, bytes) -> {};
   private static final Bytes RECORD = new RevisionKey(7, 0, false).encode();
 
   private final CrashingEngine source = new CrashingEngine();

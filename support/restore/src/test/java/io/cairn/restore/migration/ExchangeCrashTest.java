@@ -9,6 +9,7 @@ import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.state.Tables;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.FaultyHome;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.store.Bytes;
@@ -26,7 +27,9 @@ final class ExchangeCrashTest {
   private static final String NEW = "other";
   private static final int ROWS = 3;
 
-  private static final int BATCH_BYTES = 1_000;
+  private static final int BATCH_BYTES = 1 << 10;
+  private static final Scale SMALL_BATCHES =
+      new Scale(Integer.MAX_VALUE, (8 << 20) / BATCH_BYTES, 1);
 
   /** The value of the first row fills a batch, so that a copy takes more than one commit. */
   private static final Bytes LARGE = Bytes.of(new byte[BATCH_BYTES]);
@@ -98,7 +101,7 @@ final class ExchangeCrashTest {
     }
     try (StorageEngine present = home.open(exchange.current());
         StorageEngine next = home.open(exchange.begin())) {
-      var _ = EngineCopy.copy(present, next, BATCH_BYTES, (rows, bytes) -> {});
+      var _ = SMALL_BATCHES.call(() -> EngineCopy.copy(present, next, (_, _) -> {}));
       var _ = EngineCopy.compare(present, next, (rows, bytes) -> {});
     }
     exchange.complete(NEW);
