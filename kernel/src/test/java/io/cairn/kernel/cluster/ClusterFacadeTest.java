@@ -161,7 +161,7 @@ final class ClusterFacadeTest {
     ClusterService.Members rest = world.done(cluster.remove(Caller.LOCAL, id));
 
     assertThat(rest.members()).containsExactly(SELF);
-    assertThat(world.network.forgotten).containsExactly(id);
+    assertThat(world.network.removed).containsExactly(id);
     assertThat(world.refused(cluster.remove(Caller.LOCAL, id)))
         .isEqualTo(new Reason.MemberNotFound());
     assertThat(world.refused(cluster.update(Caller.LOCAL, id, OTHER_PEER)))

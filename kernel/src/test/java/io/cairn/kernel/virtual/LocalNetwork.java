@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.virtual;
 
-import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
+import io.cairn.virtualtime.PeerEndpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,16 +11,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An in-process network. A request is delivered immediately, on the sender's thread, to the member
  * that listens at the peer URL.
  */
 public final class LocalNetwork {
-  private static final PeerNetwork.Responder SILENT =
-      (from, request) -> CompletableFuture.failedFuture(new IllegalStateException("silent"));
-
   private final Map<String, Endpoint> listening = new TreeMap<>();
 
   /** Adds a member that listens at {@code url}. */
@@ -36,20 +32,15 @@ public final class LocalNetwork {
   }
 
   /** One member's network endpoint. */
-  public final class Endpoint implements PeerNetwork {
+  public final class Endpoint extends PeerEndpoint {
     /** The peer URLs that this endpoint has been given, by member. */
     public final Map<Long, List<String>> reached = new TreeMap<>();
 
     /** The members that this endpoint was told to remove. */
-    public final List<Long> forgotten = new ArrayList<>();
+    public final List<Long> removed = new ArrayList<>();
 
     /** The reported age of connections, by member. */
     public final Map<Long, Long> connected = new TreeMap<>();
-
-    private final long self;
-    private Responder responder = SILENT;
-    private @Nullable Supplier<Bytes> description;
-    private @Nullable JoinResponder joins;
 
     private Endpoint(long self) {
       this.self = self;
@@ -63,7 +54,7 @@ public final class LocalNetwork {
     @Override
     public void forget(long member) {
       reached.remove(member);
-      forgotten.add(member);
+      removed.add(member);
     }
 
     @Override
@@ -80,36 +71,11 @@ public final class LocalNetwork {
     public CompletionStage<Bytes> request(long member, Bytes request, long timeoutNanos) {
       for (String url : reached.getOrDefault(member, List.of())) {
         Endpoint other = listening.get(url);
-        if (other != null) {
+        if (other != null && other.responder != null) {
           return other.responder.respond(self, request);
         }
       }
       return unreachable(Long.toHexString(member));
-    }
-
-    @Override
-    public void receive(Channel channel, Receiver receiver) {
-      throw new AssertionError("the kernel receives no messages of its own");
-    }
-
-    @Override
-    public void respond(Responder next) {
-      responder = next;
-    }
-
-    @Override
-    public void watch(Watcher watcher) {
-      throw new AssertionError("the kernel does not watch connections");
-    }
-
-    @Override
-    public void admit(Gate gate) {
-      throw new AssertionError("the kernel keeps no gate");
-    }
-
-    @Override
-    public void describe(Supplier<Bytes> next) {
-      description = next;
     }
 
     @Override
@@ -119,14 +85,9 @@ public final class LocalNetwork {
       return asked == null ? unreachable(url) : CompletableFuture.completedFuture(asked.get());
     }
 
-    @Override
-    public void respondToJoins(JoinResponder next) {
-      joins = next;
-    }
-
     /** Delivers a request to join from a caller that has a valid certificate. */
     public CompletionStage<Bytes> receiveJoin(Bytes request) {
-      return Objects.requireNonNull(joins).respond(_ -> true, request);
+      return Objects.requireNonNull(joinResponder).respond(_ -> true, request);
     }
 
     private static CompletionStage<Bytes> unreachable(String where) {

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.environment;
 
-import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.EventQueue;
+import io.cairn.virtualtime.FileTree;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * reached the medium. A repeated sync reports success, and the data is missing after a crash.
  */
 @ThreadSafe // A simulation has only one thread.
-public final class SimulatedDisk implements Disk {
+public final class SimulatedDisk extends FileTree<FileContent> {
   /**
    * The current properties of a disk.
    *
@@ -47,13 +47,12 @@ public final class SimulatedDisk implements Disk {
   }
 
   /** A directory change that may still be lost. */
-  private record NameChange(
-      @Nullable String from, @Nullable String to, @Nullable FileContent content) {
+  private record NameChange(@Nullable String from, @Nullable String to, FileContent content) {
     void apply(TreeMap<String, FileContent> names) {
       if (from != null) {
         names.remove(from);
       }
-      if (to != null && content != null) {
+      if (to != null) {
         names.put(to, content);
       }
     }
@@ -68,7 +67,6 @@ public final class SimulatedDisk implements Disk {
 
   private final EventQueue queue;
   private final Rng rng;
-  private TreeMap<String, FileContent> names = new TreeMap<>();
   private TreeMap<String, FileContent> durableNames = new TreeMap<>();
   private final List<NameChange> nameChanges = new ArrayList<>();
 
@@ -195,11 +193,6 @@ public final class SimulatedDisk implements Disk {
     tornWrites += failure.tornWrites();
   }
 
-  /** The paths of all files. */
-  public List<String> paths() {
-    return List.copyOf(names.keySet());
-  }
-
   /** Flips one bit in a file. */
   public void rot(String path, long at, int bit) {
     FileContent content = names.get(path);
@@ -253,7 +246,8 @@ public final class SimulatedDisk implements Disk {
     });
   }
 
-  private void change(NameChange change) {
+  @Override
+  protected void move(@Nullable String from, @Nullable String to, FileContent moved) {
     if (goesOn.getAsBoolean()) {
       // A directory change takes effect at once, but an earlier sync by the same task may still be
       // deferred. Complete such syncs first. Otherwise a crash could keep the directory change and
@@ -261,16 +255,9 @@ public final class SimulatedDisk implements Disk {
       names.values().forEach(content -> content.settle(queue.now()));
     }
     operation();
-    change.apply(names);
-    nameChanges.add(change);
-  }
-
-  private FileContent find(String path) throws IOException {
-    FileContent content = names.get(path);
-    if (content == null) {
-      throw new IOException("no file '" + path + "'");
-    }
-    return content;
+    super.move(from, to, moved);
+    nameChanges.add(new NameChange(from, to, moved));
+    moved.renamed();
   }
 
   private void checkSpace(long more) throws IOException {
@@ -281,65 +268,14 @@ public final class SimulatedDisk implements Disk {
   }
 
   @Override
-  public DiskFile open(String path) throws IOException {
-    return new OpenFile(path, find(path));
-  }
-
-  @Override
-  public DiskFile create(String path) throws IOException {
-    if (names.containsKey(path)) {
-      throw new IOException("file '" + path + "' exists");
-    }
+  protected FileContent newContent() throws IOException {
     checkSpace(1);
-    FileContent content = new FileContent();
-    change(new NameChange(null, path, content));
+    return new FileContent();
+  }
+
+  @Override
+  protected DiskFile handle(String path, FileContent content) {
     return new OpenFile(path, content);
-  }
-
-  @Override
-  public boolean exists(String path) {
-    return names.containsKey(path) || names.keySet().stream().anyMatch(n -> isIn(n, path));
-  }
-
-  @Override
-  public void rename(String from, String to) throws IOException {
-    FileContent content = find(from);
-    change(new NameChange(from, to, content));
-    content.renamed();
-  }
-
-  @Override
-  public void remove(String path) {
-    if (names.containsKey(path)) {
-      change(new NameChange(path, null, null));
-    }
-  }
-
-  @Override
-  public void createDirectories(String path) {
-    // Directories exist implicitly and are never lost.
-  }
-
-  @Override
-  public List<String> list(String directory) {
-    List<String> found = new ArrayList<>();
-    for (String name : names.keySet()) {
-      if (isIn(name, directory)) {
-        String rest = name.substring(directory.length() + 1);
-        int slash = rest.indexOf('/');
-        String child = slash < 0 ? rest : rest.substring(0, slash);
-        if (found.isEmpty() || !found.getLast().equals(child)) {
-          found.add(child);
-        }
-      }
-    }
-    return found;
-  }
-
-  private static boolean isIn(String name, String directory) {
-    return name.length() > directory.length()
-        && name.startsWith(directory)
-        && name.charAt(directory.length()) == '/';
   }
 
   @Override
@@ -348,7 +284,7 @@ public final class SimulatedDisk implements Disk {
     for (Iterator<NameChange> i = nameChanges.iterator(); i.hasNext(); ) {
       NameChange change = i.next();
       String name = change.to() != null ? change.to() : change.from();
-      if (name != null && isIn(name, directory)) {
+      if (name != null && name.startsWith(directory + "/")) {
         change.apply(durableNames);
         i.remove();
       }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.virtualtime;
 
-import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An in-memory disk that tracks which content is durable. There are two kinds of power failures:
@@ -21,10 +21,10 @@ import java.util.TreeMap;
  * unsynced directory changes. A process exit alone loses nothing.
  */
 @ThreadSafe
-public final class VirtualDisk implements Disk {
+public final class VirtualDisk extends FileTree<VirtualDisk.Content> {
   private static final int SECTOR = 512;
 
-  private static final class Content {
+  static final class Content {
     byte[] now = new byte[0];
     byte[] durable = new byte[0];
     final BitSet dirty = new BitSet();
@@ -54,7 +54,6 @@ public final class VirtualDisk implements Disk {
     }
   }
 
-  private TreeMap<String, Content> names = new TreeMap<>();
   private TreeMap<String, Content> durableNames = new TreeMap<>();
   private final List<TreeMap<String, Content>> unsyncedNames = new ArrayList<>();
   private long operationsLeft = Long.MAX_VALUE;
@@ -146,11 +145,6 @@ public final class VirtualDisk implements Disk {
     durableNames.put(path, content);
   }
 
-  /** The paths of all files. */
-  public synchronized List<String> paths() {
-    return List.copyOf(names.keySet());
-  }
-
   /** Returns a copy of this disk in which all current content is durable. */
   public synchronized VirtualDisk copy() {
     VirtualDisk copy = new VirtualDisk();
@@ -166,68 +160,30 @@ public final class VirtualDisk implements Disk {
     operationsLeft--;
   }
 
-  private Content find(String path) throws IOException {
-    Content content = names.get(path);
-    if (content == null) {
-      throw new IOException("no file '" + path + "'");
-    }
-    return content;
-  }
-
   @Override
   public synchronized DiskFile open(String path) throws IOException {
     if (opensToFail > 0) {
       opensToFail--;
       throw new IOException("too many open files (injected by the test)");
     }
-    return new OpenFile(find(path));
+    return super.open(path);
   }
 
   @Override
-  public synchronized DiskFile create(String path) throws IOException {
-    operation();
-    if (names.containsKey(path)) {
-      throw new IOException("'" + path + "' exists");
-    }
-    Content content = new Content();
-    names.put(path, content);
-    unsyncedNames.add(new TreeMap<>(names));
+  protected Content newContent() {
+    return new Content();
+  }
+
+  @Override
+  protected DiskFile handle(String path, Content content) {
     return new OpenFile(content);
   }
 
   @Override
-  public synchronized boolean exists(String path) {
-    return names.containsKey(path) || !list(path).isEmpty();
-  }
-
-  @Override
-  public synchronized void rename(String from, String to) throws IOException {
+  protected void move(@Nullable String from, @Nullable String to, Content content) {
     operation();
-    names.put(to, find(from));
-    names.remove(from);
+    super.move(from, to, content);
     unsyncedNames.add(new TreeMap<>(names));
-  }
-
-  @Override
-  public synchronized void remove(String path) {
-    operation();
-    if (names.remove(path) != null) {
-      unsyncedNames.add(new TreeMap<>(names));
-    }
-  }
-
-  /** Does nothing, because a directory exists implicitly while it has files. */
-  @Override
-  public void createDirectories(String path) {}
-
-  @Override
-  public synchronized List<String> list(String directory) {
-    String prefix = prefixOf(directory);
-    return names.keySet().stream()
-        .filter(name -> name.startsWith(prefix))
-        .map(name -> name.substring(prefix.length()).split("/", 2)[0])
-        .distinct()
-        .toList();
   }
 
   @Override
@@ -253,14 +209,6 @@ public final class VirtualDisk implements Disk {
   private static boolean isIn(String directory, String name) {
     String prefix = prefixOf(directory);
     return name.startsWith(prefix) && name.indexOf('/', prefix.length()) < 0;
-  }
-
-  /**
-   * Returns the path prefix for the files in {@code directory}. The prefix is empty for the root
-   * directory.
-   */
-  private static String prefixOf(String directory) {
-    return directory.isEmpty() || directory.endsWith("/") ? directory : directory + "/";
   }
 
   private void requireSyncs() throws IOException {

@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.virtualtime;
 
-import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
-import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +55,7 @@ public final class VirtualNetwork {
       cut(other, member, true);
     }
     for (Endpoint one : List.copyOf(endpoints.values())) {
-      if (one.self == member) {
+      if (one.equals(endpoints.get(member))) {
         endpoints.keySet().forEach(one::lose);
       } else {
         one.lose(member);
@@ -110,24 +106,14 @@ public final class VirtualNetwork {
   }
 
   /** A member's network endpoint, which lasts until the member's process exits. */
-  public final class Endpoint implements PeerNetwork {
-    private final long self;
-    private final long incarnation;
-    private final long boot;
-    private final Map<Channel, Receiver> receivers = new EnumMap<>(Channel.class);
+  public final class Endpoint extends PeerEndpoint {
     private final TreeMap<String, Long> lastArrival = new TreeMap<>();
     private final TreeSet<Long> connected = new TreeSet<>();
     private final TreeSet<Long> refused = new TreeSet<>();
-    private final TreeSet<Long> forgotten = new TreeSet<>();
-    private @Nullable Watcher watcher;
-    private Gate gate = (member, itsIncarnation, itsBoot) -> null;
-    private Supplier<Bytes> evidence = () -> Bytes.EMPTY;
     private boolean closed;
 
     private Endpoint(long self, long incarnation, long boot) {
-      this.self = self;
-      this.incarnation = incarnation;
-      this.boot = boot;
+      identify(self, incarnation, boot);
     }
 
     /** Disconnects the endpoint. */
@@ -142,29 +128,14 @@ public final class VirtualNetwork {
       if (to == this || closed || to.closed || !open(self, to.self) || !open(to.self, self)) {
         return;
       }
-      if (to.forgotten.contains(self)) {
-        refuse(to.self, Refusal.REMOVED, "");
-        return;
-      }
-      String reason = to.gate.refuses(self, incarnation, boot, evidence.get());
-      if (reason != null) {
+      Rejection rejection = to.rejects(this);
+      if (rejection != null || rejects(to) != null) {
         refused.add(to.self);
-        refuse(to.self, Refusal.UNWELCOME, reason);
-      } else if (gate.refuses(to.self, to.incarnation, to.boot, to.evidence.get()) != null) {
-        refused.add(to.self);
+        if (rejection != null && watcher != null) {
+          watcher.refused(to.self, rejection.refusal(), rejection.reason());
+        }
       } else if (connected.add(to.self) && watcher != null) {
         watcher.connected(to.self, to.incarnation, to.boot);
-      }
-    }
-
-    private boolean areGatesOpen(Endpoint to) {
-      return to.gate.refuses(self, incarnation, boot, evidence.get()) == null
-          && gate.refuses(to.self, to.incarnation, to.boot, to.evidence.get()) == null;
-    }
-
-    private void refuse(long by, Refusal refusal, String reason) {
-      if (watcher != null) {
-        watcher.refused(by, refusal, reason);
       }
     }
 
@@ -177,7 +148,10 @@ public final class VirtualNetwork {
     @Override
     public void send(long member, Channel channel, Bytes message) {
       Endpoint to = endpoints.get(member);
-      if (to != null && refused.contains(member) && areGatesOpen(to)) {
+      if (to != null
+          && refused.contains(member)
+          && to.rejects(this) == null
+          && rejects(to) == null) {
         // A real network dials again after a refusal.
         refused.remove(member);
         connect(to);
@@ -229,32 +203,6 @@ public final class VirtualNetwork {
       return CompletableFuture.failedFuture(
           new UnsupportedOperationException("this network does not support requests"));
     }
-
-    @Override
-    public void receive(Channel channel, Receiver receiver) {
-      receivers.put(channel, receiver);
-    }
-
-    @Override
-    public void respond(Responder responder) {}
-
-    @Override
-    public void watch(Watcher other) {
-      watcher = other;
-    }
-
-    @Override
-    public void present(Supplier<Bytes> other) {
-      evidence = other;
-    }
-
-    @Override
-    public void admit(Gate other) {
-      gate = other;
-    }
-
-    @Override
-    public void describe(Supplier<Bytes> description) {}
 
     @Override
     public CompletionStage<Bytes> ask(String url, long timeoutNanos) {
