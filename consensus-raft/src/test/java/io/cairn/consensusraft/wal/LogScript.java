@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Applies random operations to a log and tracks the expected content. The log must contain
@@ -77,6 +78,9 @@ final class LogScript {
   /** The entries that a persist has declared to be committed. */
   private final TreeMap<Long, Entry> committed = new TreeMap<>();
 
+  /** The indexes of committed entries that a crash has removed from the end of the log. */
+  private final TreeSet<Long> lost = new TreeSet<>();
+
   LogScript(Random dice, VirtualDisk disk) throws IOException {
     this.dice = dice;
     this.disk = disk;
@@ -131,12 +135,14 @@ final class LogScript {
   private void checkCommitted(Model found) {
     long commit = found.hardState.commit();
     for (Entry entry : found.entries.headMap(commit, true).values()) {
-      if (!entry.equals(committed.get(entry.index()))) {
+      if (!lost.contains(entry.index()) && !entry.equals(committed.get(entry.index()))) {
         throw new AssertionError("entry " + entry + " passes for committed in " + describe(found));
       }
     }
     // Other members may have committed the entries that this log has lost. This test allows those
     // indexes to be written again.
+    // An earlier batch may still call them committed. A real leader would send the same entries.
+    lost.addAll(committed.tailMap(found.last(), false).keySet());
     committed.tailMap(commit, false).clear();
   }
 
