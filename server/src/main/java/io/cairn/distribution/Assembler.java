@@ -24,17 +24,7 @@ record Assembler(Function<Optional<Path>, Plugins> plugins, Main.Assembly assemb
     return new Assembler(directory -> listed(distribution).withDropIns(directory), Server::of);
   }
 
-  /**
-   * Creates an assembler for a distribution that builds the server with its own Dagger component.
-   * The component's plugins are not known until the options have been read, so the assembler
-   * accepts the options of all plugins on the class path.
-   */
-  static Assembler of(Main.Assembly assembly) {
-    return new Assembler(
-        _ -> listed(() -> Set.copyOf(Plugins.find(Assembler.class.getClassLoader()))), assembly);
-  }
-
-  private static Plugins listed(Distribution distribution) {
+  static Plugins listed(Distribution distribution) {
     Set<Plugin> plugins;
     try {
       plugins = distribution.plugins();

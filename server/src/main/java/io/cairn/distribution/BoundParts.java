@@ -2,6 +2,11 @@
 package io.cairn.distribution;
 
 import dagger.Lazy;
+import dagger.Module;
+import dagger.Provides;
+import io.cairn.distribution.config.Configuration;
+import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.plugins.DropIns;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.spi.auth.AccessControl;
@@ -30,11 +35,26 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Collects the plugins from the server's Dagger component. The component may also provide a
- * backend, a transport or another part without a plugin. This class wraps each such part in a
- * plugin.
+ * The adapter for the deprecated wiring, in which a program's component lists {@link
+ * EnvironmentModule} and provides the server. It presents the parts that such a component binds as
+ * plugins. A server that is built from a {@link Distribution} has no instance of this class.
  */
 final class BoundParts {
+  /** Gives the server the plugins of the component. */
+  @Module
+  interface Binding {
+    @Provides
+    static MemberParts.SettingsSource settings(
+        ServerConfig config, Optional<Plugins> loaded, BoundParts bound) {
+      Configuration values = config.values();
+      return () ->
+          loaded.isPresent()
+              ? values
+              : values.forPlugins(
+                  bound.plugins(values.plugins()).withDropIns(values.path(DropIns.OPTION)));
+    }
+  }
+
   /** The binding name of the transport that serves the client URLs. */
   private static final String CLIENT_TRANSPORT = "grpc";
 
@@ -65,6 +85,26 @@ final class BoundParts {
     this.access = access;
     this.authenticator = authenticator;
     this.tls = tls;
+  }
+
+  /**
+   * Creates an assembler for a distribution that builds the server with its own Dagger component.
+   * The component's plugins are not known until the options have been read, so the assembler
+   * accepts the options of all plugins on the class path.
+   */
+  static Assembler assembler(Main.Assembly assembly) {
+    return new Assembler(
+        _ -> Assembler.listed(() -> Set.copyOf(Plugins.find(Assembler.class.getClassLoader()))),
+        assembly);
+  }
+
+  /** Returns {@code backends} and the other plugins on the class path. */
+  static Plugins forTool(Map<String, Provider<StorageBackend>> backends) {
+    List<Plugin> others =
+        Plugins.find(BoundParts.class.getClassLoader()).stream()
+            .filter(plugin -> !(plugin instanceof StorageBackend))
+            .toList();
+    return withBackends(Plugins.of(others), backends);
   }
 
   /**
@@ -108,7 +148,8 @@ final class BoundParts {
   }
 
   /** Adds a plugin for each backend, unless a plugin with the same name exists. */
-  static Plugins withBackends(Plugins plugins, Map<String, Provider<StorageBackend>> backends) {
+  private static Plugins withBackends(
+      Plugins plugins, Map<String, Provider<StorageBackend>> backends) {
     Plugins all = plugins;
     for (Map.Entry<String, Provider<StorageBackend>> each : backends.entrySet()) {
       if (!all.has(Kind.STORAGE, each.getKey())) {

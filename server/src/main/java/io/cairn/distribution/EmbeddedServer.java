@@ -80,7 +80,7 @@ public final class EmbeddedServer implements AutoCloseable {
    */
   public static EmbeddedServer start(Main.Assembly assembly, String... options)
       throws StartException {
-    return start(Assembler.of(assembly), options);
+    return start(BoundParts.assembler(assembly), options);
   }
 
   private static EmbeddedServer start(Assembler assembler, String... options)

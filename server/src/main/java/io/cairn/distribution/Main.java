@@ -34,7 +34,10 @@ import java.util.function.Supplier;
 public final class Main {
   private Main() {}
 
-  /** Assembles a server from the modules of a distribution. */
+  /**
+   * <b>Deprecated:</b> implement {@link Distribution} instead. Assembles a server with {@link
+   * EnvironmentModule}.
+   */
   @FunctionalInterface
   public interface Assembly {
     /** Creates a server that logs to {@code log}, without starting it. */
@@ -57,7 +60,7 @@ public final class Main {
    * #run(List, Distribution)}.
    */
   public static void run(List<String> arguments, Assembly assembly) {
-    run(arguments, Assembler.of(assembly));
+    run(arguments, BoundParts.assembler(assembly));
   }
 
   private static void run(List<String> arguments, Assembler assembler) {

@@ -68,9 +68,13 @@ import org.jspecify.annotations.Nullable;
  */
 @Singleton
 final class MemberParts implements PluginContext {
+  /** Supplies the plugins and the values of their options. */
+  interface SettingsSource {
+    Configuration settings();
+  }
+
   private final ServerConfig config;
-  private final Optional<Plugins> loaded;
-  private final BoundParts bound;
+  private final SettingsSource source;
   private final PluginRegistry registry = new PluginRegistry();
   private final MetricRegistry metrics;
   private final List<Object> services;
@@ -87,8 +91,7 @@ final class MemberParts implements PluginContext {
   @Inject
   MemberParts(
       ServerConfig config,
-      Optional<Plugins> loaded,
-      BoundParts bound,
+      SettingsSource source,
       MetricRegistry metrics,
       EventLog log,
       Scheduler scheduler,
@@ -98,8 +101,7 @@ final class MemberParts implements PluginContext {
       ClientMemory memory,
       RequestTracer tracer) {
     this.config = config;
-    this.loaded = loaded;
-    this.bound = bound;
+    this.source = source;
     this.metrics = metrics;
     this.services = List.of(registry, metrics, log, scheduler, time, disk, exit, memory, tracer);
   }
@@ -107,12 +109,7 @@ final class MemberParts implements PluginContext {
   @Override
   public Configuration settings() {
     if (settings == null) {
-      Configuration values = config.values();
-      settings =
-          loaded.isPresent()
-              ? values
-              : values.forPlugins(
-                  bound.plugins(values.plugins()).withDropIns(values.path(DropIns.OPTION)));
+      settings = source.settings();
     }
     return settings;
   }

@@ -94,7 +94,7 @@ public final class Server {
 
   /** Builds a server, without starting it, from the plugins of {@code config}. */
   public static Server of(ServerConfig config, EventLog log) {
-    return DaggerServerComponent.factory().create(config, log, config.values().plugins()).server();
+    return DaggerServerComponent.factory().create(config, log, config::values).server();
   }
 
   /**

@@ -4,13 +4,12 @@ package io.cairn.distribution;
 import dagger.BindsInstance;
 import dagger.Component;
 import io.cairn.distribution.config.ServerConfig;
-import io.cairn.distribution.plugins.Plugins;
 import io.cairn.spi.environment.EventLog;
 import jakarta.inject.Singleton;
 
 /** The Dagger component that assembles one member from its configured plugins. */
 @Singleton
-@Component(modules = EnvironmentModule.class)
+@Component(modules = ServerModule.class)
 interface ServerComponent {
   /** Returns the server without starting it. */
   Server server();
@@ -22,6 +21,6 @@ interface ServerComponent {
     ServerComponent create(
         @BindsInstance ServerConfig config,
         @BindsInstance EventLog log,
-        @BindsInstance Plugins plugins);
+        @BindsInstance MemberParts.SettingsSource settings);
   }
 }

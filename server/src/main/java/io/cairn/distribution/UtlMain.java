@@ -3,8 +3,6 @@ package io.cairn.distribution;
 
 import io.cairn.cli.Cairnutl;
 import io.cairn.cli.command.Terminal;
-import io.cairn.distribution.plugins.Plugins;
-import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.storage.StorageBackend;
 import jakarta.inject.Provider;
 import java.util.List;
@@ -27,16 +25,12 @@ public final class UtlMain {
     run(arguments, new ToolParts(Assembler.of(distribution).plugins(), System.getenv()));
   }
 
-  /** Runs the tool with {@code backends} and the other plugins on the class path, and exits. */
+  /**
+   * <b>Deprecated:</b> pass a {@link Distribution} instead. Runs the tool with {@code backends} and
+   * the other plugins on the class path, and exits.
+   */
   public static void run(List<String> arguments, Map<String, Provider<StorageBackend>> backends) {
-    List<Plugin> others =
-        Plugins.find(UtlMain.class.getClassLoader()).stream()
-            .filter(plugin -> !(plugin instanceof StorageBackend))
-            .toList();
-    run(
-        arguments,
-        new ToolParts(
-            BoundParts.withBackends(Plugins.of(others), backends)::withDropIns, System.getenv()));
+    run(arguments, new ToolParts(BoundParts.forTool(backends)::withDropIns, System.getenv()));
   }
 
   @SuppressWarnings("SystemOut") // This is a command-line tool.

@@ -15,6 +15,6 @@ public final class SmallMain {
   /** Runs the server until a signal stops it. */
   public static void main(String[] arguments) {
     List<String> all = Stream.concat(Stream.of("--backend", "lmdb"), Stream.of(arguments)).toList();
-    Main.run(all, SmallServer::of);
+    Main.run(all, DaggerSmallServer.create());
   }
 }

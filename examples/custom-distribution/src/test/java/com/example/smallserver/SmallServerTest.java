@@ -50,6 +50,9 @@ final class SmallServerTest {
 
   private EmbeddedServer start(String backend) throws StartException {
     return EmbeddedServer.start(
-        SmallServer::of, "--data-dir=" + data, "--backend=" + backend, "--log-outputs=/dev/null");
+        DaggerSmallServer.create(),
+        "--data-dir=" + data,
+        "--backend=" + backend,
+        "--log-outputs=/dev/null");
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution;
+package io.cairn.distribution.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +10,10 @@ import dagger.Provides;
 import io.cairn.apigrpc.GrpcTransportModule;
 import io.cairn.backendlmdb.LmdbBackendModule;
 import io.cairn.consensusraft.runtime.RaftConsensus;
+import io.cairn.distribution.EmbeddedServer;
+import io.cairn.distribution.EnvironmentModule;
+import io.cairn.distribution.Server;
+import io.cairn.distribution.StartException;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.networkgrpc.GrpcPeerNetworkModule;
 import io.cairn.spi.consensus.Consensus;
