@@ -123,7 +123,7 @@ public final class SimpleTokens implements Tokens, IssuedTokens {
   }
 
   @Inject
-  SimpleTokens(LoginOptions options, TimeSource time, Optional<SecretSource> secrets) {
+  public SimpleTokens(LoginOptions options, TimeSource time, Optional<SecretSource> secrets) {
     this.random = secrets.map(SecretSource::random).orElseGet(SecureRandom::new);
     this.time = time;
     this.ttlNanos = options.idleNanos();

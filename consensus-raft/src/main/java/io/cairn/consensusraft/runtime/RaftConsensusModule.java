@@ -2,8 +2,10 @@
 package io.cairn.consensusraft.runtime;
 
 import dagger.BindsOptionalOf;
+import dagger.Lazy;
 import dagger.Module;
 import dagger.Provides;
+import dagger.Reusable;
 import dagger.multibindings.IntoSet;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
@@ -16,11 +18,14 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
-import jakarta.inject.Provider;
-import jakarta.inject.Singleton;
 import java.util.Optional;
 
-/** Adds the Raft consensus plugin to a distribution. */
+/**
+ * Adds the Raft consensus plugin to a distribution.
+ *
+ * <p>The bindings other than {@link #plugin} serve the deprecated wiring. They need no scope and
+ * their inputs are optional, because a component may bind nothing but a {@link PluginContext}.
+ */
 @Module
 public interface RaftConsensusModule {
   /** Provides the Raft plugin. */
@@ -34,28 +39,57 @@ public interface RaftConsensusModule {
   @BindsOptionalOf
   PluginContext server();
 
-  /** Optional, because a server may get its network from a plugin that has no module. */
+  @BindsOptionalOf
+  ConsensusOptions options();
+
+  @BindsOptionalOf
+  Disk disk();
+
+  @BindsOptionalOf
+  Scheduler scheduler();
+
+  @BindsOptionalOf
+  TimeSource time();
+
+  @BindsOptionalOf
+  Rng rng();
+
+  @BindsOptionalOf
+  EventLog log();
+
+  @BindsOptionalOf
+  ProcessExit exit();
+
   @BindsOptionalOf
   PeerNetwork network();
 
   /** Provides the server's consensus engine, or creates one for a component without a server. */
   @Provides
-  @Singleton
+  @Reusable
   static Consensus consensus(
       Optional<PluginContext> server,
-      Provider<ConsensusOptions> options,
-      Disk disk,
-      Scheduler scheduler,
-      TimeSource time,
-      Rng rng,
-      EventLog log,
-      ProcessExit exit,
+      Optional<Lazy<ConsensusOptions>> options,
+      Optional<Disk> disk,
+      Optional<Scheduler> scheduler,
+      Optional<TimeSource> time,
+      Optional<Rng> rng,
+      Optional<EventLog> log,
+      Optional<ProcessExit> exit,
       Optional<PeerNetwork> network) {
-    if (server.isPresent()) {
-      return server.get().get(Consensus.class);
-    }
-    PeerNetwork peers =
-        network.orElseThrow(() -> new IllegalStateException("the component binds no PeerNetwork"));
-    return new RaftConsensus(options.get(), disk, scheduler, time, rng, log, exit, peers);
+    return server.isPresent()
+        ? server.get().get(Consensus.class)
+        : new RaftConsensus(
+            require(options, "ConsensusOptions").get(),
+            require(disk, "Disk"),
+            require(scheduler, "Scheduler"),
+            require(time, "TimeSource"),
+            require(rng, "Rng"),
+            require(log, "EventLog"),
+            require(exit, "ProcessExit"),
+            require(network, "PeerNetwork"));
+  }
+
+  private static <T> T require(Optional<T> bound, String type) {
+    return bound.orElseThrow(() -> new IllegalStateException("the component binds no " + type));
   }
 }

@@ -32,6 +32,8 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.plugin.PluginContext;
+import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthResult;
@@ -41,11 +43,13 @@ import io.cairn.tls.Protocols;
 import io.cairn.tls.TlsModule;
 import io.cairn.tls.TlsOptions;
 import jakarta.inject.Singleton;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -121,6 +125,49 @@ final class ModulesWithoutServerTest {
 
     assertThat(raft.consensus()).isInstanceOf(RaftConsensus.class).isSameAs(raft.consensus());
     assertThat(raft.network()).isSameAs(raft.grpc());
+  }
+
+  @Test
+  void componentThatBindsOnlyAContextInjectsThePartsOfThatContext() {
+    Class<?>[] types = {
+      AccessControl.class, Authenticator.class, Consensus.class, PeerNetwork.class
+    };
+    Object[] parts = Stream.of(types).map(ModulesWithoutServerTest::standIn).toArray();
+    PluginContext context = PluginContext.of(standIn(Settings.class), parts);
+
+    OwnContext own = DaggerModulesWithoutServerTest_OwnContext.factory().create(context);
+
+    assertThat(own.access()).isSameAs(parts[0]);
+    assertThat(own.authenticator()).isSameAs(parts[1]);
+    assertThat(own.consensus()).isSameAs(parts[2]);
+    assertThat(own.network()).isSameAs(parts[3]);
+  }
+
+  /** Returns an implementation that is not Cairn's and must not be called. */
+  private static <T> T standIn(Class<T> type) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (_, method, _) -> {
+              throw new AssertionError(method);
+            }));
+  }
+
+  @Component(modules = {GrpcPeerNetworkModule.class, RaftConsensusModule.class, RbacModule.class})
+  interface OwnContext {
+    AccessControl access();
+
+    Authenticator authenticator();
+
+    Consensus consensus();
+
+    PeerNetwork network();
+
+    @Component.Factory
+    interface Factory {
+      OwnContext create(@BindsInstance PluginContext context);
+    }
   }
 
   @Singleton

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
-import dagger.Binds;
 import dagger.BindsOptionalOf;
 import dagger.Module;
 import dagger.Provides;
+import dagger.Reusable;
 import dagger.multibindings.IntoSet;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ProcessExit;
@@ -15,10 +15,15 @@ import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.tls.TlsProvider;
-import jakarta.inject.Singleton;
+import jakarta.inject.Provider;
 import java.util.Optional;
 
-/** Adds the gRPC peer network to a distribution. */
+/**
+ * Adds the gRPC peer network to a distribution.
+ *
+ * <p>The bindings other than {@link #plugin} serve the deprecated wiring. They need no scope and
+ * their inputs are optional, because a component may bind nothing but a {@link PluginContext}.
+ */
 @Module
 public interface GrpcPeerNetworkModule {
   /** Adds the plugin to the distribution's set of plugins. */
@@ -40,28 +45,54 @@ public interface GrpcPeerNetworkModule {
   @BindsOptionalOf
   TlsProvider tls();
 
+  @BindsOptionalOf
+  Scheduler scheduler();
+
+  @BindsOptionalOf
+  TimeSource time();
+
+  @BindsOptionalOf
+  Rng rng();
+
+  @BindsOptionalOf
+  EventLog log();
+
+  @BindsOptionalOf
+  ProcessExit exit();
+
   /** Provides the server's network, or creates one for a component without a server. */
   @Provides
-  @Singleton
+  @Reusable
   static GrpcPeerNetwork grpc(
       Optional<PluginContext> server,
       Optional<PeerNetworkOptions> options,
-      Scheduler scheduler,
-      TimeSource time,
-      Rng rng,
-      EventLog log,
-      ProcessExit exit,
+      Optional<Scheduler> scheduler,
+      Optional<TimeSource> time,
+      Optional<Rng> rng,
+      Optional<EventLog> log,
+      Optional<ProcessExit> exit,
       Optional<TlsProvider> tls) {
     if (server.isPresent()) {
       return (GrpcPeerNetwork) server.get().get(PeerNetwork.class);
     }
-    PeerNetworkOptions bound =
-        options.orElseThrow(
-            () -> new IllegalStateException("the component binds no PeerNetworkOptions"));
-    return new GrpcPeerNetwork(bound, scheduler, time, rng, log, exit, tls, Optional.empty());
+    return new GrpcPeerNetwork(
+        require(options, "PeerNetworkOptions"),
+        require(scheduler, "Scheduler"),
+        require(time, "TimeSource"),
+        require(rng, "Rng"),
+        require(log, "EventLog"),
+        require(exit, "ProcessExit"),
+        tls,
+        Optional.empty());
   }
 
   /** Lets other modules inject the peer network. */
-  @Binds
-  PeerNetwork network(GrpcPeerNetwork network);
+  @Provides
+  static PeerNetwork network(Optional<PluginContext> server, Provider<GrpcPeerNetwork> own) {
+    return server.isPresent() ? server.get().get(PeerNetwork.class) : own.get();
+  }
+
+  private static <T> T require(Optional<T> bound, String type) {
+    return bound.orElseThrow(() -> new IllegalStateException("the component binds no " + type));
+  }
 }
