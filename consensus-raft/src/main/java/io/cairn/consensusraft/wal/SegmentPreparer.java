@@ -15,6 +15,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -65,6 +67,13 @@ final class SegmentPreparer {
   // segments. If none is ready when the log needs one, the log creates the segment itself.
   private final Object making = new Object();
   private final Deque<String> spares = new ArrayDeque<>();
+
+  /** The spare files that are known to be cached in small pages. */
+  private final Set<String> advisedSpares = new TreeSet<>();
+
+  /** The segments from this one on are cached in small pages. */
+  private long firstAdvised;
+
   private long nextSequence;
   private boolean closed;
 
@@ -86,10 +95,15 @@ final class SegmentPreparer {
    * Takes ownership of the unused segments and the recyclable files that recovery has found. {@code
    * unused} must be in sequence order.
    */
-  void adopt(long next, List<Segment> unused) throws IOException {
+  void adopt(long next, List<Segment> used, List<Segment> unused) throws IOException {
     synchronized (making) {
       nextSequence = next;
       ready.addAll(unused);
+      if (!used.isEmpty()) {
+        firstAdvised = used.getLast().sequence();
+        cacheInSmallPages(used.getLast().path());
+      }
+      unused.forEach(segment -> cacheInSmallPages(segment.path()));
       disk.remove(path(PREPARING));
       for (String name : disk.list(options.directory())) {
         if (name.startsWith(SPARE_PREFIX)) {
@@ -199,6 +213,9 @@ final class SegmentPreparer {
         String spare = path(SPARE_PREFIX + Long.toHexString(segment.sequence()));
         disk.rename(segment.path(), spare);
         renamed.add(spare);
+        if (segment.sequence() >= firstAdvised) {
+          advisedSpares.add(spare);
+        }
       }
       // Sync the directory after each rename or removal. Otherwise a crash could bring back an old
       // segment without the segment that follows it, which would leave a gap in the log.
@@ -223,6 +240,9 @@ final class SegmentPreparer {
     }
     disk.rename(source, path);
     disk.syncDirectory(options.directory());
+    if (!advisedSpares.remove(source)) {
+      cacheInSmallPages(path);
+    }
     DiskFile file = disk.open(path);
     // Advance the sequence number last. If an earlier step fails, the retry then uses the same
     // number and replaces this file. Otherwise the file would remain between two used segments, and
@@ -248,6 +268,20 @@ final class SegmentPreparer {
       disk.remove(spare);
     }
     return null;
+  }
+
+  /**
+   * Lets the syncs of a segment overlap. This reads the file, so it is done once per file and
+   * start.
+   */
+  private void cacheInSmallPages(String path) {
+    try {
+      disk.cacheInSmallPages(path);
+    } catch (IOException e) {
+      log.warn(
+          "syncs of a log segment may not overlap, which slows writes on a slow disk",
+          field("error", String.valueOf(e)));
+    }
   }
 
   private static void zero(DiskFile file, int length) throws IOException {

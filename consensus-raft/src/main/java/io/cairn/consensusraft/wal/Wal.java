@@ -152,7 +152,8 @@ public final class Wal implements AutoCloseable {
     boolean isOpen = false;
     try {
       RecoveredLog recovered = recovery.run();
-      preparer.adopt(recovery.highestSequence() + 1, recovery.unusedSegments());
+      preparer.adopt(
+          recovery.highestSequence() + 1, recovery.usedSegments(), recovery.unusedSegments());
       preparer.start(1);
       isOpen = true;
       return new Wal(disk, options, identity, preparer, recovery, recovered);

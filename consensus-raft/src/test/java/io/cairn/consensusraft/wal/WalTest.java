@@ -14,17 +14,22 @@ import io.cairn.consensusraft.core.SnapshotPoint;
 import io.cairn.consensusraft.fakes.ManualLane;
 import io.cairn.consensusraft.fakes.SilentLog;
 import io.cairn.consensusraft.wire.Binding;
+import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.PowerCut;
 import io.cairn.virtualtime.VirtualDisk;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -243,6 +248,52 @@ final class WalTest {
     }
 
     assertThat(open(0).recovered().cutIndex()).isGreaterThan(5000);
+  }
+
+  @Test
+  void everyFileIsCachedInSmallPagesOncePerStart() throws IOException {
+    Set<Object> small = new HashSet<>();
+    InvocationHandler tracking =
+        (_, method, arguments) -> {
+          switch (method.getName()) {
+            case "cacheInSmallPages" -> assertThat(small.add(arguments[0])).isTrue();
+            case "remove" -> small.remove(arguments[0]);
+            case "rename" -> {
+              if (small.remove(arguments[0])) {
+                small.add(arguments[1]);
+              }
+            }
+            default -> {}
+          }
+          return method.invoke(disk, arguments);
+        };
+    var tracked =
+        (Disk)
+            Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, tracking);
+
+    long index = 0;
+    for (int start = 0; start < 2; start++) {
+      small.clear();
+      try (Wal wal = Wal.open(tracked, OPTIONS, IDENTITY, background, new SilentLog(), index)) {
+        for (int i = 0; i < 1500; i++) {
+          append(wal, 7, 1, ++index);
+          wal.sync();
+          background.runAll();
+          // These are the prepared segments and the one that is being written.
+          assertThat(small)
+              .containsAll(
+                  disk.paths().stream()
+                      .filter(path -> path.endsWith(".wal"))
+                      .sorted(Comparator.reverseOrder())
+                      .limit(OPTIONS.readyMin() + 1)
+                      .toList());
+          if (i % 100 == 50) {
+            wal.cut(index, votersOf(2));
+          }
+        }
+      }
+    }
   }
 
   @Test

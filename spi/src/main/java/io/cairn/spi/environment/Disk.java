@@ -37,6 +37,12 @@ public interface Disk {
   /** Makes the directory's entries durable. */
   void syncDirectory(String directory) throws IOException;
 
+  /**
+   * Advises the system to cache a file in pages of the smallest size, because neighbouring pages
+   * will be synced concurrently. The advice changes no content, and the default ignores it.
+   */
+  default void cacheInSmallPages(String path) throws IOException {}
+
   /** The number of bytes that can still be written. */
   long freeBytes() throws IOException;
 }

@@ -108,6 +108,13 @@ public final class FileDisk implements Disk {
   }
 
   @Override
+  public void cacheInSmallPages(String path) throws IOException {
+    if (syncs && PageCache.isAccessible()) {
+      PageCache.reloadInSmallPages(resolve(path));
+    }
+  }
+
+  @Override
   public long freeBytes() throws IOException {
     return Files.getFileStore(root).getUsableSpace();
   }
