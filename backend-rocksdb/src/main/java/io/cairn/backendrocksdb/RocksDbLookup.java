@@ -29,8 +29,8 @@ final class RocksDbLookup {
   private static final int KEYS_TO_WALK_MIN = 4;
 
   /**
-   * The maximum number of iterator steps to take in search of a key. This many steps cover roughly
-   * one block, and cost as much as one seek.
+   * The maximum number of iterator steps to take in search of a key. This many steps within one
+   * block cost as much as one seek.
    */
   private static final int STEPS_MAX = 24;
 
@@ -57,6 +57,12 @@ final class RocksDbLookup {
   private final byte[] currentKey = new byte[256];
 
   private int currentKeyLength = -1;
+
+  /**
+   * The steps that cover one block, judged by the latest value. Each further block is read and
+   * decompressed in vain.
+   */
+  private int stepsMax = STEPS_MAX;
 
   RocksDbLookup(RocksDB database, ColumnFamilyHandle family, ReadOptions reads) {
     this.database = database;
@@ -102,7 +108,9 @@ final class RocksDbLookup {
         }
       }
       if (compareWithCurrent(key) == 0) {
-        found.value(position, slices.value(iterator));
+        Bytes value = slices.value(iterator);
+        stepsMax = Math.clamp(RocksDbSettings.BLOCK_BYTES / (value.length() + 1), 1, STEPS_MAX);
+        found.value(position, value);
       }
     }
   }
@@ -113,7 +121,7 @@ final class RocksDbLookup {
    */
   private boolean stepTo(RocksIterator iterator, Bytes key) throws RocksDBException {
     int compared = compareWithCurrent(key);
-    for (int steps = 0; compared > 0 && steps < STEPS_MAX; steps++) {
+    for (int steps = 0; compared > 0 && steps < stepsMax; steps++) {
       iterator.next();
       look(iterator);
       compared = compareWithCurrent(key);

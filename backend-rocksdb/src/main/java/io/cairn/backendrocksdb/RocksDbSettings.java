@@ -44,7 +44,7 @@ final class RocksDbSettings implements AutoCloseable {
    * The block size is a compromise. With blocks of 4, 8 and 16 KiB, reading a random key takes 5.0,
    * 5.9 and 7.7 us of CPU, and scanning a million keys takes 0.51, 0.42 and 0.35 s.
    */
-  private static final int BLOCK_BYTES = 8 << 10;
+  static final int BLOCK_BYTES = 8 << 10;
 
   /**
    * RocksDB syncs a file each time it has written this many bytes. Each sync is then short, and
