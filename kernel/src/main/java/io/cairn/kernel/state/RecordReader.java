@@ -35,6 +35,14 @@ public interface RecordReader {
   }
 
   /**
+   * Reads a record from the engine without caching it. This suits a record that has been replaced,
+   * because it would displace current ones. The call may block.
+   *
+   * @return null if a compaction has removed the record
+   */
+  @Nullable Bytes readUncached(long main, int sub);
+
+  /**
    * Works like {@link #read}, but copies at most {@code bytesMax} bytes of records.
    *
    * @return false if the records exceed that size; {@code into} is then incomplete

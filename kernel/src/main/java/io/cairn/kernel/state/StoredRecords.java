@@ -12,9 +12,11 @@ import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -92,16 +94,34 @@ public final class StoredRecords implements RecordReader {
         into[i] = record;
       }
     }
-    return bytesLeft >= 0 && (misses.isEmpty() || fetch(misses, count, bytesLeft, into));
+    return bytesLeft >= 0
+        && (misses.isEmpty() || fetch(misses, bytesLeft, into, caching(misses.size(), count)));
   }
 
-  /**
-   * Reads the records listed in {@code misses} from the engine. {@code count} is the total number
-   * of requested records, including cache hits.
-   */
-  private boolean fetch(List<Miss> misses, int count, long bytesMax, @Nullable Bytes[] into) {
+  @Override
+  public @Nullable Bytes readUncached(long main, int sub) {
+    @Nullable Bytes[] into = new Bytes[1];
+    fetch(Arrays.asList(new Miss(main, sub, 0)), Long.MAX_VALUE, into, (_, _) -> {});
+    return into[0];
+  }
+
+  /** Returns the action that caches the {@code misses} of a read of {@code count} records. */
+  private BiConsumer<Miss, Bytes> caching(int misses, int count) {
     boolean isFull = cache.isFull();
-    boolean mayEvict = isFull && isWorthEvicting(misses.size(), count);
+    boolean mayEvict = isFull && isWorthEvicting(misses, count);
+    return (miss, record) -> {
+      if (!isFull || mayEvict) {
+        cache.insert(miss.main(), miss.sub(), record);
+      }
+      if (isFull) {
+        secondary.offer(miss.main(), miss.sub(), record, mayEvict);
+      }
+    };
+  }
+
+  /** Reads the records listed in {@code misses} from the engine. */
+  private boolean fetch(
+      List<Miss> misses, long bytesMax, @Nullable Bytes[] into, BiConsumer<Miss, Bytes> caching) {
     // Sort the lookups, because engines are fastest when keys are read in order.
     Collections.sort(misses);
     List<Bytes> keys = new ArrayList<>(misses.size());
@@ -117,12 +137,7 @@ public final class StoredRecords implements RecordReader {
               Miss miss = misses.get(position);
               Bytes record = FORMAT.open(keys.get(position), value);
               into[miss.position()] = record;
-              if (!isFull || mayEvict) {
-                cache.insert(miss.main(), miss.sub(), record);
-              }
-              if (isFull) {
-                secondary.offer(miss.main(), miss.sub(), record, mayEvict);
-              }
+              caching.accept(miss, record);
             }
           }
         };

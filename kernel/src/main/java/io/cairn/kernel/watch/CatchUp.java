@@ -3,6 +3,7 @@ package io.cairn.kernel.watch;
 
 import io.cairn.kernel.state.FlushedEngine;
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.storage.StorageException;
@@ -22,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * memory, and for reads that would take too long on its own thread.
  *
  * <p>Each stream has at most one read in progress or waiting to be consumed. A stream requests the
- * next read only when its client can take more, and joins the end of the queue each time. So all
- * streams get equal turns, regardless of their backlog. Watchers that want the same events share
- * the reads ({@link SharedBatches}).
+ * next read when its client can take more, or one read earlier ({@link #mayReadAhead}), and joins
+ * the end of the queue each time. So all streams get equal turns, regardless of their backlog.
+ * Watchers that want the same events share the reads ({@link SharedBatches}).
  *
  * <p>Each read produces a batch, which stays in memory until its stream consumes it. When the
  * batches exceed the memory limit, the lane waits for the streams to consume them. After {@link
@@ -154,6 +155,17 @@ final class CatchUp {
   long heldBytes() {
     synchronized (lock) {
       return heldBytes;
+    }
+  }
+
+  /**
+   * Whether a stream may request a read before its client can take it. Such reads get half of the
+   * memory, so that clients which stop reading leave the rest to others.
+   */
+  boolean mayReadAhead() {
+    synchronized (lock) {
+      return heldBytes + (waiting.size() + 1L) * Scale.bytes(BatchBuilder.BYTES_MAX)
+          <= bytesMax / 2;
     }
   }
 

@@ -7,6 +7,7 @@ import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Uses the key index to find the record that a key had before an event. */
@@ -37,9 +38,8 @@ final class IndexedPreviousRecords implements PreviousRecords {
     if (found != null || !mayBlock) {
       return found;
     }
-    @Nullable Bytes[] read = new Bytes[1];
-    records.read(new long[] {place.modRevision()}, new int[] {place.sub()}, 1, read);
     // Compaction may have removed the record meanwhile.
-    return read[0] == null ? Bytes.EMPTY : read[0];
+    return Objects.requireNonNullElse(
+        records.readUncached(place.modRevision(), place.sub()), Bytes.EMPTY);
   }
 }

@@ -284,7 +284,22 @@ final class StreamDelivery {
       return null;
     }
     latest = EventSpan.of(watcher, stock.noted(), watchBatch);
-    return send(watcher, watchBatch, notedUpTo);
+    WatchMessage message = send(watcher, watchBatch, notedUpTo);
+    if (stock.fetched() != null && !first && partlySent == null && message != null) {
+      readAhead(watcher);
+    }
+    return message;
+  }
+
+  /**
+   * Has the next events of a watcher that is still behind read while the previous ones are sent.
+   */
+  private void readAhead(Watcher watcher) {
+    if (toFetch.isEmpty() && catchUp.mayReadAhead() && inbox.isCatchingUp(watcher)) {
+      inbox.leave(watcher);
+      toFetch.add(watcher);
+      fetchNext();
+    }
   }
 
   private @Nullable WatchMessage send(Watcher watcher, WatchBatch watchBatch, long notedUpTo) {

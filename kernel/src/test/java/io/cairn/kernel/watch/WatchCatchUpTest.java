@@ -94,6 +94,28 @@ final class WatchCatchUpTest {
   }
 
   @Test
+  void nextEventsAreReadWhileThePreviousOnesAreSent() {
+    WatchWorld roomy = new WatchWorld(new WatchOptions(600_000, 1000, Integer.MAX_VALUE, 8 << 20));
+    for (int i = 0; i < 3; i++) {
+      roomy.putNow("a", "x".repeat(600_000));
+    }
+    roomy.forget();
+    List<WatchClient> clients = new ArrayList<>();
+    for (int i = 0; i < 20; i++) {
+      WatchClient stalled = roomy.client();
+      stalled.stream.create(watching("a", "", 2));
+      stalled.takeAll();
+      roomy.time.run();
+      assertThat(stalled.take()).isInstanceOf(WatchMessage.Events.class);
+      roomy.time.run();
+      clients.add(stalled);
+    }
+
+    assertThat(clients.getFirst().takeAll()).containsExactly("3 #0 events a=600000 bytes@3");
+    assertThat(clients.getLast().takeAll()).as("beyond the memory for reading ahead").isEmpty();
+  }
+
+  @Test
   void slowClientLosesNothing() {
     client.stream.create(watching("a", "", 0));
     client.takeAll();
