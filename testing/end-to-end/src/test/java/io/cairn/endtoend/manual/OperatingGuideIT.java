@@ -23,11 +23,9 @@ final class OperatingGuideIT {
     Files.createDirectory(folder.resolve("archive"));
     Machines machines = new Machines();
     boolean isMajorityLost = false;
-    ManualPage guide = ManualPage.read("operate/operate.md");
-    List<Block> blocks = new ArrayList<>(guide.blocks());
-    blocks.addAll(
-        blocks.indexOf(guide.under("Replace a member").getFirst()),
-        ManualPage.read("operate/upgrade.md").under("Upgrade a cluster"));
+    List<Block> blocks = new ArrayList<>(ManualPage.read("operate/operate.md").blocks());
+    blocks.addAll(ManualPage.read("operate/upgrade.md").under("Upgrade a cluster"));
+    blocks.addAll(ManualPage.read("operate/recovery.md").blocks());
     for (Block block : blocks) {
       if (!isMajorityLost && block.heading().equals("The majority is lost")) {
         machines.add("lose m2\nlose m3");
