@@ -2,6 +2,7 @@
 package io.cairn.client;
 
 import io.cairn.spi.environment.ThreadSafe;
+import io.opentelemetry.context.Context;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -74,7 +75,8 @@ public final class AsyncClient {
    */
   public <T> CompletableFuture<T> call(Function<CairnClient, T> operation) {
     CompletableFuture<T> future = new CompletableFuture<>();
-    Thread worker = Thread.ofVirtual().name("cairn-client").start(() -> run(operation, future));
+    Runnable traced = Context.current().wrap(() -> run(operation, future));
+    Thread worker = Thread.ofVirtual().name("cairn-client").start(traced);
     var unused =
         future.whenComplete((value, failure) -> {
           // Interrupt the worker only after a cancellation or timeout. If the operation itself

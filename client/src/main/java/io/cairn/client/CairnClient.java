@@ -16,9 +16,11 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * A client for the keys, transactions, watches, leases, locks and elections of a store in this JVM.
+ * A client for the keys, transactions, watches, leases, locks and elections of a store. The store
+ * is a cluster of Cairn or etcd, or runs in this JVM.
  *
  * <pre>{@code
+ * CairnClient cairn = CairnClient.connect("http://db1:2379", "http://db2:2379", "http://db3:2379");
  * cairn.put("config/port", "80");
  * Optional<String> port = cairn.get("config/port").map(Entry::value);
  * try (Lock lock = cairn.lock("migration")) {
@@ -26,8 +28,8 @@ import java.util.function.UnaryOperator;
  * }
  * }</pre>
  *
- * <p>Strings are stored as UTF-8, and arrays are copied. Reads are linearizable. The client has all
- * permissions, even while authentication is enabled.
+ * <p>Strings are stored as UTF-8, and arrays are copied. Reads are linearizable. The client of a
+ * store in this JVM has all permissions, even while authentication is enabled.
  *
  * <p><b>Threads.</b> Any. <b>Blocking.</b> Methods block until the store responds, which suits
  * virtual threads; {@link #async} offers futures. <b>Failure.</b> Methods throw {@link
@@ -41,13 +43,23 @@ public final class CairnClient implements AutoCloseable {
 
   private final Session session;
 
-  private CairnClient(StoreService store) {
-    this.session = new Session(store);
+  CairnClient(Session session) {
+    this.session = session;
   }
 
   /** Creates a client of {@code store}. Close the client before the store. */
   public static CairnClient of(StoreService store) {
-    return new CairnClient(store);
+    return new CairnClient(new Session(store));
+  }
+
+  /** {@linkplain ClientBuilder#connect Connects} to a cluster with the default settings. */
+  public static CairnClient connect(String... endpoints) {
+    return builder().endpoints(endpoints).connect();
+  }
+
+  /** Begins a connection with certificates, a login or other settings. */
+  public static ClientBuilder builder() {
+    return new ClientBuilder();
   }
 
   /** Reads a key. */
@@ -274,8 +286,22 @@ public final class CairnClient implements AutoCloseable {
   }
 
   /**
+   * Returns etcd's services at a low level, including members, users, alarms and backups. Pass
+   * {@link Caller#LOCAL} to them. Actions that depend on their stages must not block.
+   *
+   * <p>On a cluster, requests have this client's credentials, timeout and retries. They go to one
+   * member that has a leader, so use a single endpoint to maintain a particular member. A watch
+   * stream fails when the client leaves its member. Range streams and range usage are not
+   * available.
+   */
+  public StoreService store() {
+    return session.store();
+  }
+
+  /**
    * Closes all watches, leases, locks and leaderships of this client. The leases are reported as
-   * lost, and calls in progress fail. The store keeps running.
+   * lost, and calls in progress fail. A connection is closed, and its thread exits. The store keeps
+   * running.
    */
   @Override
   public void close() {

@@ -3,31 +3,35 @@ package io.cairn.client;
 
 import io.cairn.spi.coordination.CoordinationException;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
 import io.cairn.spi.store.StoreException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/** A request failed. The message says what was attempted and why it failed. */
-public final class CairnException extends RuntimeException {
+/**
+ * A request failed. The message says what was attempted and why it failed. The request had no
+ * effect, unless this is an {@link OutcomeUnknownException}.
+ */
+public sealed class CairnException extends RuntimeException permits OutcomeUnknownException {
   private static final long serialVersionUID = 1L;
 
   @SuppressWarnings("serial") // Exceptions are not serialized here.
   private final Reason reason;
 
-  private final boolean isOutcomeUnknown;
   private final boolean isRetryable;
 
-  private CairnException(
-      String action, String why, Reason reason, boolean isOutcomeUnknown, boolean isRetryable) {
-    super(
-        "cannot "
-            + action
-            + ": "
-            + why
-            + (isOutcomeUnknown ? "; the write may have taken effect" : ""));
+  CairnException(String message, Reason reason, boolean isRetryable) {
+    super(message);
     this.reason = reason;
-    this.isOutcomeUnknown = isOutcomeUnknown;
     this.isRetryable = isRetryable;
+  }
+
+  private static CairnException create(
+      String action, String why, Reason reason, boolean isOutcomeUnknown, boolean isRetryable) {
+    String message = "cannot " + action + ": " + why;
+    return isOutcomeUnknown
+        ? new OutcomeUnknownException(message, reason, isRetryable)
+        : new CairnException(message, reason, isRetryable);
   }
 
   /**
@@ -59,24 +63,23 @@ public final class CairnException extends RuntimeException {
   private static CairnException refused(String action, StoreException refusal, boolean isWrite) {
     Reason reason = refusal.reason();
     boolean isUnknown = isWrite && mayFollowExecution(reason);
-    return new CairnException(
+    return create(
         action, String.valueOf(refusal.getMessage()), reason, isUnknown, isTemporary(reason));
   }
 
   static CairnException leaseLost(String action) {
-    return new CairnException(
+    return create(
         action, "its lease has expired or was revoked", new Reason.LeaseNotFound(), false, false);
   }
 
   static CairnException closed(String action, boolean isOutcomeUnknown) {
-    return new CairnException(
-        action, "the client is closed", new Reason.Stopped(), isOutcomeUnknown, false);
+    return create(action, "the client is closed", new Reason.Stopped(), isOutcomeUnknown, false);
   }
 
   /** Creates the exception for an interrupted call, and restores the thread's interrupt status. */
   static CairnException interrupted(String action, boolean isOutcomeUnknown) {
     Thread.currentThread().interrupt();
-    return new CairnException(
+    return create(
         action,
         "the thread was interrupted",
         new Reason.RequestCanceled(),
@@ -102,12 +105,17 @@ public final class CairnException extends RuntimeException {
         || reason instanceof Reason.LeaderChanged
         || reason instanceof Reason.ProposalDropped
         || reason instanceof Reason.TooManyRequests
-        || reason instanceof Reason.ResponsesExhausted;
+        || reason instanceof Reason.ResponsesExhausted
+        || reason instanceof Reason.ClientMemoryExhausted
+        || (reason instanceof Reason.Refused refused
+            && (refused.code() == Refusal.UNAVAILABLE
+                || refused.code() == Refusal.RESOURCE_EXHAUSTED));
   }
 
   /**
    * The machine-readable cause. It is {@link Reason.RequestCanceled} after an interrupt, and {@link
-   * Reason.Stopped} if the client is closed.
+   * Reason.Stopped} if the client is closed. On a cluster, it is {@link Reason.NoLeader} if no
+   * member is available, and {@link Reason.TimedOut} if a request was sent but has no response.
    */
   public Reason reason() {
     return reason;
@@ -115,7 +123,7 @@ public final class CairnException extends RuntimeException {
 
   /** Whether a write may have taken effect, or may still do so. If false, nothing has changed. */
   public boolean isOutcomeUnknown() {
-    return isOutcomeUnknown;
+    return this instanceof OutcomeUnknownException;
   }
 
   /**

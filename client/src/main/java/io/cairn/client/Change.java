@@ -12,20 +12,27 @@ public final class Change {
   private final long revision;
   private final @Nullable Entry entry;
   private final @Nullable Entry previous;
+  private final boolean endsRevision;
 
-  private Change(Bytes key, long revision, @Nullable Entry entry, @Nullable Entry previous) {
+  private Change(
+      Bytes key,
+      long revision,
+      @Nullable Entry entry,
+      @Nullable Entry previous,
+      boolean endsRevision) {
     this.key = key;
     this.revision = revision;
     this.entry = entry;
     this.previous = previous;
+    this.endsRevision = endsRevision;
   }
 
   static Change put(Entry entry, @Nullable Entry previous) {
-    return new Change(entry.rawKey(), entry.modRevision(), entry, previous);
+    return new Change(entry.rawKey(), entry.modRevision(), entry, previous, false);
   }
 
   static Change deletion(Bytes key, long revision, @Nullable Entry previous) {
-    return new Change(key, revision, null, previous);
+    return new Change(key, revision, null, previous, false);
   }
 
   /** Decodes an event that is encoded in {@link EventFormat}. */
@@ -50,6 +57,21 @@ public final class Change {
   /** The revision of the change. All changes of one transaction have the same revision. */
   public long revision() {
     return revision;
+  }
+
+  /**
+   * Whether this is the last change that the listener gets for its revision. The changes so far
+   * then add up to a state that the store has had, so this is the moment to publish them or to save
+   * a position.
+   *
+   * <p>A mirror reports a listing in key order, and marks only the last change of the listing.
+   */
+  public boolean endsRevision() {
+    return endsRevision;
+  }
+
+  Change endingRevision() {
+    return new Change(key, revision, entry, previous, true);
   }
 
   /** Whether the key was deleted. */

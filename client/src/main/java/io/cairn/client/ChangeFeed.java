@@ -7,7 +7,6 @@ import io.cairn.spi.store.EventFormat;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
-import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.WatchMessage;
 import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.store.WatchStream;
@@ -26,7 +25,13 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads.</b> One at a time, except for {@link #cancel} and {@link #requestProgress}.
  */
 final class ChangeFeed {
-  private final StoreService store;
+  /**
+   * A quiet feed of a cluster asks for progress this often, so that it can resume after a
+   * compaction.
+   */
+  private static final long PROGRESS_SECONDS = 5;
+
+  private final Session session;
   private final Keys keys;
 
   /**
@@ -46,8 +51,8 @@ final class ChangeFeed {
    * Creates a feed that starts at {@code revision}. If {@code revision} is 0, the feed starts after
    * the current revision.
    */
-  ChangeFeed(StoreService store, Keys keys, long revision) {
-    this.store = store;
+  ChangeFeed(Session session, Keys keys, long revision) {
+    this.session = session;
     this.keys = keys;
     this.nextRevision = revision;
   }
@@ -65,14 +70,16 @@ final class ChangeFeed {
     try {
       WatchStream open = connect();
       while (!cancelled) {
-        if (wantsProgress.getAndSet(false)) {
+        if (wantsProgress.getAndSet(false) && !session.isOldEtcd()) {
           open.requestProgress();
         }
         WatchMessage message = open.next();
         if (message != null) {
           return take(message);
         }
-        wakes.acquire();
+        if (!wakes.tryAcquire(PROGRESS_SECONDS, TimeUnit.SECONDS) && session.isRemote()) {
+          wantsProgress.set(true);
+        }
         var unused = wakes.drainPermits();
       }
       return null;
@@ -87,14 +94,16 @@ final class ChangeFeed {
   private WatchStream connect() {
     WatchStream open = stream;
     if (open == null) {
-      open = store.watch().open(Caller.LOCAL, wakes::release);
+      open = session.store().watch().open(Caller.LOCAL, wakes::release);
       stream = open;
       KeyRange range = keys.range();
+      // An old etcd omits the deletions at its compact revision. Starting one revision earlier
+      // turns that gap into an error.
+      long start = session.isOldEtcd() && nextRevision > 1 ? nextRevision - 1 : nextRevision;
       // Request progress notifications, so that nextRevision advances even while the keys do not
       // change. Otherwise nextRevision might already be compacted when the feed has to resume.
       open.create(
-          new WatchRequest(
-              range.key(), range.end(), nextRevision, true, false, false, true, 0, false));
+          new WatchRequest(range.key(), range.end(), start, true, false, false, true, 0, false));
     }
     return open;
   }
@@ -112,6 +121,8 @@ final class ChangeFeed {
                   run,
                   (deletion, kv, previous) -> changes.add(Change.decode(deletion, kv, previous)));
             }
+            changes.removeIf(change -> change.revision() < nextRevision);
+            markEnds(changes);
             // The revision in the header may be ahead of the events while the watch catches up.
             yield changes.isEmpty() ? nextRevision : changes.getLast().revision() + 1;
           }
@@ -122,6 +133,15 @@ final class ChangeFeed {
                       ended.reason(), () -> new Reason.Compacted(ended.compactRevision())));
         };
     return new Watch.Batch(changes, nextRevision - 1);
+  }
+
+  /** A message never splits a revision, because the feed does not ask for fragments. */
+  private static void markEnds(List<Change> changes) {
+    for (int i = 0; i < changes.size(); i++) {
+      if (i + 1 == changes.size() || changes.get(i + 1).revision() != changes.get(i).revision()) {
+        changes.set(i, changes.get(i).endingRevision());
+      }
+    }
   }
 
   /** Sets the revision at which the next stream begins. */

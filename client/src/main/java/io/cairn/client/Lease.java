@@ -16,9 +16,9 @@ import java.util.concurrent.locks.LockSupport;
  * A lease that is renewed until it is closed. Its keys are deleted when it expires or is revoked.
  *
  * <p>A virtual thread renews the lease three times per TTL. The lease is lost if the store no
- * longer has it, or if no renewal is confirmed for a whole TTL. The client counts the TTL from the
- * moment it sends a renewal. It therefore considers the lease lost before the lease expires in the
- * store.
+ * longer has it, or if no renewal is confirmed for nine tenths of the TTL. The client counts from
+ * the moment it sends a renewal. It therefore considers the lease lost before the lease expires in
+ * the store, even if its clock is a little slow.
  */
 @ThreadSafe
 public final class Lease implements AutoCloseable {
@@ -28,7 +28,7 @@ public final class Lease implements AutoCloseable {
   private final Session session;
   private final long id;
   private final Duration ttl;
-  private final long ttlNanos;
+  private final long validNanos;
   private final Thread renewer = Thread.ofVirtual().name("cairn-client-lease").unstarted(this::run);
   private final Session.Resource resource = this::abort;
 
@@ -41,8 +41,8 @@ public final class Lease implements AutoCloseable {
   private final CompletableFuture<Void> revoked = new CompletableFuture<>();
 
   /**
-   * The earliest time at which the store may let the lease expire. Only the renewer writes this
-   * field.
+   * The time at which the client gives up the lease. Only the renewer writes this field, once it
+   * has started.
    */
   private volatile long deadlineNanos;
 
@@ -50,8 +50,8 @@ public final class Lease implements AutoCloseable {
     this.session = session;
     this.id = granted.id();
     this.ttl = Duration.ofSeconds(granted.ttlSeconds());
-    this.ttlNanos = Math.min(TimeUnit.NANOSECONDS.convert(ttl), TTL_NANOS_MAX);
-    this.deadlineNanos = sentNanos + ttlNanos;
+    this.validNanos = Math.min(TimeUnit.NANOSECONDS.convert(ttl), TTL_NANOS_MAX) / 10 * 9;
+    this.deadlineNanos = sentNanos + validNanos;
   }
 
   /** Grants a lease that is not renewed. */
@@ -68,6 +68,14 @@ public final class Lease implements AutoCloseable {
   static Lease keptAlive(Session session, Duration ttl) {
     long sentNanos = System.nanoTime();
     Lease lease = new Lease(session, grant(session, ttl), sentNanos);
+    if (lease.remainingNanos() < lease.validNanos / 2) {
+      // The grant has waited for a member. A renewal shows how much time the lease really has.
+      long renewedNanos = System.nanoTime();
+      lease.confirm(
+          session.read(
+              () -> "renew a lease", store -> store.lease().keepAlive(Caller.LOCAL, lease.id)),
+          renewedNanos);
+    }
     try {
       session.register(lease.resource, () -> "renew a lease");
     } catch (CairnException closed) {
@@ -156,7 +164,7 @@ public final class Lease implements AutoCloseable {
         long remaining = remainingNanos();
         TimeUnit.NANOSECONDS.sleep(
             failures == 0
-                ? remaining - ttlNanos / 3 * 2
+                ? remaining - validNanos / 3 * 2
                 : Math.min(Backoff.nanos(failures), remaining));
         failures = renew() ? 0 : failures + 1;
       }
@@ -173,14 +181,18 @@ public final class Lease implements AutoCloseable {
           session
               .send(store -> store.lease().keepAlive(Caller.LOCAL, id))
               .get(remainingNanos(), TimeUnit.NANOSECONDS);
-      if (renewal.ttlSeconds() > 0) {
-        deadlineNanos = sentNanos + ttlNanos;
-      } else {
-        lose();
-      }
+      confirm(renewal, sentNanos);
       return true;
     } catch (ExecutionException | TimeoutException e) {
       return false; // The holder is told when the deadline passes.
+    }
+  }
+
+  private void confirm(LeaseService.KeptAlive renewal, long sentNanos) {
+    if (renewal.ttlSeconds() > 0) {
+      deadlineNanos = sentNanos + validNanos;
+    } else {
+      lose();
     }
   }
 

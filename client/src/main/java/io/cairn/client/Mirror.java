@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -18,8 +19,8 @@ import java.util.function.Supplier;
  * An in-memory copy of a set of keys, which is kept up to date until the mirror is closed.
  *
  * <p>The copy always equals the store at some revision, so a transaction is never partly visible.
- * The copy lags behind the store. The lag is unbounded while the member is cut off from its
- * cluster; see {@link #sync}. If changes are compacted before they arrive, the mirror lists the
+ * The copy lags behind the store. The lag is unbounded while the client reaches no member that has
+ * a leader; see {@link #sync}. If changes are compacted before they arrive, the mirror lists the
  * keys again and reports the differences to its listener.
  *
  * <p>A mirror fails if its listener throws. Reads then throw {@link IllegalStateException} instead
@@ -63,6 +64,11 @@ public final class Mirror implements AutoCloseable {
               @Override
               public Watch.Batch recover(CairnException compacted) {
                 return differences();
+              }
+
+              @Override
+              public OptionalLong keyCount() {
+                return OptionalLong.of(entries.size());
               }
             });
   }
@@ -154,6 +160,9 @@ public final class Mirror implements AutoCloseable {
       }
     }
     missing.forEach((key, known) -> changes.add(Change.deletion(key, current.revision(), known)));
+    if (!changes.isEmpty()) {
+      changes.add(changes.removeLast().endingRevision());
+    }
     return new Watch.Batch(changes, current.revision());
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.client.remote.RemoteStore;
 import io.cairn.spi.coordination.Elections;
 import io.cairn.spi.coordination.Locks;
 import io.cairn.spi.environment.ThreadSafe;
@@ -34,6 +35,7 @@ final class Session {
   private static final int READ_ATTEMPTS = 3;
 
   private final StoreService store;
+  private final Runnable disconnect;
   private final Locks locks;
   private final Elections elections;
   private final Set<Resource> resources = ConcurrentHashMap.newKeySet();
@@ -49,6 +51,11 @@ final class Session {
   }
 
   Session(StoreService store) {
+    this(store, () -> {});
+  }
+
+  Session(StoreService store, Runnable disconnect) {
+    this.disconnect = disconnect;
     this.store = store;
     this.locks = new Locks(store);
     this.elections = new Elections(store);
@@ -56,6 +63,15 @@ final class Session {
 
   StoreService store() {
     return store;
+  }
+
+  boolean isRemote() {
+    return store instanceof RemoteStore;
+  }
+
+  /** See {@link RemoteStore#isOldEtcd}. */
+  boolean isOldEtcd() {
+    return store instanceof RemoteStore remote && remote.isOldEtcd();
   }
 
   Locks locks() {
@@ -71,7 +87,30 @@ final class Session {
   }
 
   RangeResult count(Keys keys) {
-    return read(keys, request(keys.range(), 0, 0, true));
+    return count(keys, 0);
+  }
+
+  RangeResult count(Keys keys, long revision) {
+    return read(keys, request(keys.range(), 0, revision, true));
+  }
+
+  /** Finds one of {@code keys} that was written after the revision {@code since}. */
+  RangeResult writtenSince(Keys keys, long since) {
+    return read(
+        keys,
+        new RangeRequest(
+            keys.range(),
+            1,
+            0,
+            RangeRequest.SortOrder.NONE,
+            RangeRequest.SortTarget.KEY,
+            false,
+            true,
+            false,
+            since + 1,
+            0,
+            0,
+            0));
   }
 
   /**
@@ -119,7 +158,9 @@ final class Session {
     }
   }
 
-  /** Sends a write and waits for its result. The write is never retried. */
+  /**
+   * Sends a write and waits for its result. A write that may have been executed is never repeated.
+   */
   <R> R write(Supplier<String> action, Function<StoreService, CompletionStage<R>> request) {
     return await(action, true, request);
   }
@@ -138,16 +179,17 @@ final class Session {
           return result;
         };
     register(pending, action);
+    CompletableFuture<R> sent = null;
     try {
+      sent = send(request);
       var unused =
-          send(request)
-              .whenComplete((response, failure) -> {
-                if (failure == null) {
-                  result.complete(response);
-                } else {
-                  result.completeExceptionally(failure);
-                }
-              });
+          sent.whenComplete((response, failure) -> {
+            if (failure == null) {
+              result.complete(response);
+            } else {
+              result.completeExceptionally(failure);
+            }
+          });
       return result.get();
     } catch (ExecutionException e) {
       throw closed
@@ -157,6 +199,9 @@ final class Session {
       throw CairnException.interrupted(action.get(), isWrite);
     } finally {
       unregister(pending);
+      if (sent != null && isRemote()) {
+        sent.cancel(false); // A request that still waits for a member must not be sent later.
+      }
     }
   }
 
@@ -194,6 +239,7 @@ final class Session {
     closed = true;
     var endings = resources.stream().map(Resource::abort).toArray(CompletableFuture<?>[]::new);
     CompletableFuture.allOf(endings).handle((value, thrown) -> true).join();
+    disconnect.run();
   }
 
   /**

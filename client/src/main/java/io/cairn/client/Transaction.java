@@ -1,16 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.client.remote.RemoteStore;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.DeleteResult;
 import io.cairn.spi.store.OperationResult;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
+import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -39,8 +43,12 @@ public sealed class Transaction {
             when.conditions.stream().map(Condition::compare).toList(),
             success.stream().map(Op::operation).toList(),
             failure.stream().map(Op::operation).toList());
+    Function<StoreService, CompletionStage<TxnResult>> send =
+        store -> store.kv().txn(Caller.LOCAL, request);
     TxnResult result =
-        when.session.write(this::action, store -> store.kv().txn(Caller.LOCAL, request));
+        RemoteStore.isReadOnly(request)
+            ? when.session.read(this::action, send)
+            : when.session.write(this::action, send);
     return new Result(result, result.succeeded() ? success : failure);
   }
 

@@ -2,10 +2,15 @@
 package io.cairn.client;
 
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +40,16 @@ public final class Watch implements AutoCloseable {
   private final Session.Resource resource = this::abort;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  /** The revision up to which all changes have been delivered. Guarded by {@link #feed}. */
-  private long delivered;
+  /** How far the listener is. Only the watch's thread writes this, once it has started. */
+  private volatile Position delivered = new Position(0, OptionalLong.empty());
+
+  private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
+
+  /** A thread in {@link #sync}. Waiting on a monitor would pin a virtual thread in Java 21. */
+  private record Waiter(long revision, CountDownLatch reached) {}
+
+  /** All changes up to {@code revision} have been delivered. */
+  private record Position(long revision, OptionalLong keyCount) {}
 
   /**
    * A batch of changes that never splits a revision. Once it is delivered, all changes up to {@code
@@ -56,6 +69,11 @@ public final class Watch implements AutoCloseable {
       throw compacted;
     }
 
+    /** The number of keys after the last batch, if the subscriber knows it. */
+    default OptionalLong keyCount() {
+      return OptionalLong.empty();
+    }
+
     static Subscriber of(Consumer<Change> listener) {
       return batch -> forEach(batch.changes(), listener);
     }
@@ -65,7 +83,7 @@ public final class Watch implements AutoCloseable {
     this.session = session;
     this.keys = keys;
     this.subscriber = subscriber;
-    this.feed = new ChangeFeed(session.store(), keys, revision);
+    this.feed = new ChangeFeed(session, keys, revision);
   }
 
   /**
@@ -101,7 +119,9 @@ public final class Watch implements AutoCloseable {
   }
 
   /**
-   * Waits until the listener has received all changes that were committed before this call.
+   * Waits until the listener has received all changes that were committed before this call. On etcd
+   * before 3.4.34 or 3.5.16, the changes to a key that was created and deleted again may still be
+   * on their way.
    *
    * @throws IllegalStateException if the watch has ended, or if its own listener calls this
    */
@@ -109,19 +129,46 @@ public final class Watch implements AutoCloseable {
     if (CURRENT.get() == this) {
       throw new IllegalStateException("a listener must not wait for its own watch");
     }
-    long wanted = session.count(new Key(KeyRange.ZERO)).header().revision();
-    synchronized (feed) {
-      while (delivered < wanted) {
-        if (ended.isDone()) {
-          throw new IllegalStateException("the watch of " + keys + " has stopped", failure());
-        }
-        feed.requestProgress();
-        try {
-          feed.wait(PROGRESS_RETRY_MILLIS);
-        } catch (InterruptedException e) {
-          throw CairnException.interrupted("wait for the watch of " + keys, false);
-        }
+    // The user may lack permission for any key outside the watch.
+    long wanted = session.count(new Key(keys.range().key())).header().revision();
+    while (!hasDelivered(wanted)) {
+      if (ended.isDone()) {
+        throw new IllegalStateException("the watch of " + keys + " has stopped", failure());
       }
+      feed.requestProgress();
+      awaitBriefly(wanted);
+    }
+  }
+
+  private boolean hasDelivered(long wanted) {
+    Position position = delivered;
+    return position.revision() >= wanted || (session.isOldEtcd() && isCurrent(position));
+  }
+
+  /**
+   * Compares with the store, for a member whose progress reports cannot be trusted. If no key is
+   * newer than the position, only a deletion can change the count.
+   */
+  private boolean isCurrent(Position position) {
+    RangeResult now = session.writtenSince(keys, position.revision());
+    return now.kvs().isEmpty()
+        && now.count()
+            == position
+                .keyCount()
+                .orElseGet(() -> session.count(keys, Math.max(1, position.revision())).count());
+  }
+
+  private void awaitBriefly(long wanted) {
+    Waiter waiter = new Waiter(wanted, new CountDownLatch(1));
+    waiters.add(waiter);
+    try {
+      if (delivered.revision() < wanted) {
+        var unused = waiter.reached().await(PROGRESS_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      throw CairnException.interrupted("wait for the watch of " + keys, false);
+    } finally {
+      waiters.remove(waiter);
     }
   }
 
@@ -215,9 +262,11 @@ public final class Watch implements AutoCloseable {
   }
 
   private void advance(long revision) {
-    synchronized (feed) {
-      delivered = Math.max(delivered, revision);
-      feed.notifyAll();
+    delivered = new Position(Math.max(delivered.revision(), revision), subscriber.keyCount());
+    for (Waiter waiter : waiters) {
+      if (waiter.revision() <= revision) {
+        waiter.reached().countDown();
+      }
     }
   }
 

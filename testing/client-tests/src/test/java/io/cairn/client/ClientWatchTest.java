@@ -2,55 +2,15 @@
 package io.cairn.client;
 
 import static io.cairn.client.Keys.prefix;
-import static io.cairn.client.Op.put;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.junit.CairnStore;
 import io.cairn.junit.TestStore;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** Watches and mirrors of the Java API. */
+/** Watches and mirrors on a store in this JVM, whose time and faults the tests control. */
 @CairnStore
-final class ClientWatchTest {
-  private final List<String> changes = new CopyOnWriteArrayList<>();
-
-  @Test
-  void watchReportsPreviousValuesFromAPastRevision(CairnClient cairn) {
-    cairn.put("k/a", "0");
-    long revision = cairn.put("k/a", "1");
-
-    Watch watch = cairn.watch(prefix("k/"), revision, this::record);
-    cairn.delete("k/a");
-    cairn.put("other", "");
-    watch.sync();
-
-    assertThat(changes).containsExactly("k/a 0>1", "k/a 1>-");
-  }
-
-  @Test
-  void mirrorOpenedByTheListenerOfAClosedWatchReportsExistingKeys(CairnClient cairn) {
-    cairn.put("k/a", "0");
-    CompletableFuture<Watch> trigger = new CompletableFuture<>();
-    trigger.complete(
-        cairn.watch(
-            prefix("trigger"),
-            _ -> {
-              trigger.join().close();
-              cairn.mirror(prefix("k/"), this::record).close();
-            }));
-
-    cairn.put("trigger", "");
-    trigger.join().ended().join();
-
-    assertThat(changes).containsExactly("k/a ->0");
-  }
-
+final class ClientWatchTest extends WatchContract {
   @Test
   void watchResumesWithoutGapsOrRepeats(TestStore store, CairnClient cairn) {
     cairn.put("k/a", "0");
@@ -63,93 +23,5 @@ final class ClientWatchTest {
     watch.sync();
 
     assertThat(changes).containsExactly("k/a 0>1", "k/a 1>2");
-  }
-
-  @Test
-  void watchFailsIfItsChangesAreCompacted(CairnClient cairn) {
-    long first = cairn.put("k/a", "0");
-    cairn.compact(cairn.put("k/a", "1"));
-
-    Watch watch = cairn.watch(prefix("k/"), first, this::record);
-
-    assertThatThrownBy(watch.ended()::join).hasMessageContaining("has been compacted");
-    assertThat(changes).isEmpty();
-  }
-
-  @Test
-  void listenerMayCloseItsOwnClient(CairnClient cairn, CairnClient writer) {
-    Watch watch =
-        cairn.watch(
-            prefix("k/"),
-            change -> {
-              record(change);
-              cairn.close();
-            });
-
-    writer.atomically(put("k/a", "1"), put("k/b", "1"));
-    watch.ended().join();
-
-    assertThat(changes).containsExactly("k/a ->1");
-  }
-
-  @Test
-  void mirrorSeesWritesBetweenItsListingAndItsWatch(CairnClient cairn) {
-    cairn.put("k/a", "0");
-
-    Mirror mirror =
-        cairn.mirror(
-            prefix("k/"),
-            change -> {
-              record(change);
-              if (changes.size() == 1) {
-                cairn.put("k/b", "1");
-              }
-            });
-    mirror.sync();
-
-    assertThat(changes).containsExactly("k/a ->0", "k/b ->1");
-    assertThat(mirror.toMap()).isEqualTo(Map.of("k/a", "0", "k/b", "1"));
-  }
-
-  @Test
-  void mirrorReportsTheDifferencesAfterACompaction(CairnClient cairn) {
-    cairn.atomically(put("k/changed", "0"), put("k/deleted", "0"), put("k/kept", "0"));
-
-    Mirror mirror =
-        cairn.mirror(
-            prefix("k/"),
-            change -> {
-              record(change);
-              if (changes.size() == 3) {
-                cairn.delete("k/deleted");
-                cairn.put("k/changed", "1");
-                cairn.compact(cairn.put("k/changed", "2"));
-              }
-            });
-    mirror.sync();
-    cairn.put("k/new", "3");
-    mirror.sync();
-
-    assertThat(changes.subList(3, changes.size()))
-        .containsExactly("k/changed 0>2", "k/deleted 0>-", "k/new ->3");
-    assertThat(mirror.entries()).containsExactlyElementsOf(cairn.list(prefix("k/")));
-  }
-
-  @Test
-  void failedMirrorDoesNotServeStaleData(CairnClient cairn) {
-    Mirror mirror = cairn.mirror(prefix("k/"), change -> Integer.parseInt(change.key()));
-
-    cairn.put("k/a", "0");
-
-    assertThatThrownBy(mirror.ended()::join).hasCauseInstanceOf(NumberFormatException.class);
-    assertThatThrownBy(mirror::toMap).hasMessageContainingAll("mirror", "'k/'", "failed");
-  }
-
-  private void record(Change change) {
-    changes.add(change.key() + " " + text(change.previous()) + ">" + text(change.entry()));
-  }
-
-  private static String text(Optional<Entry> entry) {
-    return entry.map(Entry::value).orElse("-");
   }
 }

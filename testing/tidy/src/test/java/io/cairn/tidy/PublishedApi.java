@@ -29,6 +29,9 @@ final class PublishedApi {
           "io.cairn.simulator.suite",
           "io.cairn.spi");
 
+  /** The one subpackage that its module does not export. */
+  private static final String INTERNAL = "io.cairn.client.remote.";
+
   /** Single classes, with their nested classes. */
   private static final List<String> CLASSES =
       List.of(
@@ -145,6 +148,7 @@ final class PublishedApi {
       throw new IllegalArgumentException("the published package " + packageName + " is missing");
     }
     return names.stream()
+        .filter(name -> !name.startsWith(INTERNAL))
         .filter(name -> !name.contains("$") && !GENERATED.matcher(name).matches())
         .<Class<?>>map(PublishedApi::load)
         .filter(type -> Modifier.isPublic(type.getModifiers()));

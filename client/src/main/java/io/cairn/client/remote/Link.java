@@ -1,0 +1,145 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client.remote;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.grpc.Attributes;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** A connection to one member. */
+@OnLane("cairn-client-io")
+final class Link {
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> REQUIRE_LEADER =
+      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+  private final Endpoint endpoint;
+  private final ManagedChannel channel;
+  private long receivedBytes;
+
+  Link(Endpoint endpoint, ManagedChannel channel) {
+    this.endpoint = endpoint;
+    this.channel = channel;
+  }
+
+  Endpoint endpoint() {
+    return endpoint;
+  }
+
+  ManagedChannel channel() {
+    return channel;
+  }
+
+  /** The bytes of all responses, including those that have arrived only in part. */
+  long receivedBytes() {
+    return receivedBytes;
+  }
+
+  /**
+   * Returns the headers of a call. A member without a leader refuses such a call at once, so that
+   * even a write can go elsewhere.
+   */
+  static Metadata headers(String token) {
+    Metadata headers = new Metadata();
+    headers.put(REQUIRE_LEADER, "true");
+    if (!token.isEmpty()) {
+      headers.put(TOKEN, token);
+    }
+    return headers;
+  }
+
+  /** Starts a call, and asks for its first response. */
+  Call start(
+      Rpc rpc,
+      Metadata headers,
+      CallOptions options,
+      Consumer<Response> onResponse,
+      BiConsumer<Call, Status> onClose) {
+    Call call = new Call(rpc, options);
+    call.grpc.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(Bytes message) {
+            if (!call.isCancelled) {
+              onResponse.accept(new Response(message));
+            }
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            if (!call.isCancelled) {
+              onClose.accept(call, status);
+            }
+          }
+        },
+        headers);
+    call.requestResponse();
+    return call;
+  }
+
+  /** A gRPC call that knows whether it has reached the transport. */
+  final class Call extends ClientStreamTracer.Factory {
+    private final ClientCall<Bytes, Bytes> grpc;
+    private boolean isCancelled;
+
+    // gRPC does not promise on which thread it calls a tracer. The loop reads this after the call.
+    private volatile boolean mayBeSent;
+
+    private Call(Rpc rpc, CallOptions options) {
+      grpc = channel.newCall(rpc.method(), options.withStreamTracerFactory(this));
+    }
+
+    Link link() {
+      return Link.this;
+    }
+
+    void send(Bytes request) {
+      grpc.sendMessage(request);
+    }
+
+    void sendLast(Bytes request) {
+      grpc.sendMessage(request);
+      grpc.halfClose();
+    }
+
+    void requestResponse() {
+      grpc.request(1);
+    }
+
+    /** Ends the call. No callback follows. */
+    void cancel() {
+      isCancelled = true;
+      grpc.cancel("the client has ended the call", null);
+    }
+
+    Failure failure(Status status) {
+      return Failure.of(endpoint, status, mayBeSent);
+    }
+
+    @Override
+    public ClientStreamTracer newClientStreamTracer(
+        ClientStreamTracer.StreamInfo info, Metadata headers) {
+      // gRPC creates a further stream only if HTTP/2 proves that the last one was not processed.
+      mayBeSent = false;
+      return new ClientStreamTracer() {
+        @Override
+        public void streamCreated(Attributes transport, Metadata sent) {
+          mayBeSent = true;
+        }
+
+        @Override
+        public void inboundWireSize(long bytes) {
+          receivedBytes += bytes;
+        }
+      };
+    }
+  }
+}

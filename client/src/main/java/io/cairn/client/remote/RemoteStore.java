@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client.remote;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.AuthService;
+import io.cairn.spi.store.ClusterService;
+import io.cairn.spi.store.KvService;
+import io.cairn.spi.store.LeaseService;
+import io.cairn.spi.store.MaintenanceService;
+import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.StoreService;
+import io.cairn.spi.store.TxnRequest;
+import io.cairn.spi.store.WatchService;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/**
+ * The services of a cluster. The connection's credentials apply, whatever the {@code Caller} is.
+ *
+ * <p>A request that no member could take fails with {@code NoLeader}. A request that was sent and
+ * has no response fails with {@code TimedOut}. Rule V9 therefore holds.
+ */
+@ThreadSafe
+public final class RemoteStore implements StoreService, AutoCloseable {
+  private final Connection connection;
+
+  /** Begins to connect. Requests wait for the connection. */
+  public RemoteStore(Settings settings) {
+    connection = new Connection(settings);
+  }
+
+  /**
+   * Returns a stage that completes when a member has accepted the connection and its credentials.
+   */
+  public CompletionStage<Boolean> greet(Duration timeout) {
+    return connection
+        .call(
+            RemoteCluster.LIST,
+            RemoteCluster.listRequest(false),
+            members -> true,
+            timeout.toNanos())
+        .exceptionallyCompose(failure ->
+            failure instanceof StoreException refusal && concernsOnlyTheList(refusal.reason())
+                ? CompletableFuture.completedFuture(true)
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  private static boolean concernsOnlyTheList(Reason reason) {
+    return reason instanceof Reason.PermissionDenied
+        || reason instanceof Reason.NotBuiltIn
+        || reason instanceof Reason.Refused;
+  }
+
+  @Override
+  public KvService kv() {
+    return new RemoteKv(connection);
+  }
+
+  @Override
+  public WatchService watch() {
+    return (caller, wake) -> new RemoteWatch(connection, wake);
+  }
+
+  @Override
+  public LeaseService lease() {
+    return new RemoteLeases(connection);
+  }
+
+  @Override
+  public ClusterService cluster() {
+    return new RemoteCluster(connection);
+  }
+
+  @Override
+  public MaintenanceService maintenance() {
+    return new RemoteMaintenance(connection);
+  }
+
+  @Override
+  public AuthService auth() {
+    return new RemoteAuth(connection);
+  }
+
+  /**
+   * Whether the member is an etcd before 3.4.34 or 3.5.16. Its response to a progress request can
+   * overtake events, and it omits deletions at the compact revision.
+   */
+  public boolean isOldEtcd() {
+    return connection.router().isOldEtcd();
+  }
+
+  /** Whether no branch of a transaction writes. */
+  public static boolean isReadOnly(TxnRequest txn) {
+    return Stream.concat(txn.success().stream(), txn.failure().stream())
+        .allMatch(each ->
+            each instanceof RangeRequest
+                || (each instanceof TxnRequest nested && isReadOnly(nested)));
+  }
+
+  /** Fails all requests, and returns when the connection's thread has exited. */
+  @Override
+  public void close() {
+    connection.close();
+  }
+}

@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client.remote;
+
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.ResponseHeader;
+import io.cairn.spi.store.WatchMessage;
+import io.cairn.spi.store.WatchRequest;
+import io.cairn.spi.store.WatchStream;
+import io.grpc.MethodDescriptor;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of the service Watch. The stream begins with its first watcher, and fails when the
+ * client leaves its member.
+ */
+@OnLane("caller")
+final class RemoteWatch implements WatchStream {
+  private static final Rpc WATCH =
+      Rpc.of("Watch/Watch", MethodDescriptor.MethodType.BIDI_STREAMING, true);
+  private static final int NO_PUT = 0;
+  private static final int NO_DELETE = 1;
+
+  private final Connection connection;
+  private final Runnable wake;
+  private @Nullable StreamExchange<WatchMessage> stream;
+
+  RemoteWatch(Connection connection, Runnable wake) {
+    this.connection = connection;
+    this.wake = wake;
+  }
+
+  @Override
+  public void create(WatchRequest watch) {
+    Request request =
+        new Request()
+            .bytes(1, watch.key())
+            .bytes(2, watch.rangeEnd())
+            .number(3, watch.startRevision())
+            .flag(4, watch.progressNotify())
+            .flag(6, watch.prevKv())
+            .number(7, watch.watchId())
+            .flag(8, watch.fragment());
+    if (watch.noPut()) {
+      request.explicitNumber(5, NO_PUT);
+    }
+    if (watch.noDelete()) {
+      request.explicitNumber(5, NO_DELETE);
+    }
+    if (stream == null) {
+      stream =
+          new StreamExchange<>(connection, WATCH, RemoteWatch::decode, RemoteWatch::refusal, wake);
+      stream.start();
+    }
+    write(1, request);
+  }
+
+  @Override
+  public void cancel(long watchId) {
+    write(2, new Request().number(1, watchId));
+  }
+
+  @Override
+  public void requestProgress() {
+    write(3, new Request());
+  }
+
+  @Override
+  public @Nullable WatchMessage next() {
+    return stream == null ? null : stream.poll();
+  }
+
+  @Override
+  public void close() {
+    if (stream != null) {
+      stream.close();
+    }
+  }
+
+  private void write(int field, Request request) {
+    if (stream != null) {
+      stream.write(new Request().message(field, request));
+    }
+  }
+
+  private static WatchMessage decode(Response response) {
+    ResponseHeader header = response.header();
+    long id = response.number(2);
+    List<Bytes> events = response.events();
+    if (!events.isEmpty()) {
+      return new WatchMessage.Events(header, id, events, response.flag(7));
+    }
+    boolean isCreated = response.flag(3);
+    boolean isCancelled = response.flag(4);
+    long compactRevision = response.number(5);
+    String text = response.string(6);
+    if (isCreated) {
+      return isCancelled
+          ? new WatchMessage.Refused(header, Reasons.ofWatcher(text))
+          : new WatchMessage.Created(header, id);
+    }
+    if (isCancelled || compactRevision != 0) {
+      return new WatchMessage.Canceled(
+          header,
+          id,
+          compactRevision,
+          text.isEmpty() || compactRevision != 0 ? null : Reasons.ofWatcher(text));
+    }
+    return new WatchMessage.Progress(header, id);
+  }
+
+  private static @Nullable Reason refusal(WatchMessage message) {
+    return switch (message) {
+      case WatchMessage.Refused refused -> refused.reason();
+      case WatchMessage.Canceled cancelled -> cancelled.reason();
+      default -> null;
+    };
+  }
+}

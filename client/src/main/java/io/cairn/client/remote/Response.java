@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client.remote;
+
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.EventFormat;
+import io.cairn.spi.store.HeaderResult;
+import io.cairn.spi.store.ResponseHeader;
+import io.cairn.spi.store.WireCursor;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * A received protobuf message, whose fields are looked up by their numbers in etcd's API.
+ * Key-values and events stay encoded, as the SPI wants them. Methods throw {@link
+ * IllegalArgumentException} if the message is malformed.
+ */
+record Response(Bytes encoded) {
+  ResponseHeader header() {
+    Response header = message(1);
+    return new ResponseHeader(
+        header.number(1), header.number(2), header.number(3), header.number(4));
+  }
+
+  HeaderResult headerOnly() {
+    return new HeaderResult(header());
+  }
+
+  long number(int field) {
+    WireCursor cursor = new WireCursor(encoded);
+    return seek(cursor, field << 3) ? cursor.varint() : 0;
+  }
+
+  boolean flag(int field) {
+    return number(field) != 0;
+  }
+
+  /** The last of {@code constants} stands for all unknown numbers (V10). */
+  <E> E constant(int field, E[] constants) {
+    long number = number(field);
+    return constants[
+        number >= 0 && number < constants.length ? (int) number : constants.length - 1];
+  }
+
+  Bytes bytes(int field) {
+    WireCursor cursor = new WireCursor(encoded);
+    return seek(cursor, field << 3 | 2) ? cursor.bytes() : Bytes.EMPTY;
+  }
+
+  String string(int field) {
+    return bytes(field).toUtf8();
+  }
+
+  Response message(int field) {
+    return new Response(bytes(field));
+  }
+
+  List<Bytes> repeated(int field) {
+    return messages(field, Response::encoded);
+  }
+
+  List<String> strings(int field) {
+    return messages(field, each -> each.encoded.toUtf8());
+  }
+
+  <T> List<T> messages(int field, Function<Response, T> decoder) {
+    List<T> all = new ArrayList<>();
+    WireCursor cursor = new WireCursor(encoded);
+    while (seek(cursor, field << 3 | 2)) {
+      all.add(decoder.apply(new Response(cursor.bytes())));
+    }
+    return Collections.unmodifiableList(all);
+  }
+
+  /** Returns the events of a watch response, each with its tag and length (V3). */
+  List<Bytes> events() {
+    List<Bytes> all = new ArrayList<>();
+    WireCursor cursor = new WireCursor(encoded);
+    while (seek(cursor, EventFormat.TAG_EVENT)) {
+      int start = cursor.position() - 1;
+      cursor.skip(EventFormat.TAG_EVENT);
+      all.add(encoded.slice(start, cursor.position()));
+    }
+    return all;
+  }
+
+  private static boolean seek(WireCursor cursor, int wanted) {
+    while (cursor.hasMore()) {
+      int tag = cursor.tag();
+      if (tag == wanted) {
+        return true;
+      }
+      cursor.skip(tag);
+    }
+    return false;
+  }
+}

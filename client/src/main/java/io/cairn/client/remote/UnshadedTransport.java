@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client.remote;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.EventLoop;
+import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.IdentityCipherSuiteFilter;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetSocketAddress;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** The same as {@link ShadedTransport}, on the Netty that a server already has. */
+@ThreadSafe
+final class UnshadedTransport implements Transport {
+  private final EventLoop loop =
+      new SingleThreadIoEventLoop(
+          null, new DefaultThreadFactory("cairn-client-io", true), NioIoHandler.newFactory());
+
+  @Override
+  public ScheduledExecutorService loop() {
+    return loop;
+  }
+
+  @Override
+  public ManagedChannelBuilder<?> channel(InetSocketAddress address, @Nullable SSLContext tls) {
+    var builder =
+        NettyChannelBuilder.forAddress(address)
+            .eventLoopGroup(loop)
+            .channelType(NioSocketChannel.class);
+    if (tls == null) {
+      return builder.usePlaintext();
+    }
+    var http2 =
+        new ApplicationProtocolConfig(
+            ApplicationProtocolConfig.Protocol.ALPN,
+            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+            "h2");
+    return builder.sslContext(
+        new JdkSslContext(
+            tls,
+            true,
+            null,
+            IdentityCipherSuiteFilter.INSTANCE,
+            http2,
+            ClientAuth.NONE,
+            null,
+            false));
+  }
+
+  @Override
+  public void shutdown() {
+    var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+  }
+}

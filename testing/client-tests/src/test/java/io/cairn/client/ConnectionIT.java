@@ -1,0 +1,178 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.cairn.junit.CairnStore;
+import io.cairn.junit.TestStore;
+import io.cairn.spi.store.Caller;
+import io.opentelemetry.api.OpenTelemetry;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.sdk.testing.junit5.OpenTelemetryExtension;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** What a connected client does after each kind of failure. */
+@CairnStore
+final class ConnectionIT {
+  @RegisterExtension
+  static final OpenTelemetryExtension TELEMETRY = OpenTelemetryExtension.create();
+
+  private static final Duration SHORT = Duration.ofSeconds(2);
+  private static final Duration LONG = Duration.ofMinutes(1);
+
+  @Test
+  void writeWhoseResponseIsLostIsNotRepeated(URI url, CairnClient local) throws IOException {
+    try (Relay relay = new Relay(url);
+        CairnClient cairn = builder(relay.url()).connect()) {
+      relay.loseResponses();
+      var write = cairn.async().put("k", "v");
+      Await.until(() -> local.get("k").isPresent());
+
+      relay.breakConnections();
+
+      assertThatThrownBy(write::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+      assertThat(cairn.get("k").map(Entry::version)).hasValue(1L);
+    }
+  }
+
+  @Test
+  void readsAndWatchesLeaveASilentConnection(URI url, CairnClient local) throws IOException {
+    try (Relay relay = new Relay(url);
+        CairnClient cairn = builder(relay.url()).connect()) {
+      List<Long> seen = new CopyOnWriteArrayList<>();
+      Watch watch = cairn.watch(Keys.all(), change -> seen.add(change.revision()));
+      long before = cairn.put("k", "1");
+      watch.sync();
+
+      relay.loseResponses();
+      long during = local.put("k", "2");
+
+      assertThat(cairn.atomically(Op.get("k")).revision()).isEqualTo(during);
+      watch.sync();
+      assertThat(seen).containsExactly(before, during);
+    }
+  }
+
+  @Test
+  void idleWatchLeavesAMemberThatIsCutOff(@CairnStore(members = 3) TestStore store) {
+    String urls = store.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
+    try (CairnClient cairn = builder(urls).connect()) {
+      CompletableFuture<Change> seen = new CompletableFuture<>();
+      var _ = cairn.watch(Keys.all(), seen::complete);
+      int used =
+          IntStream.rangeClosed(1, 3)
+              .filter(i -> memberOf(store.newClient(i)) == memberOf(cairn))
+              .findFirst()
+              .orElseThrow();
+
+      store.partition(used);
+      store.newClient(used % 3 + 1).put("k", "v");
+
+      assertThat(seen).succeedsWithin(LONG);
+    }
+  }
+
+  @Test
+  void requestsWaitThroughAnOutageUntilTheirDeadline(URI url) throws IOException {
+    try (Relay relay = new Relay(url);
+        CairnClient cairn = builder(relay.url()).connect()) {
+      Lease old = cairn.lease(SHORT);
+      relay.beginOutage();
+      var write = cairn.async().put("k", "v");
+      var cancelled = cairn.async().put("cancelled", "v");
+      var lease = cairn.async().call(client -> client.lease(SHORT));
+
+      old.lost().join();
+      cancelled.cancel(true);
+      assertThatThrownBy(builder(relay.url()).timeout(SHORT)::connect)
+          .hasMessageContaining(relay.url());
+      relay.endOutage();
+
+      assertThat(lease.join().isAlive())
+          .as("a lease whose grant waited longer than its TTL")
+          .isTrue();
+      long revision = write.join();
+      assertThat(cairn.list(Keys.all()))
+          .extracting(Entry::createRevision)
+          .containsExactly(revision);
+    }
+  }
+
+  @Test
+  void writeThatWasNeverSentHasAKnownOutcome(URI url) throws IOException {
+    try (Relay relay = new Relay(url);
+        CairnClient cairn = builder(relay.url()).timeout(SHORT).connectTimeout(LONG).connect()) {
+      var _ = cairn.mirror(Keys.all()); // Its watch notices the outage at once.
+      relay.beginOutage();
+
+      assertThatThrownBy(() -> cairn.put("k", "v"))
+          .isExactlyInstanceOf(CairnException.class)
+          .hasFieldOrPropertyWithValue("retryable", true);
+    }
+  }
+
+  @Test
+  void wrongAddressesAreExplainedAndSkipped(URI url) throws IOException {
+    try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      String wrong =
+          String.join(
+              ",",
+              RemoteSuite.freeUrl(),
+              "127.0.0.1:" + silent.getLocalPort(),
+              "https://" + url.getAuthority());
+
+      builder(wrong + "," + url).connect().close();
+
+      assertThatThrownBy(builder(wrong).timeout(SHORT)::connect)
+          .hasMessageContainingAll("refused", "in time", "TLS")
+          .hasMessageNotContaining("\n");
+    }
+  }
+
+  @Test
+  void requestIsTracedInTheCallersContext(URI url) {
+    OpenTelemetry telemetry = TELEMETRY.getOpenTelemetry();
+    Span parent = telemetry.getTracer("test").spanBuilder("parent").startSpan();
+
+    try (CairnClient cairn = builder(url.toString()).openTelemetry(telemetry).connect();
+        var _ = parent.makeCurrent()) {
+      cairn.async().put("secret", "secret").join();
+    }
+
+    assertThat(TELEMETRY.getSpans())
+        .filteredOn(span -> span.getParentSpanContext().equals(parent.getSpanContext()))
+        .singleElement()
+        .asString()
+        .contains("etcdserverpb.KV/Put")
+        .doesNotContain("secret");
+    assertThat(TELEMETRY.getMetrics())
+        .anyMatch(metric -> metric.getName().equals("db.client.operation.duration"));
+  }
+
+  private static long memberOf(CairnClient cairn) {
+    return cairn
+        .store()
+        .maintenance()
+        .status(Caller.LOCAL)
+        .toCompletableFuture()
+        .join()
+        .header()
+        .memberId();
+  }
+
+  private static ClientBuilder builder(String urls) {
+    return CairnClient.builder().endpoints(urls).timeout(LONG);
+  }
+}
