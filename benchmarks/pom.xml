@@ -37,11 +37,14 @@
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-api-protos</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-junit</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- compare-clients runs each of these two with only its own dependencies. -->

@@ -18,6 +18,7 @@ import java.util.Locale;
 public final class Comparison {
   private static final List<Trial> ONCE_PER_REPETITION =
       List.of(
+          new KubernetesTrial(),
           new ServingTrial(),
           new ManyKeysTrial(),
           new SlowDiskTrial(),
@@ -49,6 +50,15 @@ public final class Comparison {
 
   void run(List<Row> rows, int repetitions, int starts) throws IOException, InterruptedException {
     warmGenerator();
+    Trial kubernetes = new KubernetesTrial();
+    if (!kubernetes.of(rows).isEmpty()) {
+      // That load has its own generator, which needs a warm-up too.
+      kubernetes.run(
+          contenders.getLast(),
+          List.of(new Row(Row.Kind.KUBE, 0, 64)),
+          settings.forWarmUp(),
+          (_, _) -> {});
+    }
     repeat(new FreshStartTrial(), rows, starts);
     for (int i = 0; i < repetitions; i++) {
       for (Trial trial : ONCE_PER_REPETITION) {

@@ -15,14 +15,7 @@ import java.util.function.BiConsumer;
  * the throughput and pauses during warm-up.
  */
 final class FreshStartTrial implements Trial {
-  private static final Set<Kind> LOADED =
-      EnumSet.of(Kind.FIRST, Kind.SECOND, Kind.GETSECOND, Kind.STOP);
-
-  /**
-   * The number of keys for the read benchmarks. It is small, because all keys must be written again
-   * for each measurement.
-   */
-  private static final int GET_KEYS = 10_000;
+  private static final Set<Kind> LOADED = EnumSet.of(Kind.SECOND, Kind.STOP);
 
   @Override
   public List<Row> of(List<Row> rows) {
@@ -54,19 +47,10 @@ final class FreshStartTrial implements Trial {
     }
   }
 
-  private static Sample load(ServerProcess server, Row row, Settings settings)
-      throws IOException, InterruptedException {
+  private static Sample load(ServerProcess server, Row row, Settings settings) throws IOException {
     Workload puts = Workload.of(Operation.PUT, row.inFlight(), settings.keys());
     return switch (row.kind()) {
-      case FIRST -> Sample.requests(server.load(puts, row.size()));
       case SECOND -> Sample.requests(server.load(puts, row.size() - 1, 1));
-      case GETSECOND -> {
-        Trial.fill(server, GET_KEYS);
-        server.stop();
-        server.start();
-        Workload gets = Workload.of(Operation.GET, row.inFlight(), GET_KEYS);
-        yield Sample.requests(server.loadAll(gets, row.size() - 1, 1));
-      }
       // Skip the first second, in which a new server is slow anyway. Measure long enough for the
       // server to touch all its memory once and then reuse it.
       default ->

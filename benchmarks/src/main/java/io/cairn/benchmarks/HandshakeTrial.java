@@ -6,33 +6,24 @@ import io.cairn.benchmarks.load.ProcessUsage;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 
 /**
  * Measures the processor time that a new server spends on its first connections with mutual TLS.
  * This class needs the program {@code openssl}.
  */
 final class HandshakeTrial implements Trial {
-  private static final String CREATE_CERTIFICATE =
-      "openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256 -subj /CN=load"
-          + " -addext subjectAltName=IP:127.0.0.1";
   private static final String REQUEST =
       "GET /version HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n";
   private static final int TIMEOUT_MILLIS = 30_000;
 
   /** The pause before the measurement, which lets the server finish its startup work. */
   private static final long REST_MILLIS = 2_000;
-
-  /** A self-signed certificate and its key, which both the server and the client use. */
-  private record Identity(File certificate, File key) {}
 
   @Override
   public List<Row> of(List<Row> rows) {
@@ -43,28 +34,11 @@ final class HandshakeTrial implements Trial {
   public void run(
       Contender contender, List<Row> rows, Settings settings, BiConsumer<Row, Sample> results)
       throws IOException, InterruptedException {
-    Identity identity =
-        new Identity(
-            Files.createTempFile(settings.directory(), "comparison-", ".crt").toFile(),
-            Files.createTempFile(settings.directory(), "comparison-", ".key").toFile());
-    try {
-      String certificate = identity.certificate().toString();
-      String key = identity.key().toString();
-      Stream<String> command =
-          Stream.concat(
-              Stream.of(CREATE_CERTIFICATE.split(" ", -1)),
-              Stream.of("-keyout", key, "-out", certificate));
-      var _ = Subprocess.run("", command.toArray(String[]::new));
-      Contender secured =
-          contender
-              .with("--cert-file", certificate, "--key-file", key)
-              .with("--trusted-ca-file", certificate, "--client-cert-auth");
+    try (Identity identity = Identity.create(settings.directory())) {
+      Contender secured = identity.secure(contender, "--");
       for (Row row : rows) {
         results.accept(row, Sample.plain(cpuMillis(secured, settings, identity, row.size())));
       }
-    } finally {
-      Files.delete(identity.certificate().toPath());
-      Files.delete(identity.key().toPath());
     }
   }
 

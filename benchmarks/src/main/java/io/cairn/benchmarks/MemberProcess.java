@@ -73,7 +73,13 @@ final class MemberProcess {
 
   /** The URL at which other members reach this one. */
   String peerUrl() {
-    return "http://127.0.0.1:" + (relay == null ? peerPort : relay.port());
+    return peerUrl(relay == null ? peerPort : relay.port());
+  }
+
+  private String peerUrl(int port) {
+    return (contender.arguments().contains("--peer-cert-file") ? "https" : "http")
+        + "://127.0.0.1:"
+        + port;
   }
 
   /** The member's entry in {@code --initial-cluster}. */
@@ -169,7 +175,7 @@ final class MemberProcess {
     command.addAll(List.of("--name", name, "--data-dir", data().toString()));
     command.addAll(
         List.of("--listen-client-urls", client + tls, "--advertise-client-urls", client));
-    command.addAll(List.of("--listen-peer-urls", "http://127.0.0.1:" + peerPort));
+    command.addAll(List.of("--listen-peer-urls", peerUrl(peerPort)));
     command.addAll(List.of("--initial-advertise-peer-urls", peerUrl()));
     command.addAll(List.of("--initial-cluster", cluster));
     command.addAll(List.of("--initial-cluster-state", existing ? "existing" : "new"));

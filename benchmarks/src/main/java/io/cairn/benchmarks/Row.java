@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -14,42 +15,37 @@ import java.util.stream.Collectors;
  * One measurement in the comparison. Its name, such as {@code range1000:16}, consists of the kind,
  * the size and the number of requests in flight.
  *
- * @param size the number of keys, watchers, puts, bytes or connections; 0 if the kind has no size
+ * @param size the number of keys, watchers, writes per second or connections; 0 if the kind has no
+ *     size
  * @param inFlight the number of requests in flight; 0 if the kind has no load
  */
 record Row(Kind kind, int size, int inFlight) {
   /** The report rows that are measured by default on a single member. */
   static final String USUAL =
-      "start,first20000:64,second1:16,second2:16,getsecond1:16,getsecond2:16,stop:256,"
-          + "put:1,put:64,put:256,put:1000,txn:256,cas:256,watch100:16,"
-          + "compacting:64,get:64,sget:256,range100:64,range1000:16,memory,disk,restart,"
-          + "cold1000:16,page500:16,slowdisk:64,slowdisk:256";
+      "start,second1:16,stop:256,put:1,put:64,put:256,txn:256,cas:256,watch100:16,get:64,"
+          + "range100:64,range1000:16,memory,disk,restart,cold1000:16,page500:16,slowdisk:64";
 
   /** The report rows that are measured by default on a cluster. */
   static final String OF_CLUSTERS =
-      "put:64,put:256,put:1000,allput:256,get:64,get:256,allget:64,allget:256,getsecond9:64";
+      "put:64,put:256,put:1000,allput:256,get:64,get:256,allget:64,allget:256";
 
   private static final Pattern FORM = Pattern.compile("([a-z]+)([0-9]{0,8})(?::([0-9]{1,6}))?");
 
   /** What a row measures. */
   enum Kind {
+    KUBE(Unit.PER_SECOND, true, true, "Kubernetes-shaped load, writes"),
+    KUBEWRITE(Unit.MILLISECONDS, true, true, "its p99 of a write"),
+    KUBEEVENT(Unit.MILLISECONDS, true, true, "its p99 of a watch event"),
+    KUBELIST(Unit.MILLISECONDS, true, true, "its list of all pods"),
+    KUBEMEMORY(Unit.MEGABYTES, true, true, "its resident memory"),
     START(Unit.SECONDS, false, false, "start to first put"),
-    FIRST(Unit.PER_SECOND, true, true, "first puts after start"),
     SECOND(Unit.PER_SECOND, true, true, "put, in that second after start"),
-    GETSECOND(
-        Unit.PER_SECOND,
-        true,
-        true,
-        "get through all members, in the given second after a restart"),
     STOP(Unit.MILLISECONDS, false, true, "longest time without a response, put"),
     PUT(Unit.PER_SECOND, false, true, "put"),
     ALLPUT(Unit.PER_SECOND, false, true, "put, through all members"),
     TXN(Unit.PER_SECOND, false, true, "txn with one put"),
     CAS(Unit.PER_SECOND, false, true, "compare and swap"),
-    TAIL(Unit.MILLISECONDS, true, true, "p99.9 of txn with a value of this size"),
     WATCH(Unit.EVENTS_PER_SECOND, true, true, "watch, events"),
-    COMPACTING(Unit.SHARE, false, true, "put while compacting / put alone"),
-    COMPACTINGTAIL(Unit.SHARE, false, true, "its p99 / p99 alone"),
     GET(Unit.PER_SECOND, false, true, "get, linearizable"),
     ALLGET(Unit.PER_SECOND, false, true, "get, linearizable, through all members"),
     SGET(Unit.PER_SECOND, false, true, "get, serializable"),
@@ -96,7 +92,7 @@ record Row(Kind kind, int size, int inFlight) {
      * requested on its own.
      */
     private boolean isByproduct() {
-      return this == COMPACTINGTAIL || this == JOINTIME || this == SYNCS;
+      return Set.of(KUBEWRITE, KUBEEVENT, KUBELIST, KUBEMEMORY, JOINTIME, SYNCS).contains(this);
     }
 
     private String label() {
@@ -146,7 +142,7 @@ record Row(Kind kind, int size, int inFlight) {
           && kind.loaded == (matcher.group(3) != null)) {
         int size = kind.sized ? Integer.parseInt(matcher.group(2)) : 0;
         int inFlight = kind.loaded ? Integer.parseInt(matcher.group(3)) : 0;
-        if (size > 0 != kind.sized || inFlight > 0 != kind.loaded) {
+        if ((size > 0 != kind.sized && kind != Kind.KUBE) || inFlight > 0 != kind.loaded) {
           break;
         }
         return new Row(kind, size, inFlight);
@@ -162,7 +158,7 @@ record Row(Kind kind, int size, int inFlight) {
 
   /** The name of the row on the command line. */
   String name() {
-    return kind.label() + (size == 0 ? "" : size) + (inFlight == 0 ? "" : ":" + inFlight);
+    return kind.label() + (kind.sized ? size : "") + (inFlight == 0 ? "" : ":" + inFlight);
   }
 
   /** The companion row that reports this row's duration. */
@@ -170,15 +166,8 @@ record Row(Kind kind, int size, int inFlight) {
     return new Row(Kind.JOINTIME, size, 0);
   }
 
-  /**
-   * The companion row that reports this row's median latency as a multiple of the disk's sync time.
-   */
-  Row syncs() {
-    return new Row(Kind.SYNCS, 0, inFlight);
-  }
-
-  /** The companion row that reports this row's tail latency. */
-  Row tail() {
-    return new Row(Kind.COMPACTINGTAIL, 0, inFlight);
+  /** A companion row, which reports another figure of the same measurement. */
+  Row as(Kind other) {
+    return new Row(other, size, inFlight);
   }
 }

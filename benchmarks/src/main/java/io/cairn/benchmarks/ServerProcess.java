@@ -73,7 +73,7 @@ final class ServerProcess implements AutoCloseable {
 
   /** Prepares a server without starting it. */
   static ServerProcess prepare(Contender contender, Trial.Settings settings) throws IOException {
-    return new ServerProcess(contender, settings, Duration.ZERO);
+    return new ServerProcess(contender, settings, settings.syncDelay());
   }
 
   /** Prepares a server on which every sync of a file takes {@code delay} longer. */
@@ -325,7 +325,11 @@ final class ServerProcess implements AutoCloseable {
     return new LoadGenerator(endpoints, workload, token, pids, _ -> {});
   }
 
-  private List<Long> pids() {
+  List<InetSocketAddress> tlsEndpoints() {
+    return members.stream().map(MemberProcess::tlsEndpoint).toList();
+  }
+
+  List<Long> pids() {
     return members.stream().flatMap(member -> member.pids().stream()).toList();
   }
 

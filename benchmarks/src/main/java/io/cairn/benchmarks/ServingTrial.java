@@ -2,7 +2,6 @@
 package io.cairn.benchmarks;
 
 import io.cairn.benchmarks.Row.Kind;
-import io.cairn.benchmarks.load.LoadResult;
 import io.cairn.benchmarks.load.Workload;
 import io.cairn.benchmarks.load.Workload.Operation;
 import java.io.IOException;
@@ -17,15 +16,8 @@ import java.util.function.BiConsumer;
  */
 final class ServingTrial implements Trial {
   private static final Set<Kind> WRITES =
-      EnumSet.of(
-          Kind.PUT,
-          Kind.ALLPUT,
-          Kind.TXN,
-          Kind.CAS,
-          Kind.TAIL,
-          Kind.WATCH,
-          Kind.COMPACTING,
-          Kind.JSONPUT);
+      EnumSet.of(Kind.PUT, Kind.ALLPUT, Kind.TXN, Kind.CAS, Kind.WATCH, Kind.JSONPUT);
+
   private static final Set<Kind> READS =
       EnumSet.of(Kind.GET, Kind.ALLGET, Kind.SGET, Kind.RANGE, Kind.JSONGET);
   private static final int WATCH_CONNECTIONS = 4;
@@ -105,11 +97,6 @@ final class ServingTrial implements Trial {
         results.accept(
             row, Sample.requests(server.load(calls, settings.warmSeconds(), settings.seconds())));
       }
-      case TAIL -> {
-        Workload large = Workload.of(Operation.TXN, inFlight, keys).withValues(row.size());
-        LoadResult result = server.load(large, SETTLE_SECONDS, settings.seconds());
-        results.accept(row, Sample.of(result.p999Micros() / 1_000, result));
-      }
       case RANGE -> {
         Workload range = Workload.of(Operation.RANGE, inFlight, keys).withRange(row.size());
         requests(server, row, range, settings, results);
@@ -121,46 +108,7 @@ final class ServingTrial implements Trial {
         results.accept(
             row, Sample.events(server.load(watched, SETTLE_SECONDS, settings.seconds())));
       }
-      case COMPACTING -> {
-        Workload puts = Workload.of(Operation.PUT, inFlight, keys);
-        LoadResult alone = server.load(puts, SETTLE_SECONDS, settings.seconds());
-        // Measure without a warm-up, because the first compaction is the largest and must be
-        // included.
-        LoadResult compacting = server.load(puts.whileCompacting(), 0, settings.seconds());
-        if (compacting.compactions() == 0) {
-          throw new IOException(row.name() + ": no compaction began within the measured time");
-        }
-        Sample sample = Sample.requests(compacting);
-        results.accept(
-            row,
-            new Sample(
-                compacting.perSecond() / alone.perSecond(),
-                sample.p99Micros(),
-                sample.cpuMicros(),
-                sample.generatorShare()));
-        results.accept(row.tail(), Sample.plain(compacting.p99Micros() / alone.p99Micros()));
-      }
-      case START,
-          FIRST,
-          SECOND,
-          GETSECOND,
-          STOP,
-          COMPACTINGTAIL,
-          MEMORY,
-          DISK,
-          RESTART,
-          COLD,
-          PAGE,
-          SLOWDISK,
-          SYNCS,
-          BADDISK,
-          HANDSHAKES,
-          USERPUT,
-          USERGET,
-          LOGINS,
-          JOIN,
-          JOINTIME ->
-          throw new IllegalArgumentException("not a row of this trial: " + row.name());
+      default -> throw new IllegalArgumentException("not a row of this trial: " + row.name());
     }
   }
 

@@ -34,7 +34,8 @@ final class SlowDiskTrial implements Trial {
         LoadResult healthy = server.load(puts, SETTLE_SECONDS, settings.seconds());
         if (row.kind() == Kind.SLOWDISK) {
           results.accept(row, Sample.requests(healthy));
-          results.accept(row.syncs(), Sample.plain(healthy.p50Micros() * 1_000 / SYNC.toNanos()));
+          results.accept(
+              row.as(Kind.SYNCS), Sample.plain(healthy.p50Micros() * 1_000 / SYNC.toNanos()));
         } else {
           MemberProcess leader = server.leader();
           leader.delaySyncsBy(DEGRADED_SYNC);

@@ -21,7 +21,9 @@ interface Trial {
    * @param warmSeconds how long a started server is warmed up
    * @param keys how many keys the loads use
    * @param manyKeys the number of keys for measurements on a large store
+   * @param pods the number of pods in the Kubernetes-shaped load
    * @param members how many members each server has
+   * @param syncDelay the time that is added to every sync of a file
    * @param roundTrip the time that is added to a round trip between members
    * @param directory the parent of the data directories
    */
@@ -30,9 +32,25 @@ interface Trial {
       double warmSeconds,
       int keys,
       int manyKeys,
+      int pods,
       int members,
+      Duration syncDelay,
       Duration roundTrip,
-      Path directory) {}
+      Path directory) {
+    /** The settings of a short run on one member. */
+    Settings forWarmUp() {
+      return new Settings(
+          2 * warmSeconds,
+          warmSeconds,
+          keys,
+          manyKeys,
+          pods,
+          1,
+          Duration.ZERO,
+          Duration.ZERO,
+          directory);
+    }
+  }
 
   /** How long a load runs before it is measured. */
   double SETTLE_SECONDS = 0.5;

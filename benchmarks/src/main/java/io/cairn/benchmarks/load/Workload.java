@@ -212,22 +212,6 @@ public record Workload(
         compacting);
   }
 
-  /** Returns a copy of this workload that runs compactions concurrently with its requests. */
-  public Workload whileCompacting() {
-    return new Workload(
-        operation,
-        connections,
-        inFlight,
-        firstKey,
-        keys,
-        valueBytes,
-        rangeKeys,
-        sequential,
-        watchers,
-        watchConnections,
-        true);
-  }
-
   private static void require(boolean holds, String rule) {
     if (!holds) {
       throw new IllegalArgumentException(rule);
