@@ -58,7 +58,6 @@ import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
-import io.cairn.spi.store.AuthService;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
@@ -477,7 +476,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   @Override
-  public AuthService auth() {
+  public AuthFacade auth() {
     return auth;
   }
 

@@ -3,14 +3,17 @@ package io.cairn.member;
 
 import io.cairn.archive.archiver.ArchiveOptions;
 import io.cairn.kernel.Kernel;
+import io.cairn.kernel.access.AuthFacade;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.plugin.HealthCheck;
+import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Member;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The program that runs a member: a server, a test or the simulator. Its methods are called by the
@@ -26,6 +29,11 @@ public interface MemberHost {
 
   /** The continuous backup. The host closes its object store. */
   default Optional<ArchiveOptions> archive() {
+    return Optional.empty();
+  }
+
+  /** The requests that give a new store its users. See {@link AuthFacade#initialize}. */
+  default Optional<Supplier<List<AuthRequest>>> initialUsers() {
     return Optional.empty();
   }
 

@@ -216,8 +216,18 @@ public final class MemberRun implements AutoCloseable {
         compares ? requireEqualData(kernel) : CompletableFuture.allOf(),
         _ -> {
           repair.finish(kernel);
-          steps.end(new StartResult.Serving(kernel));
+          awaitUsers(kernel, steps);
         });
+  }
+
+  private void awaitUsers(Kernel kernel, Steps steps) throws IOException {
+    CompletableFuture<Void> created =
+        host.initialUsers().map(kernel.auth()::initialize).orElseGet(CompletableFuture::allOf);
+    steps.after(
+        explained(CompletableFuture.anyOf(created, departed), "cannot apply --initial-users-file"),
+        _ ->
+            steps.end(
+                departed.isDone() ? new StartResult.Removed() : new StartResult.Serving(kernel)));
   }
 
   private CompletableFuture<Void> requireEqualData(Kernel kernel) {

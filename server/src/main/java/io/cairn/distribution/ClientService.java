@@ -4,6 +4,8 @@ package io.cairn.distribution;
 import io.cairn.distribution.audit.AuditLog;
 import io.cairn.distribution.audit.AuditOptions;
 import io.cairn.distribution.audit.AuditedStore;
+import io.cairn.distribution.config.ClientOptions;
+import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.metrics.ServerMetrics;
 import io.cairn.distribution.plugins.Choice;
@@ -69,7 +71,7 @@ final class ClientService {
    * data directory and waited for its peers.
    */
   void checkFiles(TlsProvider tls) throws StartException {
-    if (config.listen().clientAddresses().stream()
+    if (config.get(ClientOptions.ADDRESSES).stream()
         .anyMatch(address -> address.security().offersTls())) {
       try {
         var _ = tls.open(TlsProvider.Role.CLIENT_LISTENER);
@@ -77,8 +79,8 @@ final class ClientService {
         throw StartException.cannotListen("--listen-client-urls", e);
       }
     }
-    if (config.audit().isPresent()) {
-      try (OutputStream file = open(config.audit().get())) {
+    if (config.get(AuditOptions.AUDIT).isPresent()) {
+      try (OutputStream file = open(config.get(AuditOptions.AUDIT).get())) {
         file.flush();
       } catch (IOException e) {
         throw new StartException("--audit-log: " + FileFailure.describe(e), e);
@@ -105,7 +107,7 @@ final class ClientService {
     add(
         parts.chosen(Choice.TRANSPORT),
         "--listen-client-urls",
-        config.listen().clientAddresses(),
+        config.get(ClientOptions.ADDRESSES),
         Math.max(1, connectionsMax - share * others.size()));
     others.forEach(
         (plugin, addresses) -> add(plugin, "the configuration of " + plugin, addresses, share));
@@ -116,7 +118,8 @@ final class ClientService {
 
   private void add(
       Installed plugin, String origin, List<ListenAddress> addresses, int connectionsMax) {
-    TransportOptions options = config.listen().transport().withConnectionsMax(connectionsMax);
+    TransportOptions options =
+        config.get(ClientOptions.TRANSPORT).withConnectionsMax(connectionsMax);
     listeners.add(new Listener(plugin.name(), origin, parts.transport(plugin), addresses, options));
   }
 
@@ -134,7 +137,7 @@ final class ClientService {
     }
     metrics.publish();
     started.add("metrics", metrics::close);
-    int timeoutMillis = MemberAssembly.requestTimeoutMillis(config.cluster());
+    int timeoutMillis = config.get(ClusterOptions.REQUEST_TIMEOUT_MILLIS);
     listeners.forEach(
         each -> started.add("calls in flight", () -> each.transport().drain(timeoutMillis)));
     log.info("ready to serve client requests");
@@ -144,10 +147,10 @@ final class ClientService {
 
   /** Wraps the store to record client calls, if an audit log is configured. */
   private StoreService served(StoreService store, StartedParts started) throws StartException {
-    if (config.audit().isEmpty()) {
+    if (config.get(AuditOptions.AUDIT).isEmpty()) {
       return store;
     }
-    AuditOptions audit = config.audit().get();
+    AuditOptions audit = config.get(AuditOptions.AUDIT).get();
     OutputStream file;
     try {
       file = open(audit);

@@ -2,8 +2,10 @@
 package io.cairn.distribution;
 
 import io.cairn.client.CairnClient;
+import io.cairn.distribution.config.ClientOptions;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.PluginException;
+import io.cairn.distribution.process.LogOptions;
 import io.cairn.environment.FileFailure;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.store.KeyRange;
@@ -95,7 +97,7 @@ public final class EmbeddedServer implements AutoCloseable {
     }
     EventLog log;
     try {
-      log = Main.open(config.log());
+      log = Main.open(config.get(LogOptions.LOG));
     } catch (IOException e) {
       throw new StartException("cannot open the log: " + FileFailure.describe(e), e);
     }
@@ -109,7 +111,7 @@ public final class EmbeddedServer implements AutoCloseable {
       server.stop();
       throw new StartException("the member has been permanently removed from the cluster");
     }
-    return new EmbeddedServer(server, clientUrl(config.listen().clientAddresses(), bound));
+    return new EmbeddedServer(server, clientUrl(config.get(ClientOptions.ADDRESSES), bound));
   }
 
   /**

@@ -12,6 +12,7 @@ import io.cairn.distribution.plugins.Plugins;
 import io.cairn.distribution.process.JournalOutput;
 import io.cairn.distribution.process.JsseSettings;
 import io.cairn.distribution.process.LibraryLog;
+import io.cairn.distribution.process.LogOptions;
 import io.cairn.distribution.process.StopSignal;
 import io.cairn.distribution.process.SystemdNotifier;
 import io.cairn.environment.FileFailure;
@@ -89,7 +90,7 @@ public final class Main {
         return 0;
       }
       config = configuration.resolve();
-      log = open(config.log());
+      log = open(config.get(LogOptions.LOG));
     } catch (ConfigException e) {
       if (e.exitCode() == 2) {
         write(FileDescriptor.err, e.getMessage() + "\n" + Help.USAGE);
@@ -171,14 +172,14 @@ public final class Main {
   }
 
   /** Opens the event log on the configured outputs. */
-  static EventLog open(ServerConfig.Log config) throws IOException {
+  static EventLog open(LogOptions config) throws IOException {
     List<OutputStream> outputs = new ArrayList<>();
     for (String output : config.outputs()) {
       outputs.add(
           switch (output) {
             case "stderr" -> stderr();
             case "stdout" -> new FileOutputStream(FileDescriptor.out);
-            case ServerConfig.JOURNAL -> new JournalOutput(JournalOutput.SOCKET, stderr());
+            case LogOptions.JOURNAL -> new JournalOutput(JournalOutput.SOCKET, stderr());
             default ->
                 config.rotation().isPresent()
                     ? RotatingFile.open(Path.of(output), config.rotation().get())

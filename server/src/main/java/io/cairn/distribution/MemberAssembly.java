@@ -6,12 +6,20 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.archive.archiver.ArchiveOptions;
 import io.cairn.archive.format.ArchiveKeys;
 import io.cairn.distribution.config.ArchiveSettings;
-import io.cairn.distribution.config.Configuration;
+import io.cairn.distribution.config.ClientOptions;
+import io.cairn.distribution.config.ClusterOptions;
+import io.cairn.distribution.config.FeatureGates;
+import io.cairn.distribution.config.HistoryOptions;
+import io.cairn.distribution.config.MemberOptions;
+import io.cairn.distribution.config.RepairOptions;
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.config.UsersFile;
 import io.cairn.distribution.discovery.FounderDiscovery;
 import io.cairn.distribution.metrics.ServerMetrics;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.process.IndexLimit;
+import io.cairn.distribution.process.LogOptions;
+import io.cairn.distribution.process.MemoryOptions;
 import io.cairn.distribution.process.MemoryPlan;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.FileFailure;
@@ -24,7 +32,6 @@ import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
 import io.cairn.kernel.state.Tables;
 import io.cairn.member.ConsensusSource;
-import io.cairn.member.InitialCluster;
 import io.cairn.member.MemberComponent;
 import io.cairn.member.MemberHost;
 import io.cairn.member.MemberRun;
@@ -48,6 +55,7 @@ import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;
+import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Member;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tracing.RequestTracer;
@@ -58,11 +66,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Gives {@link MemberComponent} the server's options, plugins and environment. */
 final class MemberAssembly {
   private static final String NATIVES = "natives";
-  private static final long NANOS_PER_MILLI = 1_000_000;
   private static final long SNAPSHOT_BYTES_PER_SECOND_MAX = 1L << 30;
 
   /** This allows an object of the usual size to be uploaded at 200 KiB/s. */
@@ -97,21 +105,6 @@ final class MemberAssembly {
     this.started = started;
   }
 
-  /** Returns the request timeout. As in etcd, it is five seconds plus two election timeouts. */
-  static int requestTimeoutMillis(ServerConfig.Cluster cluster) {
-    return 5_000 + 2 * cluster.electionMillis();
-  }
-
-  static InitialCluster initialCluster(ServerConfig config) {
-    ServerConfig.Origin origin = config.cluster().origin();
-    return new InitialCluster(
-        config.name(),
-        origin.initial(),
-        origin.joins(),
-        origin.token(),
-        origin.advertisedPeerUrls());
-  }
-
   /**
    * Creates the plugins' parts and the member. A plugin that cannot start therefore fails before
    * the directory is created.
@@ -143,7 +136,12 @@ final class MemberAssembly {
         .network(network)
         .naming(
             new FounderDiscovery(
-                config.name(), config.cluster().origin(), network, tls, stopRequested, log))
+                config.get(ClusterOptions.ORIGIN),
+                config.get(ClusterOptions.DISCOVERY),
+                network,
+                tls,
+                stopRequested,
+                log))
         .storage(
             new StorageSource(
                 parts.chosen(Choice.BACKEND).name(),
@@ -171,28 +169,26 @@ final class MemberAssembly {
   }
 
   private MemberSettings settings(MemoryPlan plan) {
-    ServerConfig.Cluster cluster = config.cluster();
-    Configuration values = config.values();
     return new MemberSettings(
-        initialCluster(config),
+        config.get(ClusterOptions.ORIGIN),
         new MemberSettings.Log(
-            cluster.heartbeatMillis(),
-            cluster.electionMillis(),
-            requestTimeoutMillis(cluster),
-            cluster.preVote(),
-            cluster.initialElectionTickAdvance(),
+            config.get(ClusterOptions.HEARTBEAT_MILLIS),
+            config.get(ClusterOptions.ELECTION_MILLIS),
+            config.get(ClusterOptions.REQUEST_TIMEOUT_MILLIS),
+            config.get(ClusterOptions.PRE_VOTE),
+            config.get(ClusterOptions.TICK_ADVANCE),
             plan.waitingBytes(),
             plan.waitingProposals(),
             SNAPSHOT_BYTES_PER_SECOND_MAX),
         new MemberSettings.Start(
-            cluster.forceNew(),
-            values.isTrue("accept-data-loss"),
-            cluster.comparesAtStart(),
-            values.isTrue("learner-serves-reads")),
+            config.get(RepairOptions.FORCE_NEW_CLUSTER),
+            config.get(RepairOptions.ACCEPT_DATA_LOSS),
+            config.get(FeatureGates.INITIAL_CORRUPT_CHECK),
+            config.get(ClusterOptions.LEARNER_SERVES_READS)),
         new MemberSettings.Upkeep(
-            values.isTrue("auto-repair"),
-            values.isTrue("auto-rejoin"),
-            values.nanos("scrub-period")));
+            config.get(RepairOptions.AUTO_REPAIR),
+            config.get(RepairOptions.AUTO_REJOIN),
+            config.get(RepairOptions.SCRUB_NANOS)));
   }
 
   private Kernel.Environment environment() {
@@ -208,7 +204,7 @@ final class MemberAssembly {
         log,
         Probe.NONE,
         parts.get(RequestTracer.class),
-        config.limits().warnings(),
+        config.get(LogOptions.WARNINGS),
         parts.time(),
         spare);
   }
@@ -231,7 +227,11 @@ final class MemberAssembly {
         field("key-id", keys.toString()));
     return Optional.of(
         ArchiveOptions.forHeap(
-            parts.heapBytes(), store, keys, settings.policy(), config.cluster().forceNew()));
+            parts.heapBytes(),
+            store,
+            keys,
+            settings.policy(),
+            config.get(RepairOptions.FORCE_NEW_CLUSTER)));
   }
 
   private StorageEngine openEngine(StorageBackend backend, String directory, MemoryPlan plan) {
@@ -280,25 +280,26 @@ final class MemberAssembly {
     return new KernelOptions(
         self.clusterId(),
         self.memberId(),
-        config.listen().transport().requestBytesMax(),
-        config.limits().txnOperationsMax(),
-        plan.quotaBytes(config.limits().quotaBytes()),
-        config.cluster().electionMillis(),
-        requestTimeoutMillis(config.cluster()),
+        config.get(ClientOptions.TRANSPORT).requestBytesMax(),
+        config.get(ClientOptions.MAX_TXN_OPS),
+        plan.quotaBytes(config.get(MemberOptions.QUOTA)),
+        config.get(ClusterOptions.ELECTION_MILLIS),
+        config.get(ClusterOptions.REQUEST_TIMEOUT_MILLIS),
         true,
         KernelOptions.Watch.of(
-            (int) (config.limits().progressIntervalNanos() / NANOS_PER_MILLI),
-            config.listen().transport().requestBytesMax()),
+            config.get(ClientOptions.PROGRESS_MILLIS),
+            config.get(ClientOptions.TRANSPORT).requestBytesMax()),
         new KernelOptions.Cluster(
             config.name(),
-            config.listen().advertisedClientUrls(),
-            config.cluster().strictReconfiguration(),
-            config.cluster().learnersMax(),
-            config.cluster().leaseCheckpoints(),
-            config.cluster().corruptionAlarms(),
+            config.get(ClientOptions.ADVERTISED_URLS),
+            config.get(ClusterOptions.STRICT_RECONFIG),
+            Math.clamp(
+                config.get(ClusterOptions.MAX_LEARNERS), Integer.MIN_VALUE, Integer.MAX_VALUE),
+            config.get(FeatureGates.LEASE_CHECKPOINT),
+            config.get(FeatureGates.COMPACT_HASH_CHECK),
             joined,
-            config.cluster().comparisons()),
-        config.limits().compaction(),
+            config.get(HistoryOptions.COMPARISONS)),
+        config.get(HistoryOptions.COMPACTION),
         plan.kernel().withIndexBytes(indexBytes()),
         new KernelOptions.Flush(
             flush.operations(),
@@ -312,8 +313,8 @@ final class MemberAssembly {
     long budget =
         config.memoryBytes() == 0 ? 2 * Runtime.getRuntime().maxMemory() : config.memoryBytes();
     IndexLimit limit = new IndexLimit(SystemMemory.read().totalBytes(), budget);
-    limit.warnIfShort(config.limits().indexBytes(), log);
-    return limit.bytes(config.limits().indexBytes());
+    limit.warnIfShort(config.get(MemoryOptions.INDEX_LIMIT), log);
+    return limit.bytes(config.get(MemoryOptions.INDEX_LIMIT));
   }
 
   private final class Host implements MemberHost {
@@ -336,6 +337,11 @@ final class MemberAssembly {
     @Override
     public Optional<ArchiveOptions> archive() {
       return archive;
+    }
+
+    @Override
+    public Optional<Supplier<List<AuthRequest>>> initialUsers() {
+      return config.get(UsersFile.REQUESTS);
     }
 
     @Override

@@ -4,7 +4,10 @@ package io.cairn.distribution;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.distribution.config.ArchiveSettings;
+import io.cairn.distribution.config.ClientOptions;
+import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.Configuration;
+import io.cairn.distribution.config.FeatureGates;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.plugins.DropIns;
@@ -183,12 +186,12 @@ final class MemberParts implements PluginContext {
   }
 
   private NetworkPlugin.Options networkOptions() {
-    List<String> advertised = config.cluster().origin().advertisedPeerUrls();
+    List<String> advertised = config.get(ClusterOptions.PEER_URLS);
     return new NetworkPlugin.Options(
         advertised,
-        config.cluster().dialsFromAdvertisedAddress() ? LocalAddress.of(advertised) : null,
-        config.listen().transport().requestBytesMax(),
-        config.cluster().electionMillis(),
+        config.get(FeatureGates.SET_MEMBER_LOCAL_ADDR) ? LocalAddress.of(advertised) : null,
+        config.get(ClientOptions.TRANSPORT).requestBytesMax(),
+        config.get(ClusterOptions.ELECTION_MILLIS),
         FileDescriptorBudget.ofThisProcess().peers());
   }
 

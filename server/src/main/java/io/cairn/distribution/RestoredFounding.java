@@ -3,6 +3,7 @@ package io.cairn.distribution;
 
 import io.cairn.cli.command.ClusterFounding;
 import io.cairn.cli.command.ToolException;
+import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.ServerConfig;
@@ -83,7 +84,7 @@ final class RestoredFounding implements ClusterFounding {
                   Map.of(),
                   _ -> Plugins.of(List.of()))
               .resolve();
-      InitialCluster parsed = MemberAssembly.initialCluster(config);
+      InitialCluster parsed = config.get(ClusterOptions.ORIGIN);
       long self = Bootstrap.founderId(parsed, FounderDiscovery.DNS);
       List<Member> members =
           parsed.initial().entrySet().stream()

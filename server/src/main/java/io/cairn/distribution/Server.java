@@ -3,6 +3,7 @@ package io.cairn.distribution;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.metrics.ServerMetrics;
 import io.cairn.environment.FileFailure;
@@ -196,7 +197,7 @@ public final class Server {
     MemberRun run = assembly.assemble(volume, stopRequested, this::connected);
     member = Optional.of(run);
     tls = parts.tls();
-    List<ListenAddress> peerAddresses = config.listen().peerAddresses();
+    List<ListenAddress> peerAddresses = config.get(ClusterOptions.PEER_ADDRESSES);
     log.info(
         "configuring peer listeners",
         field(
@@ -265,7 +266,7 @@ public final class Server {
       kernel
           .handOver()
           .toCompletableFuture()
-          .get(MemberAssembly.requestTimeoutMillis(config.cluster()), TimeUnit.MILLISECONDS);
+          .get(config.get(ClusterOptions.REQUEST_TIMEOUT_MILLIS), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       log.warn("leadership transfer failed", field("error", e.toString()));
     } catch (InterruptedException e) {

@@ -5,9 +5,11 @@ import dagger.Binds;
 import dagger.Module;
 import dagger.Provides;
 import dagger.multibindings.Multibinds;
+import io.cairn.distribution.config.RepairOptions;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.process.MemoryPlan;
 import io.cairn.distribution.tracing.OpenTelemetryTracer;
+import io.cairn.distribution.tracing.TracingOptions;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.SplitMixRng;
 import io.cairn.environment.SystemTime;
@@ -48,8 +50,8 @@ interface ServerModule {
   @Provides
   @Singleton
   static RequestTracer tracer(ServerConfig config) {
-    return config.tracing().isPresent()
-        ? new OpenTelemetryTracer(config.tracing().get())
+    return config.get(TracingOptions.TRACING).isPresent()
+        ? new OpenTelemetryTracer(config.get(TracingOptions.TRACING).get())
         : RequestTracer.OFF;
   }
 
@@ -104,7 +106,7 @@ interface ServerModule {
   @Singleton
   static Repairs repairs(
       ServerConfig config, FileDisk disk, TimeSource time, EventLog log, MetricRegistry metrics) {
-    Repairs repairs = new Repairs(disk, time, log, config.values().count("repair-limit"));
+    Repairs repairs = new Repairs(disk, time, log, config.get(RepairOptions.LIMIT));
     metrics.add(repairs);
     return repairs;
   }

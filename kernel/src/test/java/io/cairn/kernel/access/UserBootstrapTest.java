@@ -141,7 +141,7 @@ final class UserBootstrapTest {
   }
 
   private CompletableFuture<Void> initialize(List<AuthRequest> changes) {
-    return ((AuthFacade) world.kernel().auth()).initialize(() -> changes);
+    return world.kernel().auth().initialize(() -> changes);
   }
 
   private List<String> users() {

@@ -3,6 +3,8 @@ package io.cairn.distribution.config;
 
 import io.cairn.archive.archiver.ArchiveOptions;
 import io.cairn.archive.format.ArchiveKeys;
+import io.cairn.distribution.option.Flag;
+import io.cairn.distribution.option.OptionSection;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.environment.DirectoryStore;
 import io.cairn.environment.FileFailure;
@@ -25,12 +27,35 @@ import java.util.stream.Stream;
 
 /** The options of the continuous backup, which the server and {@code cairnutl} share. */
 public final class ArchiveSettings {
-  private static final String URL = "archive-url";
-  private static final String KEY_FILE = "archive-key-file";
-  private static final String RETENTION = "archive-retention";
-  private static final String INTERVAL = "archive-interval";
-  private static final String MERGE = "archive-merge";
-  private static final String ACCEPT_KEY_LOSS = "archive-accept-key-loss";
+  static final OptionSection SECTION = new OptionSection("Continuous backup");
+
+  static final Flag<String> URL =
+      SECTION.protecting(
+          SECTION.text(
+              "archive-url",
+              "",
+              "Archive of all revisions: file:///directory or s3://bucket/prefix."));
+  static final Flag<Optional<Path>> KEY_FILE =
+      SECTION.protecting(
+          SECTION.path(
+              "archive-key-file",
+              "File of encryption keys, one per line; the first is used for writing."));
+  private static final Flag<Long> RETENTION =
+      SECTION.protecting(
+          SECTION.nanos(
+              "archive-retention",
+              "72h",
+              "How long revisions stay restorable; 0 keeps them forever."));
+  private static final Flag<Long> INTERVAL =
+      SECTION.nanos("archive-interval", "500ms", "Time between uploads of changes.");
+  private static final Flag<Boolean> MERGE =
+      SECTION.bool("archive-merge", true, "Merge old changes into fewer objects.");
+  private static final Flag<Boolean> ACCEPT_KEY_LOSS =
+      SECTION.bool(
+          "archive-accept-key-loss",
+          false,
+          "Continue an encrypted archive without its key: with another key, or unencrypted.");
+
   private static final String FILE = "file";
   private static final int KEY_FILE_BYTES_MAX = 1 << 20;
 
@@ -51,37 +76,11 @@ public final class ArchiveSettings {
     this.url = url;
   }
 
-  static OptionSection section() {
-    return new OptionSection("Continuous backup")
-        .add(
-            URL,
-            Option.Type.TEXT,
-            "",
-            "Archive of all revisions: file:///directory or s3://bucket/prefix.")
-        .add(
-            KEY_FILE,
-            Option.Type.TEXT,
-            "",
-            "File of encryption keys, one per line; the first is used for writing.")
-        .add(
-            RETENTION,
-            Option.Type.DURATION,
-            "72h",
-            "How long revisions stay restorable; 0 keeps them forever.")
-        .add(INTERVAL, Option.Type.DURATION, "500ms", "Time between uploads of changes.")
-        .add(MERGE, Option.Type.BOOL, "true", "Merge old changes into fewer objects.")
-        .add(
-            ACCEPT_KEY_LOSS,
-            Option.Type.BOOL,
-            "false",
-            "Continue an encrypted archive without its key: with another key, or unencrypted.");
-  }
-
   /**
    * Returns the archive options. Command-line tools also read these options from the environment.
    */
   public static List<Option> options() {
-    return section().options();
+    return SECTION.options();
   }
 
   /**
@@ -91,26 +90,24 @@ public final class ArchiveSettings {
    * @throws ConfigException if an option is invalid
    */
   public static Optional<ArchiveSettings> of(Configuration values) {
-    if (values.text(URL).isEmpty()) {
-      for (String option : List.of(KEY_FILE, RETENTION, INTERVAL, MERGE, ACCEPT_KEY_LOSS)) {
-        if (values.isGiven(option) && !values.text(option).isEmpty()) {
-          throw ConfigException.invalid("--" + option + " has no effect without --" + URL);
+    if (URL.of(values).isEmpty()) {
+      for (Option option : options()) {
+        if (values.isGiven(option.name()) && !values.text(option.name()).isEmpty()) {
+          throw ConfigException.invalid("--" + option.name() + " has no effect without " + URL);
         }
       }
       return Optional.empty();
     }
-    if (values.nanos(RETENTION) != 0 && values.nanos(RETENTION) < RETENTION_NANOS_MIN) {
-      throw ConfigException.invalid(
-          "--" + RETENTION + " must be at least 1h, or 0 to keep everything");
+    if (RETENTION.of(values) != 0 && RETENTION.of(values) < RETENTION_NANOS_MIN) {
+      throw ConfigException.invalid(RETENTION + " must be at least 1h, or 0 to keep everything");
     }
-    if (values.nanos(INTERVAL) < INTERVAL_NANOS_MIN
-        || values.nanos(INTERVAL) > INTERVAL_NANOS_MAX) {
-      throw ConfigException.invalid("--" + INTERVAL + " must be between 100ms and 10m");
+    if (INTERVAL.of(values) < INTERVAL_NANOS_MIN || INTERVAL.of(values) > INTERVAL_NANOS_MAX) {
+      throw ConfigException.invalid(INTERVAL + " must be between 100ms and 10m");
     }
-    ArchiveSettings settings = new ArchiveSettings(values, parse(values.text(URL)));
+    ArchiveSettings settings = new ArchiveSettings(values, parse(URL.of(values)));
     if (!settings.url.getScheme().equals(FILE) && settings.findPlugin().isEmpty()) {
       throw ConfigException.invalid(
-          "--%s: this distribution has no archive plugin for '%s:'; the schemes are %s"
+          "%s: this distribution has no archive plugin for '%s:'; the schemes are %s"
               .formatted(
                   URL,
                   settings.url.getScheme(),
@@ -131,10 +128,10 @@ public final class ArchiveSettings {
   /** When the leader uploads, merges and deletes. */
   public ArchiveOptions.Policy policy() {
     return new ArchiveOptions.Policy(
-        TimeUnit.NANOSECONDS.toMillis(values.nanos(RETENTION)),
-        TimeUnit.NANOSECONDS.toMillis(values.nanos(INTERVAL)),
-        values.isTrue(MERGE) ? ArchiveOptions.Policy.MERGE_MILLIS : 0,
-        values.isTrue(ACCEPT_KEY_LOSS));
+        TimeUnit.NANOSECONDS.toMillis(RETENTION.of(values)),
+        TimeUnit.NANOSECONDS.toMillis(INTERVAL.of(values)),
+        MERGE.of(values) ? ArchiveOptions.Policy.MERGE_MILLIS : 0,
+        ACCEPT_KEY_LOSS.of(values));
   }
 
   /**
@@ -156,16 +153,16 @@ public final class ArchiveSettings {
 
   /** Reads the key file, if there is one. */
   public ArchiveKeys readKeys() throws IOException {
-    Optional<Path> file = values.path(KEY_FILE);
+    Optional<Path> file = KEY_FILE.of(values);
     if (file.isEmpty()) {
       return ArchiveKeys.NONE;
     }
     try (InputStream in = Files.newInputStream(file.get())) {
       return ArchiveKeys.parse(in.readNBytes(KEY_FILE_BYTES_MAX));
     } catch (IOException e) {
-      throw new IOException("cannot read --" + KEY_FILE + ": " + FileFailure.describe(e), e);
+      throw new IOException("cannot read " + KEY_FILE + ": " + FileFailure.describe(e), e);
     } catch (IllegalArgumentException e) {
-      throw new IOException("--%s '%s': %s".formatted(KEY_FILE, file.get(), e.getMessage()), e);
+      throw new IOException("%s '%s': %s".formatted(KEY_FILE, file.get(), e.getMessage()), e);
     }
   }
 
@@ -198,6 +195,6 @@ public final class ArchiveSettings {
 
   private static ConfigException invalidUrl(String problem) {
     return ConfigException.invalid(
-        "--" + URL + " " + problem + "; write file:///directory or s3://bucket/prefix");
+        URL + " " + problem + "; write file:///directory or s3://bucket/prefix");
   }
 }

@@ -5,6 +5,7 @@ import io.cairn.distribution.config.Configuration.Notice;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.TypedText;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.LoadSettings;
@@ -35,7 +37,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
  * is read. Both cases cause a warning.
  */
 final class ConfigDocument {
-  private static final long BYTES_MAX = 1 << 20;
+  private static final int BYTES_MAX = 1 << 20;
 
   private static final LoadSettings SETTINGS =
       LoadSettings.builder().setSchema(new CoreSchema()).setAllowDuplicateKeys(true).build();
@@ -48,40 +50,58 @@ final class ConfigDocument {
    * @throws ConfigException if the file cannot be read or parsed
    */
   static Object load(Path path, List<Notice> notices) {
+    return read(
+        path,
+        "the configuration file '" + path + "'",
+        (text, documents) -> {
+          if (!documents.hasNext()) {
+            return Map.of();
+          }
+          Node first = documents.next();
+          warnOfRepeatedKeys(first, "", notices);
+          if (hasMore(documents)) {
+            refuseUnreadKey(text, first, path);
+            notices.add(
+                new Notice(
+                    true,
+                    "only the first YAML document of the configuration file is read; the rest has"
+                        + " no effect",
+                    "path",
+                    path.toString()));
+          }
+          Object content =
+              new StandardConstructor(SETTINGS).constructSingleDocument(Optional.of(first));
+          return content == null ? Map.of() : content;
+        });
+  }
+
+  /**
+   * Passes the text of a YAML file and its documents to {@code reader}.
+   *
+   * @param file how messages refer to the file
+   */
+  static <T> T read(Path path, String file, BiFunction<String, Iterator<Node>, T> reader) {
+    String text = ConfigText.withoutTabs(text(path, file));
     try {
-      if (Files.size(path) > BYTES_MAX) {
-        throw ConfigException.invalid(
-            "the configuration file '" + path + "' is larger than " + BYTES_MAX + " bytes");
-      }
-      String text = ConfigText.withoutTabs(ConfigText.decode(Files.readAllBytes(path), path));
-      DocumentLimits.check(text, SETTINGS, path);
-      Iterator<Node> documents = new Compose(SETTINGS).composeAllFromString(text).iterator();
-      if (!documents.hasNext()) {
-        return Map.of();
-      }
-      Node first = documents.next();
-      warnOfRepeatedKeys(first, "", notices);
-      if (hasMore(documents)) {
-        refuseUnreadKey(text, first, path);
-        notices.add(
-            new Notice(
-                true,
-                "only the first YAML document of the configuration file is read; the rest has no"
-                    + " effect",
-                "path",
-                path.toString()));
-      }
-      Object content =
-          new StandardConstructor(SETTINGS).constructSingleDocument(Optional.of(first));
-      return content == null ? Map.of() : content;
-    } catch (NoSuchFileException e) {
-      throw ConfigException.invalid("the configuration file '" + path + "' does not exist");
-    } catch (IOException e) {
-      throw ConfigException.invalid(
-          "cannot read the configuration file '" + path + "': " + FileFailure.describe(e));
+      DocumentLimits.check(text, SETTINGS, file);
+      return reader.apply(text, new Compose(SETTINGS).composeAllFromString(text).iterator());
     } catch (YamlEngineException e) {
-      throw ConfigException.invalid(
-          "the configuration file '" + path + "' is not valid YAML" + describe(e));
+      throw ConfigException.invalid(file + " is not valid YAML" + describe(e));
+    }
+  }
+
+  /** Reads a small text file in any encoding that YAML permits. */
+  static String text(Path path, String file) {
+    try (InputStream in = Files.newInputStream(path)) {
+      byte[] bytes = in.readNBytes(BYTES_MAX + 1);
+      if (bytes.length > BYTES_MAX) {
+        throw ConfigException.invalid(file + " is larger than " + BYTES_MAX + " bytes");
+      }
+      return ConfigText.decode(bytes, file);
+    } catch (NoSuchFileException e) {
+      throw ConfigException.invalid(file + " does not exist");
+    } catch (IOException e) {
+      throw ConfigException.invalid("cannot read " + file + ": " + FileFailure.describe(e));
     }
   }
 

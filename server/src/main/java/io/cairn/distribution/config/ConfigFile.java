@@ -4,6 +4,7 @@ package io.cairn.distribution.config;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.distribution.config.Configuration.Notice;
+import io.cairn.distribution.discovery.DiscoveryOptions;
 import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
 import java.math.BigDecimal;
@@ -68,7 +69,7 @@ final class ConfigFile {
   private static final String UNKNOWN = "unknown key in the configuration file has no effect";
 
   /** The YAML 1.1 spellings of true and false, which etcd accepts. */
-  private static final Map<String, String> SWITCHES =
+  static final Map<String, String> SWITCHES =
       Map.of("yes", "true", "y", "true", "on", "true", "no", "false", "n", "false", "off", "false");
 
   /** Options that keep their default if the file sets them to an empty string. */

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /**
@@ -29,9 +28,10 @@ final class ConfigText {
   /**
    * Returns the text without its byte-order mark.
    *
+   * @param file how messages refer to the file
    * @throws ConfigException naming the line that is not in the encoding of the file
    */
-  static String decode(byte[] bytes, Path path) {
+  static String decode(byte[] bytes, String file) {
     Charset charset = charsetOf(bytes);
     ByteBuffer input = ByteBuffer.wrap(bytes);
     try {
@@ -41,8 +41,8 @@ final class ConfigText {
       int at = input.position();
       long line = 1 + new String(bytes, 0, at, charset).chars().filter(c -> c == '\n').count();
       throw ConfigException.invalid(
-          "the configuration file '%s' is not in %s: line %d has the byte 0x%02X; save it as UTF-8"
-              .formatted(path, charset, line, bytes[at]));
+          "%s is not in %s: line %d has the byte 0x%02X; save it as UTF-8"
+              .formatted(file, charset, line, bytes[at]));
     }
   }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import io.cairn.distribution.option.OptionSection;
+import io.cairn.distribution.option.Setting;
 import io.cairn.distribution.plugins.DropIns;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.PluginException;
@@ -13,6 +15,7 @@ import io.cairn.spi.tls.ListenAddress;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * overrides everything else, and setting both a flag and its environment variable is an error.
  */
 public final class Configuration implements Settings {
-  private static final String FILE = "config-file";
+  private static final String FILE = MemberOptions.CONFIG_FILE.name();
 
   private final OptionTable table;
   private final Map<String, String> given;
@@ -105,6 +107,10 @@ public final class Configuration implements Settings {
     if (!peek(arguments, environment, Protection.ARCHIVE_KEY).isEmpty()) {
       new Protection(table, values)
           .checkArchiveKey("with --config-file, the flag or variable for the archive's key");
+    }
+    if (!peek(arguments, environment, UsersFile.FILE.name()).isEmpty()) {
+      new Protection(table, values)
+          .require(UsersFile.FILE.name(), "with --config-file, the flag or variable for the users");
     }
     return new Configuration(table, values, notices, true);
   }
@@ -234,7 +240,7 @@ public final class Configuration implements Settings {
 
   /** Whether {@code --version} was given. */
   public boolean asksForVersion() {
-    return isTrue("version");
+    return MemberOptions.VERSION.of(this);
   }
 
   /** Messages about the sources of the configuration, and about options that have no effect. */
@@ -256,34 +262,21 @@ public final class Configuration implements Settings {
   }
 
   /**
-   * Parses options that have no effect in this configuration. If they are invalid, the server logs
-   * a warning and still starts, because etcd starts too.
-   *
-   * @param why the reason that the options are unused; this text appears in the warning
-   * @return {@code fallback} if the options are invalid
-   */
-  <T> T orIgnored(String why, Supplier<T> options, T fallback) {
-    try {
-      return options.get();
-    } catch (ConfigException | IllegalArgumentException e) {
-      warn("ignoring invalid options because " + why, "error", String.valueOf(e.getMessage()));
-      return fallback;
-    }
-  }
-
-  /**
    * Validates all options and returns the typed configuration.
    *
    * @throws ConfigException naming the option that is invalid or not available
    */
   public ServerConfig resolve() {
     ConfigErrors errors = new ConfigErrors();
-    ConfigResolver resolver = new ConfigResolver(this);
-    resolver.check(errors);
+    var resolved = new IdentityHashMap<Setting<?>, Object>();
+    for (OptionSection section : table.sections()) {
+      section.settings().forEach(each -> errors.check(() -> resolved.put(each, each.of(this))));
+    }
+    errors.check(() -> ArchiveSettings.of(this)); // This check needs the plugins.
     plugins().all().forEach(plugin -> errors.check(() -> check(plugin)));
     try {
       errors.throwIfAny();
-      return resolver.resolve();
+      return new ServerConfig(this, resolved);
     } catch (ConfigException e) {
       throw e.filtered(this::hide);
     }
@@ -310,7 +303,9 @@ public final class Configuration implements Settings {
 
   @Override
   public Path dataDirectory() {
-    return path("data-dir").orElseGet(() -> Path.of(text("name") + ".etcd"));
+    return MemberOptions.DATA_DIR
+        .of(this)
+        .orElseGet(() -> Path.of(MemberOptions.NAME.of(this) + ".etcd"));
   }
 
   @Override
@@ -346,14 +341,6 @@ public final class Configuration implements Settings {
     // An empty URL list keeps the default, as in etcd. Scripts pass empty lists when a shell
     // variable is unset.
     return value.isEmpty() && option.type() == Option.Type.URLS ? option.defaultValue() : value;
-  }
-
-  /**
-   * Returns the option's value, clamped to the range of an {@code int}. Clamping a limit is
-   * harmless, because a limit of {@code Integer.MAX_VALUE} is never reached.
-   */
-  public int count(String name) {
-    return Math.clamp(number(name), Integer.MIN_VALUE, Integer.MAX_VALUE);
   }
 
   @Override

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -45,7 +44,7 @@ final class DocumentLimits {
    *
    * @throws ConfigException if the text is nested too deeply or its aliases expand too far
    */
-  static void check(String text, LoadSettings settings, Path path) {
+  static void check(String text, LoadSettings settings, String file) {
     Deque<Open> open = new ArrayDeque<>();
     Map<Anchor, Long> sizes = new HashMap<>();
     long size = 0;
@@ -69,10 +68,10 @@ final class DocumentLimits {
           size += sizes.getOrDefault(alias.getAlias(), 0L);
         }
         if (open.size() > DEPTH_MAX) {
-          throw refusal(path, event, "is nested more than " + DEPTH_MAX + " levels deep");
+          throw refusal(file, event, "is nested more than " + DEPTH_MAX + " levels deep");
         }
         if (size > EXPANDED_SIZE_MAX) {
-          throw refusal(path, event, "has aliases that are recursive or expand to more than 4 MiB");
+          throw refusal(file, event, "has aliases that are recursive or expand to more than 4 MiB");
         }
       }
     } catch (YamlEngineException e) {
@@ -81,8 +80,8 @@ final class DocumentLimits {
     }
   }
 
-  private static ConfigException refusal(Path path, Event event, String what) {
+  private static ConfigException refusal(String file, Event event, String what) {
     String line = event.getStartMark().map(mark -> " at line " + (mark.getLine() + 1)).orElse("");
-    return ConfigException.invalid("the configuration file '" + path + "' " + what + line);
+    return ConfigException.invalid(file + " " + what + line);
   }
 }

@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
-import io.cairn.distribution.config.ServerConfig.Feature;
+import io.cairn.distribution.option.Flag;
+import io.cairn.distribution.option.OptionSection;
+import io.cairn.distribution.option.Setting;
+import io.cairn.spi.plugin.Option;
+import io.cairn.spi.plugin.Settings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +15,7 @@ import java.util.Map;
  * LeaseCheckpoint} and {@code SetMemberLocalAddr} work as in etcd. The other features either
  * address stalls that do not occur in Cairn, or enable behavior that is always on.
  */
-final class FeatureGates {
+public final class FeatureGates {
   private static final String ALPHA = "ALPHA";
   private static final String BETA = "BETA";
 
@@ -30,21 +34,31 @@ final class FeatureGates {
           new Feature("StopGRPCServiceOnDefrag", ALPHA, false),
           new Feature("TxnModeWriteWithSharedBuffer", BETA, true));
 
-  private final Configuration values;
+  static final OptionSection SECTION = new OptionSection("Feature gates");
 
-  FeatureGates(Configuration values) {
-    this.values = values;
+  static final Flag<Map<String, Boolean>> GIVEN =
+      SECTION.add(
+          Option.text("feature-gates", "Features to turn on or off: Name=true[,Name=false...]."),
+          FeatureGates::given);
+
+  public static final Setting<List<Feature>> ALL = SECTION.derive(FeatureGates::all);
+  public static final Setting<Boolean> COMPACT_HASH_CHECK = gate("CompactHashCheck");
+  public static final Setting<Boolean> INITIAL_CORRUPT_CHECK = gate("InitialCorruptCheck");
+  public static final Setting<Boolean> LEASE_CHECKPOINT = gate("LeaseCheckpoint");
+  public static final Setting<Boolean> SET_MEMBER_LOCAL_ADDR = gate("SetMemberLocalAddr");
+
+  /** A feature gate, whose stage is {@code ALPHA} or {@code BETA}. */
+  public record Feature(String name, String stage, boolean isOn) {}
+
+  private FeatureGates() {}
+
+  private static Setting<Boolean> gate(String name) {
+    return SECTION.derive(values -> isOpen(values, name));
   }
 
-  /** Rejects unknown names and values. */
-  void check() {
-    var _ = given();
-  }
-
-  /** All gates with their effective values. */
-  List<Feature> all() {
+  private static List<Feature> all(Settings values) {
     return GATES.stream()
-        .map(gate -> new Feature(gate.name(), gate.stage(), isOpen(gate.name())))
+        .map(gate -> new Feature(gate.name(), gate.stage(), isOpen(values, gate.name())))
         .toList();
   }
 
@@ -52,10 +66,10 @@ final class FeatureGates {
    * Whether the feature gate is enabled. The gate's own setting takes precedence. Next comes the
    * setting for its stage, such as {@code AllAlpha}, and finally the gate's default.
    */
-  boolean isOpen(String name) {
+  private static boolean isOpen(Settings values, String name) {
     Feature gate =
         GATES.stream().filter(each -> each.name().equals(name)).findFirst().orElseThrow();
-    Map<String, Boolean> given = given();
+    Map<String, Boolean> given = GIVEN.of(values);
     Boolean own = given.get(name);
     if (own != null) {
       return own;
@@ -68,9 +82,9 @@ final class FeatureGates {
    * Returns the gates that the operator has set. If a gate is set more than once, the last value
    * wins.
    */
-  private Map<String, Boolean> given() {
+  private static Map<String, Boolean> given(Settings values, String option) {
     Map<String, Boolean> given = new HashMap<>();
-    for (String gate : values.words("feature-gates")) {
+    for (String gate : values.words(option)) {
       if (gate.isEmpty()) {
         continue; // An empty element is ignored, as in etcd.
       }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import io.cairn.distribution.option.Units;
 import io.cairn.environment.GoDuration;
 import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
@@ -90,7 +91,7 @@ final class FlagParser {
       }
       errors.check(() -> {
         String checked = check(option, value, "flag -" + name);
-        String former = name.equals("feature-gates") ? values.get(name) : null;
+        String former = name.equals(FeatureGates.GIVEN.name()) ? values.get(name) : null;
         values.put(name, former == null ? checked : former + "," + checked);
       });
     }

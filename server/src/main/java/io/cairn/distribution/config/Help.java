@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import io.cairn.distribution.option.OptionSection;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.spi.plugin.Option;

@@ -1,13 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import io.cairn.distribution.audit.AuditOptions;
+import io.cairn.distribution.discovery.DiscoveryOptions;
+import io.cairn.distribution.option.OptionSection;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
+import io.cairn.distribution.process.LogOptions;
+import io.cairn.distribution.process.MemoryOptions;
+import io.cairn.distribution.tracing.TracingOptions;
 import io.cairn.spi.plugin.Option;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The options of the server and of its plugins. The documentation in {@code
- * docs/reference/configuration.md} is checked against the default distribution's options.
+ * docs/reference/configuration.md} is generated from the default distribution's options.
  */
 final class OptionTable {
   /** Flags of very old etcd releases, which etcd still accepts without a warning. */
@@ -56,10 +63,23 @@ final class OptionTable {
    */
   OptionTable(Plugins plugins) {
     this.plugins = plugins;
-    sections.addAll(StoreOptions.sections());
-    sections.add(choices());
-    sections.addAll(ServiceOptions.sections());
-    sections.addAll(StoreOptions.lastSections());
+    Collections.addAll(
+        sections,
+        MemberOptions.SECTION,
+        MemoryOptions.SECTION,
+        ClientOptions.SECTION,
+        ClusterOptions.SECTION,
+        DiscoveryOptions.SECTION,
+        RepairOptions.SECTION,
+        HistoryOptions.SECTION,
+        UsersFile.SECTION,
+        ArchiveSettings.SECTION,
+        AuditOptions.SECTION,
+        LogOptions.SECTION,
+        TracingOptions.SECTION,
+        FeatureGates.SECTION,
+        IgnoredOptions.SECTION,
+        choices());
     sections.forEach(section -> section.options().forEach(each -> byName.put(each.name(), each)));
     for (Installed plugin : plugins.all()) {
       OptionSection section =
@@ -98,10 +118,11 @@ final class OptionTable {
               .map(Installed::name)
               .collect(Collectors.joining(", "));
       section.add(
-          choice.option(),
-          Option.Type.TEXT,
-          plugins.standard(choice).map(Installed::name).orElse(""),
-          "The " + choice.noun() + ": " + names + ".");
+          Option.of(
+              choice.option(),
+              Option.Type.TEXT,
+              plugins.standard(choice).map(Installed::name).orElse(""),
+              "The " + choice.noun() + ": " + names + "."));
     }
     return section;
   }

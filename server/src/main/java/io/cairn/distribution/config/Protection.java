@@ -16,16 +16,15 @@ import java.util.stream.Stream;
  * and releases.
  */
 final class Protection {
-  static final String ARCHIVE_KEY = "archive-key-file";
+  static final String ARCHIVE_KEY = ArchiveSettings.KEY_FILE.name();
 
   /**
-   * The protecting options other than those of TLS. Without them, data goes unrecorded, unencrypted
-   * or to the wrong place.
+   * The protecting options of plugins, other than those of TLS. Without them, data goes unrecorded,
+   * unencrypted or to the wrong place.
    */
   private static final Pattern PROTECTING =
       Pattern.compile(
-          "archive-(url|key-file|retention|s3-(endpoint|ca-file|sse.*))|audit-log(-reads|-writes)?"
-              + "|postgres-schema|oidc-ca-file|host-whitelist|discovery-(cacert|insecure-transport)");
+          "archive-s3-(endpoint|ca-file|sse.*)|postgres-schema|oidc-ca-file|host-whitelist");
 
   /**
    * The variables that Kubernetes injects for a service named etcd-*, and those for the TLS files
@@ -76,16 +75,17 @@ final class Protection {
             .min(Comparator.comparingInt(each -> distance(name, each)))
             .orElseThrow();
     if (distance(name, nearest) <= Math.min(TYPOS_MAX, typed.length() / LETTERS_PER_TYPO)
-        && (SecurityOptions.contains(nearest) || PROTECTING.matcher(nearest).matches())
-        && !isSet(nearest)) {
-      throw refusal(what, nearest);
+        && (SecurityOptions.contains(nearest)
+            || PROTECTING.matcher(nearest).matches()
+            || table.sections().stream().anyMatch(section -> section.isProtecting(nearest)))) {
+      require(nearest, what);
     }
   }
 
   /** Refuses to archive without a key, although {@code what} was meant to set one. */
   void checkArchiveKey(String what) {
-    if (isSet("archive-url") && !isSet(ARCHIVE_KEY)) {
-      throw refusal(what, ARCHIVE_KEY);
+    if (isSet(ArchiveSettings.URL.name())) {
+      require(ARCHIVE_KEY, what);
     }
   }
 
@@ -108,9 +108,12 @@ final class Protection {
     return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "").replace(".", "");
   }
 
-  private static ConfigException refusal(String what, String option) {
-    return ConfigException.invalid(
-        "%s has no effect, so the member would run without '%s'; correct or remove it"
-            .formatted(what, option));
+  /** Refuses to run without an option that {@code what} was meant to set. */
+  void require(String option, String what) {
+    if (!isSet(option)) {
+      throw ConfigException.invalid(
+          "%s has no effect, so the member would run without '%s'; correct or remove it"
+              .formatted(what, option));
+    }
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import io.cairn.distribution.discovery.DiscoveryOptions;
 import io.cairn.environment.TypedText;
 import io.cairn.spi.plugin.Option;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the remaining values show only what {@link TypedText} permits.
  */
 final class Secrets {
-  private static final String USER = "discovery-user";
+  private static final String USER = DiscoveryOptions.USER.name();
   private static final Pattern FILE_OPTION =
       Pattern.compile(".*-file|discovery-(key|cert|cacert)|oidc-keys|plugins-dir");
 

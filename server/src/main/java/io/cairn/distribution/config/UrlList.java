@@ -3,6 +3,8 @@ package io.cairn.distribution.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.cairn.distribution.option.Flag;
+import io.cairn.spi.plugin.Settings;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tls.ListenAddress.Security;
 import java.net.InetSocketAddress;
@@ -22,6 +24,10 @@ final class UrlList {
   private static final int SOCKET_BYTES_MAX = 107;
 
   private UrlList() {}
+
+  static List<String> parse(Flag<String> flag, Settings values) {
+    return parse(flag.name(), flag.of(values));
+  }
 
   /**
    * Parses the URLs in {@code text}.

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.discovery;
 
-import io.cairn.distribution.config.ServerConfig.Discovery;
-import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.member.InitialCluster;
 import io.cairn.member.Naming;
 import io.cairn.member.PeerUrlMatch;
@@ -22,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
  * @param stopRequested cancels the wait for other members
  */
 public record FounderDiscovery(
-    String name,
-    Origin origin,
+    InitialCluster configured,
+    Discovery method,
     MemberNetwork network,
     TlsProvider tls,
     CompletableFuture<?> stopRequested,
@@ -39,7 +37,7 @@ public record FounderDiscovery(
 
   @Override
   public Optional<InitialCluster> discover() {
-    return switch (origin.discovery()) {
+    return switch (method) {
       case Discovery.None _ -> Optional.empty();
       case Discovery.Dns dns -> {
         // A forged DNS record could point to an unrelated host with a valid certificate. Therefore
@@ -49,12 +47,12 @@ public record FounderDiscovery(
         if (!tls.hasPeerCas()) {
           network.expectCertificatesFor(SearchList.withoutRoot(dns.domain()));
         }
-        yield Optional.of(SrvDiscovery.ofSystem().find(name, origin, dns, new PeerUrlMatch(DNS)));
+        yield Optional.of(SrvDiscovery.ofSystem().find(configured, dns, new PeerUrlMatch(DNS)));
       }
       case Discovery.Registry registry -> {
         try (RegistryDiscovery discovery =
             new RegistryDiscovery(registry, tls, stopRequested, log)) {
-          yield Optional.of(discovery.find(name, origin));
+          yield Optional.of(discovery.find(configured));
         }
       }
     };

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.discovery;
 
-import io.cairn.distribution.config.ServerConfig.Discovery;
 import io.cairn.spi.tls.TlsProvider;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;

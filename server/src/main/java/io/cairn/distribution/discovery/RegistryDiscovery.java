@@ -12,9 +12,7 @@ import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.etcdserverpb.RangeResponse;
 import io.cairn.apiprotos.mvccpb.KeyValue;
-import io.cairn.distribution.config.ServerConfig.Discovery;
-import io.cairn.distribution.config.ServerConfig.Origin;
-import io.cairn.distribution.config.ServerConfig.RegistryUser;
+import io.cairn.distribution.discovery.Discovery.RegistryUser;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.member.InitialCluster;
 import io.cairn.member.StartRefusal;
@@ -78,7 +76,8 @@ final class RegistryDiscovery implements AutoCloseable {
    *
    * @throws StartRefusal if the cluster is full, or unknown to the registry
    */
-  InitialCluster find(String name, Origin configured) {
+  InitialCluster find(InitialCluster configured) {
+    String name = configured.self();
     List<String> urls = configured.advertisedPeerUrls();
     String self =
         REGISTRY

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.discovery;
 
-import io.cairn.distribution.config.ServerConfig.Discovery;
-import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.member.InitialCluster;
 import io.cairn.member.PeerUrlMatch;
 import io.cairn.member.StartRefusal;
@@ -63,7 +61,8 @@ final class SrvDiscovery {
    *
    * @throws StartRefusal if there are no records, or none for this member
    */
-  InitialCluster find(String name, Origin configured, Discovery.Dns dns, PeerUrlMatch match) {
+  InitialCluster find(InitialCluster configured, Discovery.Dns dns, PeerUrlMatch match) {
+    String name = configured.self();
     List<String> urls = new ArrayList<>();
     List<String> failures = new ArrayList<>();
     addUrls("https", "_etcd-server-ssl", dns, urls, failures);

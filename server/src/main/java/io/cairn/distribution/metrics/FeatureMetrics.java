@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.metrics;
 
-import io.cairn.distribution.config.ServerConfig.Feature;
+import io.cairn.distribution.config.FeatureGates.Feature;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;

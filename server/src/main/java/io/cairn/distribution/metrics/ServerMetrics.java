@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.metrics;
 
+import io.cairn.distribution.config.FeatureGates;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.spi.environment.ThreadSafe;
@@ -44,7 +45,7 @@ public final class ServerMetrics implements AutoCloseable {
     registry.add(new ProcessMetrics());
     registry.add(new RuntimeMetrics());
     registry.add(new AbsentParts());
-    registry.add(new FeatureMetrics(config.features()));
+    registry.add(new FeatureMetrics(config.get(FeatureGates.ALL)));
     registry.add(new LaneMetrics(lanes));
     registry.add(engines);
     further.forEach(registry::add);

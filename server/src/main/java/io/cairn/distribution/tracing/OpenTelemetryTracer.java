@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.tracing;
 
-import io.cairn.distribution.config.ServerConfig.Tracing;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.tracing.TracedRequest;
@@ -86,7 +85,7 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
    * Creates a tracer for the collector that {@code tracing} names. The tracer connects only when it
    * has something to send.
    */
-  public OpenTelemetryTracer(Tracing tracing) {
+  public OpenTelemetryTracer(TracingOptions tracing) {
     this(
         tracing,
         OtlpGrpcSpanExporter.builder()
@@ -95,7 +94,7 @@ public final class OpenTelemetryTracer implements RequestTracer, AutoCloseable {
             .build());
   }
 
-  private OpenTelemetryTracer(Tracing tracing, SpanExporter exporter) {
+  private OpenTelemetryTracer(TracingOptions tracing, SpanExporter exporter) {
     AttributesBuilder server =
         Attributes.builder().put(AttributeKey.stringKey("service.name"), tracing.service());
     if (!tracing.instance().isEmpty()) {

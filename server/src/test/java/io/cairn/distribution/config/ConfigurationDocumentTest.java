@@ -3,27 +3,70 @@ package io.cairn.distribution.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.distribution.option.OptionSection;
 import io.cairn.spi.plugin.Option;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.StringJoiner;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the documentation of the options matches the option table. */
+/** Generates the tables of the reference page from the options of the server and its plugins. */
 final class ConfigurationDocumentTest {
-  private static final Path DOCUMENT = Path.of("..", "docs", "reference", "configuration.md");
-  private static final String WORKS = "## Options that work";
-  private static final String NO_EFFECT = "## Options that are accepted and have no effect";
-  private static final String END = "## Signals and exit codes";
+  private static final Path PAGE = Path.of("../docs/reference/configuration.md");
+  private static final String MARK =
+      "<!-- ConfigurationDocumentTest generates the rest of this page. -->\n";
 
   @Test
-  void everyOptionStandsInTheSectionThatSaysWhatItDoes() throws Exception {
-    String text = Files.readString(DOCUMENT);
-    String works = text.substring(text.indexOf(WORKS), text.indexOf(NO_EFFECT));
-    String noEffect = text.substring(text.indexOf(NO_EFFECT), text.indexOf(END));
-
-    for (Option option : Standard.TABLE.all()) {
-      String shown = "`--" + option.name() + "`";
-      assertThat(option.ignoredBecause().isEmpty() ? works : noEffect).contains(shown);
+  void pageIsGeneratedFromTheDeclarations() throws IOException {
+    String text = Files.readString(PAGE);
+    assertThat(text).contains(MARK);
+    String expected = text.substring(0, text.indexOf(MARK)) + MARK + tables();
+    if (Boolean.getBoolean("docs.update")) {
+      Files.writeString(PAGE, expected);
     }
+
+    assertThat(PAGE)
+        .as("to regenerate it: ./build test server ConfigurationDocumentTest -Ddocs.update=true")
+        .hasContent(expected);
+  }
+
+  private static String tables() {
+    StringBuilder page = new StringBuilder();
+    Map<String, StringJoiner> ignored = new LinkedHashMap<>();
+    for (OptionSection section : Standard.TABLE.sections()) {
+      StringBuilder rows = new StringBuilder();
+      for (Option option : section.options()) {
+        if (option.ignoredBecause().isEmpty()) {
+          String value = option.defaultValue().isEmpty() ? "" : "=" + option.defaultValue();
+          rows.append(row("`--" + option.name() + value + "`", option.help()));
+        } else {
+          ignored
+              .computeIfAbsent(option.ignoredBecause(), _ -> new StringJoiner(", "))
+              .add("`--" + option.name() + "`");
+        }
+      }
+      if (!rows.isEmpty()) {
+        page.append("\n### ")
+            .append(markdown(section.title().replaceFirst(" \\(.*", "")))
+            .append("\n\n| option | meaning |\n|---|---|\n")
+            .append(rows);
+      }
+    }
+    page.append(
+        "\n## Options that are accepted and have no effect\n\n| option | why |\n|---|---|\n");
+    ignored.forEach((reason, names) -> page.append(row(names.toString(), reason)));
+    return page.toString();
+  }
+
+  private static String row(String options, String text) {
+    return "| " + options + " | " + markdown(text) + " |\n";
+  }
+
+  /** Formats the quoted values and the flags of a help text as code. */
+  private static String markdown(String text) {
+    return text.replaceAll("\\B'([^' ]+)'\\B|(--[a-z0-9-]+)", "`$1$2`").replace("|", "\\|");
   }
 }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import io.cairn.distribution.config.ServerConfig.Discovery;
-import io.cairn.distribution.config.ServerConfig.Origin;
+import io.cairn.distribution.audit.AuditOptions;
+import io.cairn.distribution.discovery.Discovery;
+import io.cairn.distribution.process.LogOptions;
 import io.cairn.environment.RotatingFile;
 import io.cairn.kernel.options.KernelOptions.Retention;
+import io.cairn.member.InitialCluster;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.tls.ListenAddress;
@@ -35,20 +37,24 @@ final class ConfigurationTest {
     assertThat(config.name()).isEqualTo("default");
     assertThat(config.dataDir()).isEqualTo(Path.of("default.etcd"));
     assertThat(config.backend()).isEqualTo("rocksdb");
-    assertThat(config.listen().clientUrls()).containsExactly("http://localhost:2379");
-    assertThat(config.listen().transport()).isEqualTo(TransportOptions.DEFAULT);
-    assertThat(config.cluster().origin())
+    assertThat(config.get(ClientOptions.ADDRESSES))
+        .containsExactly(
+            new ListenAddress(
+                new InetSocketAddress("localhost", 2379), ListenAddress.Security.PLAIN));
+    assertThat(config.get(ClientOptions.TRANSPORT)).isEqualTo(TransportOptions.DEFAULT);
+    assertThat(config.get(ClusterOptions.ORIGIN))
         .isEqualTo(
-            new ServerConfig.Origin(
+            new InitialCluster(
+                config.name(),
                 Map.of("default", List.of("http://localhost:2380")),
                 false,
                 "etcd-cluster",
                 List.of("http://localhost:2380")));
-    assertThat(config.listen().peerAddresses())
+    assertThat(config.get(ClusterOptions.PEER_ADDRESSES))
         .containsExactly(
             new ListenAddress(new InetSocketAddress("localhost", 2380), Security.PLAIN));
-    assertThat(config.cluster().learnersMax()).isEqualTo(1);
-    assertThat(config.limits().compaction()).isEqualTo(new Retention.Everything());
+    assertThat(config.get(ClusterOptions.MAX_LEARNERS)).isEqualTo(1);
+    assertThat(config.get(HistoryOptions.COMPACTION)).isEqualTo(new Retention.Everything());
     assertThat(config.syncs()).isTrue();
   }
 
@@ -58,13 +64,13 @@ final class ConfigurationTest {
         resolve("-name", "one", "--name=m1", "--pre-vote=F", "--unsafe-no-fsync", "--force");
 
     assertThat(config.name()).isEqualTo("m1");
-    assertThat(config.cluster().preVote()).isFalse();
+    assertThat(config.get(ClusterOptions.PRE_VOTE)).isFalse();
     assertThat(config.syncs()).isFalse();
   }
 
   @Test
   void nameAloneRenamesTheInitialCluster() {
-    assertThat(resolve("--name", "m1").cluster().origin().initial())
+    assertThat(resolve("--name", "m1").get(ClusterOptions.ORIGIN).initial())
         .isEqualTo(Map.of("m1", List.of("http://localhost:2380")));
   }
 
@@ -81,19 +87,20 @@ final class ConfigurationTest {
             "--force-new-cluster",
             "--feature-gates=LeaseCheckpoint=true,SetMemberLocalAddr=false");
 
-    assertThat(config.cluster().origin())
+    assertThat(config.get(ClusterOptions.ORIGIN))
         .isEqualTo(
-            new ServerConfig.Origin(
+            new InitialCluster(
+                config.name(),
                 Map.of(
                     "a", List.of("http://127.0.0.1:1"),
                     "b", List.of("http://127.0.0.2:0", "http://127.0.0.2:1")),
                 true,
                 "t",
                 List.of("http://127.0.0.2:0", "http://127.0.0.2:1")));
-    assertThat(config.cluster().learnersMax()).isEqualTo(3);
-    assertThat(config.cluster().forceNew()).isTrue();
-    assertThat(config.cluster().leaseCheckpoints()).isTrue();
-    assertThat(config.cluster().dialsFromAdvertisedAddress()).isFalse();
+    assertThat(config.get(ClusterOptions.MAX_LEARNERS)).isEqualTo(3);
+    assertThat(config.get(RepairOptions.FORCE_NEW_CLUSTER)).isTrue();
+    assertThat(config.get(FeatureGates.LEASE_CHECKPOINT)).isTrue();
+    assertThat(config.get(FeatureGates.SET_MEMBER_LOCAL_ADDR)).isFalse();
   }
 
   @Test
@@ -103,7 +110,7 @@ final class ConfigurationTest {
             List.of("--name", "m1"),
             Map.of("ETCD_MAX_TXN_OPS", "256", "ETCD_QUOTA_BACKEND_BYTES", ""));
 
-    assertThat(configuration.resolve().limits().txnOperationsMax()).isEqualTo(256);
+    assertThat(configuration.resolve().get(ClientOptions.MAX_TXN_OPS)).isEqualTo(256);
     assertThat(configuration.notices())
         .extracting(Configuration.Notice::field)
         .containsExactly("ETCD_MAX_TXN_OPS");
@@ -194,9 +201,13 @@ final class ConfigurationTest {
 
     assertThat(config.name()).isEqualTo("from-file");
     assertThat(config.dataDir()).isEqualTo(Path.of("from-file.etcd"));
-    assertThat(config.listen().transport().keepAliveMinMillis()).isEqualTo(1000);
-    assertThat(config.limits().compaction()).isEqualTo(new Retention.Revisions(1000));
-    assertThat(config.listen().clientUrls()).containsExactly("http://127.0.0.1:12379");
+    assertThat(config.get(ClientOptions.TRANSPORT).keepAliveMinMillis()).isEqualTo(1000);
+    assertThat(config.get(HistoryOptions.COMPACTION)).isEqualTo(new Retention.Revisions(1000));
+    assertThat(config.get(ClientOptions.ADDRESSES))
+        .containsExactly(
+            new ListenAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 12379),
+                ListenAddress.Security.PLAIN));
   }
 
   @Test
@@ -207,14 +218,13 @@ final class ConfigurationTest {
 
   @Test
   void discoveryTakesThePlaceOfTheInitialCluster() {
-    Origin byDns =
-        resolve("--discovery-srv=example.com", "--discovery-srv-name=a").cluster().origin();
-    assertThat(byDns.initial()).isEmpty();
-    assertThat(byDns.discovery()).isEqualTo(new Discovery.Dns("example.com", "-a"));
+    ServerConfig byDns = resolve("--discovery-srv=example.com", "--discovery-srv-name=a");
+    assertThat(byDns.get(ClusterOptions.ORIGIN).initial()).isEmpty();
+    assertThat(byDns.get(ClusterOptions.DISCOVERY))
+        .isEqualTo(new Discovery.Dns("example.com", "-a"));
 
-    Origin byToken =
-        resolve("--discovery-token=t", "--discovery-endpoints=http://a:1,b:2").cluster().origin();
-    assertThat(byToken.discovery())
+    ServerConfig byToken = resolve("--discovery-token=t", "--discovery-endpoints=http://a:1,b:2");
+    assertThat(byToken.get(ClusterOptions.DISCOVERY))
         .asInstanceOf(type(Discovery.Registry.class))
         .returns(List.of("http://a:1", "b:2"), Discovery.Registry::endpoints);
   }
@@ -229,34 +239,34 @@ final class ConfigurationTest {
             "--cert-file=a.crt",
             "--key-file=a.key");
 
-    assertThat(config.listen().clientAddresses())
+    assertThat(config.get(ClientOptions.ADDRESSES))
         .containsExactly(
             ListenAddress.ofSocket(Path.of("localhost:m1"), Security.PLAIN),
             ListenAddress.ofSocket(Path.of("/run/m1.sock"), Security.TLS));
-    assertThat(config.listen().peerAddresses())
+    assertThat(config.get(ClusterOptions.PEER_ADDRESSES))
         .containsExactly(ListenAddress.ofSocket(Path.of("/run/peer.sock"), Security.PLAIN));
   }
 
   @Test
   void rotationIsReadFromItsJson() {
-    ServerConfig.Log log =
+    LogOptions log =
         resolve(
                 "--enable-log-rotation",
                 "--log-outputs=a.log,stderr",
                 "--log-rotation-config-json={\"maxsize\": 2, \"maxAge\": 7, \"compress\": true}")
-            .log();
+            .get(LogOptions.LOG);
 
     assertThat(log.rotation()).contains(new RotatingFile.Policy(2 << 20, 7, 0, false, true));
-    assertThat(resolve("--log-outputs=a.log").log().rotation()).isEmpty();
+    assertThat(resolve("--log-outputs=a.log").get(LogOptions.LOG).rotation()).isEmpty();
   }
 
   @Test
   void stageOpensTheGatesThatAreNotSetThemselves() {
     ServerConfig config = resolve("--feature-gates=AllAlpha=true,LeaseCheckpoint=false");
 
-    assertThat(config.cluster().corruptionAlarms()).isTrue();
-    assertThat(config.cluster().comparesAtStart()).isTrue();
-    assertThat(config.cluster().leaseCheckpoints()).isFalse();
+    assertThat(config.get(FeatureGates.COMPACT_HASH_CHECK)).isTrue();
+    assertThat(config.get(FeatureGates.INITIAL_CORRUPT_CHECK)).isTrue();
+    assertThat(config.get(FeatureGates.LEASE_CHECKPOINT)).isFalse();
   }
 
   @Test
@@ -268,7 +278,7 @@ final class ConfigurationTest {
             "--cert-file=a.crt",
             "--key-file=a.key");
 
-    assertThat(config.listen().clientAddresses())
+    assertThat(config.get(ClientOptions.ADDRESSES))
         .containsExactly(
             new ListenAddress(
                 new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 1), Security.BOTH),
@@ -288,9 +298,10 @@ final class ConfigurationTest {
 
   @Test
   void callsAreTimedOnlyForExtensiveMetrics() {
-    assertThat(resolve().listen().transport().measuresDurations()).isFalse();
-    assertThat(resolve("--metrics=extensive").listen().transport().measuresDurations()).isTrue();
-    assertThat(resolve("--metrics=all").listen().transport().measuresDurations()).isFalse();
+    assertThat(resolve().get(ClientOptions.TRANSPORT).measuresDurations()).isFalse();
+    assertThat(resolve("--metrics=extensive").get(ClientOptions.TRANSPORT).measuresDurations())
+        .isTrue();
+    assertThat(resolve("--metrics=all").get(ClientOptions.TRANSPORT).measuresDurations()).isFalse();
   }
 
   @Test
@@ -298,7 +309,7 @@ final class ConfigurationTest {
     ServerConfig config =
         resolve("--name=a", "--initial-cluster=a=http://127.0.0.1:2380,,b=http://127.0.0.2:2380,");
 
-    assertThat(config.cluster().origin().initial()).containsOnlyKeys("a", "b");
+    assertThat(config.get(ClusterOptions.ORIGIN).initial()).containsOnlyKeys("a", "b");
   }
 
   @Test
@@ -327,30 +338,31 @@ final class ConfigurationTest {
   void limitsBeyondTheRangeOfIntMeanTheLargest() {
     ServerConfig config = resolve("--max-txn-ops=5000000000", "--max-request-bytes=5000000000");
 
-    assertThat(config.limits().txnOperationsMax()).isEqualTo(Integer.MAX_VALUE);
-    assertThat(config.listen().transport().requestBytesMax()).isEqualTo(1 << 30);
+    assertThat(config.get(ClientOptions.MAX_TXN_OPS)).isEqualTo(Integer.MAX_VALUE);
+    assertThat(config.get(ClientOptions.TRANSPORT).requestBytesMax()).isEqualTo(1 << 30);
   }
 
   @Test
   void intervalsThatWouldLetTheServerSpinAreBounded() {
-    assertThat(resolve("--watch-progress-notify-interval=8760h").limits().progressIntervalNanos())
-        .isEqualTo(Integer.MAX_VALUE * 1_000_000L);
-    assertThat(resolve("--watch-progress-notify-interval=1us").limits().progressIntervalNanos())
-        .isEqualTo(1_000_000);
-    assertThat(resolve("--watch-progress-notify-interval=-1s").limits().progressIntervalNanos())
-        .isEqualTo(600_000_000_000L);
+    assertThat(resolve("--watch-progress-notify-interval=8760h").get(ClientOptions.PROGRESS_MILLIS))
+        .isEqualTo(Integer.MAX_VALUE);
+    assertThat(resolve("--watch-progress-notify-interval=1us").get(ClientOptions.PROGRESS_MILLIS))
+        .isEqualTo(1);
+    assertThat(resolve("--watch-progress-notify-interval=-1s").get(ClientOptions.PROGRESS_MILLIS))
+        .isEqualTo(600_000);
   }
 
   @Test
   void commaAtTheEndDoesNotRecordEveryKey() {
     ServerConfig config = resolve("--audit-log=audit.log", "--audit-log-writes=/shop/,");
 
-    assertThat(config.audit().orElseThrow().writes()).containsExactly(Bytes.utf8("/shop/"));
+    assertThat(config.get(AuditOptions.AUDIT).orElseThrow().writes())
+        .containsExactly(Bytes.utf8("/shop/"));
   }
 
   @Test
   void pingsAreOffWithoutATimeToAnswerThem() {
-    TransportOptions options = resolve("--grpc-keepalive-timeout=0").listen().transport();
+    TransportOptions options = resolve("--grpc-keepalive-timeout=0").get(ClientOptions.TRANSPORT);
 
     assertThat(options.keepAliveIntervalMillis()).isZero();
   }

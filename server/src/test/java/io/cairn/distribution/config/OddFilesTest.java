@@ -4,6 +4,7 @@ package io.cairn.distribution.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.distribution.process.LogOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ final class OddFilesTest {
     ServerConfig config = resolve("x: &list [a.log]\ny: &text m7\nname: *text\nlog-outputs: *list");
 
     assertThat(config.name()).isEqualTo("m7");
-    assertThat(config.log().outputs()).containsExactly("a.log");
+    assertThat(config.get(LogOptions.LOG).outputs()).containsExactly("a.log");
   }
 
   private static String doublingAliases() {

@@ -4,13 +4,18 @@ package io.cairn.distribution.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.distribution.option.Setting;
+import io.cairn.distribution.process.LogOptions;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.KernelOptions.Retention;
 import io.cairn.spi.environment.EventLog.Level;
 import io.cairn.spi.plugin.Option;
+import io.cairn.spi.tls.ListenAddress;
 import io.cairn.tls.PemTlsPlugin;
 import io.cairn.tls.TlsOptions.Credentials;
 import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -45,19 +50,19 @@ final class OddValuesTest {
             "--feature-gates=InitialCorruptCheck=true,LeaseCheckpoint=true",
             "--feature-gates=CompactHashCheck=1, LeaseCheckpoint = F ,");
 
-    assertThat(config.cluster().comparesAtStart()).isTrue();
-    assertThat(config.cluster().corruptionAlarms()).isTrue();
-    assertThat(config.cluster().leaseCheckpoints()).isFalse();
+    assertThat(config.get(FeatureGates.INITIAL_CORRUPT_CHECK)).isTrue();
+    assertThat(config.get(FeatureGates.COMPACT_HASH_CHECK)).isTrue();
+    assertThat(config.get(FeatureGates.LEASE_CHECKPOINT)).isFalse();
   }
 
   @Test
   void numbersAreReadAsGoReadsThem() {
-    assertThat(resolve("--quota-backend-bytes=0x2_0000_0000").limits().quotaBytes())
+    assertThat(resolve("--quota-backend-bytes=0x2_0000_0000").get(MemberOptions.QUOTA))
         .isEqualTo(8L << 30);
-    assertThat(resolve("--quota-backend-bytes=-1_000").limits().quotaBytes()).isEqualTo(-1000);
-    assertThat(resolve("--max-txn-ops=0b11").limits().txnOperationsMax()).isEqualTo(3);
-    assertThat(resolve("--max-txn-ops=010").limits().txnOperationsMax()).isEqualTo(8);
-    assertThat(resolve("--max-txn-ops=0").limits().txnOperationsMax()).isZero();
+    assertThat(resolve("--quota-backend-bytes=-1_000").get(MemberOptions.QUOTA)).isEqualTo(-1000);
+    assertThat(resolve("--max-txn-ops=0b11").get(ClientOptions.MAX_TXN_OPS)).isEqualTo(3);
+    assertThat(resolve("--max-txn-ops=010").get(ClientOptions.MAX_TXN_OPS)).isEqualTo(8);
+    assertThat(resolve("--max-txn-ops=0").get(ClientOptions.MAX_TXN_OPS)).isZero();
     for (String wrong : List.of("1f", "08", "+5", "0x", "1e3", "")) {
       assertThatThrownBy(() -> resolve("--max-txn-ops=" + wrong))
           .as(wrong)
@@ -67,13 +72,13 @@ final class OddValuesTest {
 
   @Test
   void levelOfTheLogMayBeInCapitals() {
-    assertThat(resolve("--log-level=WARN").log().level()).isEqualTo(Level.WARN);
-    assertThat(resolve("--log-level=").log().level()).isEqualTo(Level.INFO);
+    assertThat(resolve("--log-level=WARN").get(LogOptions.LOG).level()).isEqualTo(Level.WARN);
+    assertThat(resolve("--log-level=").get(LogOptions.LOG).level()).isEqualTo(Level.INFO);
   }
 
   @Test
   void outputNamedTwiceGetsEachLineOnce() {
-    assertThat(resolve("--log-outputs=stderr,a.log,stderr").log().outputs())
+    assertThat(resolve("--log-outputs=stderr,a.log,stderr").get(LogOptions.LOG).outputs())
         .containsExactly("stderr", "a.log");
   }
 
@@ -82,8 +87,12 @@ final class OddValuesTest {
     ServerConfig config =
         resolve("--listen-client-urls=HTTP://127.0.0.1:1", "--advertise-client-urls=Http://Host:1");
 
-    assertThat(config.listen().clientUrls()).containsExactly("http://127.0.0.1:1");
-    assertThat(config.listen().advertisedClientUrls()).containsExactly("http://Host:1");
+    assertThat(config.get(ClientOptions.ADDRESSES))
+        .containsExactly(
+            new ListenAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                ListenAddress.Security.PLAIN));
+    assertThat(config.get(ClientOptions.ADVERTISED_URLS)).containsExactly("http://Host:1");
   }
 
   @Test
@@ -95,15 +104,22 @@ final class OddValuesTest {
             "--listen-peer-urls=",
             "--initial-advertise-peer-urls=");
 
-    assertThat(config.listen()).isEqualTo(resolve().listen());
-    assertThat(config.cluster()).isEqualTo(resolve().cluster());
+    for (Setting<?> urls :
+        List.<Setting<?>>of(
+            ClientOptions.ADDRESSES,
+            ClientOptions.ADVERTISED_URLS,
+            ClusterOptions.PEER_ADDRESSES,
+            ClusterOptions.ORIGIN)) {
+      Object actual = config.get(urls);
+      assertThat(actual).isEqualTo(resolve().get(urls));
+    }
   }
 
   @Test
   void interfaceOfAnAddressIsEscapedInItsUrl() {
     ServerConfig config = resolve("--listen-peer-urls=http://[fe80::1%251]:1");
 
-    assertThat(config.listen().peerAddresses().getFirst().address().getAddress())
+    assertThat(config.get(ClusterOptions.PEER_ADDRESSES).getFirst().address().getAddress())
         .isInstanceOfSatisfying(
             Inet6Address.class, address -> assertThat(address.getScopeId()).isEqualTo(1));
   }
@@ -123,12 +139,11 @@ final class OddValuesTest {
   void periodicWorkHasPauses() {
     assertThat(
             resolve("--compact-hash-check-time=60ns", "--corrupt-check-time=1us")
-                .cluster()
-                .comparisons())
+                .get(HistoryOptions.COMPARISONS))
         .isEqualTo(new KernelOptions.Comparisons(1_000_000_000, 1_000_000_000));
-    assertThat(resolve("--auto-compaction-retention=1ns").limits().compaction())
+    assertThat(resolve("--auto-compaction-retention=1ns").get(HistoryOptions.COMPACTION))
         .isEqualTo(new Retention.Period(10_000_000));
-    assertThat(resolve("--corrupt-check-time=-1s").cluster().comparisons())
+    assertThat(resolve("--corrupt-check-time=-1s").get(HistoryOptions.COMPARISONS))
         .isEqualTo(KernelOptions.Comparisons.DEFAULT);
   }
 

@@ -43,6 +43,7 @@ final class ProtectionTest {
     "ARCHIVE_KEY_FILE, archive-key-file",
     "ETCD_CLIENT_CERT_AUHT, client-cert-auth",
     "ETCD_TRUSTED_PEER_CA_FILE, peer-trusted-ca-file",
+    "ETCD_INITIAL_USER_FILE, initial-users-file",
     "ETCD_AUDITLOG, audit-log",
     "ETCD_POSTGRESQL_SCHEMA, postgres-schema"
   })
@@ -57,6 +58,8 @@ final class ProtectionTest {
   void keyThatTheFileWouldOverrideIsRefused() {
     assertThatThrownBy(() -> readFile("", Map.of("ETCD_ARCHIVE_KEY_FILE", "/k")))
         .hasMessageContainingAll("--config-file", "archive-key-file");
+    assertThatThrownBy(() -> readFile("", Map.of("ETCD_INITIAL_USERS_FILE", "/u")))
+        .hasMessageContainingAll("--config-file", "initial-users-file");
   }
 
   @ParameterizedTest

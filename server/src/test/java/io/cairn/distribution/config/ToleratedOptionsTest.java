@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.distribution.config.Configuration.Notice;
-import io.cairn.distribution.config.ServerConfig.Discovery;
+import io.cairn.distribution.discovery.Discovery;
+import io.cairn.distribution.process.LogOptions;
+import io.cairn.distribution.tracing.TracingOptions;
 import io.cairn.kernel.options.KernelOptions.Retention;
 import io.cairn.spi.environment.EventLog;
 import java.io.IOException;
@@ -55,7 +57,7 @@ final class ToleratedOptionsTest {
         Files.writeString(
             directory.resolve("conf.yml"), "discovery-srv: a.test\ninitial-cluster: " + members);
 
-    assertThat(read("--config-file=" + file).resolve().cluster().origin().discovery())
+    assertThat(read("--config-file=" + file).resolve().get(ClusterOptions.DISCOVERY))
         .isEqualTo(new Discovery.Dns("a.test", ""));
   }
 
@@ -77,18 +79,19 @@ final class ToleratedOptionsTest {
   void samplingRateIsCheckedOnlyWithTracing() {
     String rate = "--distributed-tracing-sampling-rate=-1";
 
-    assertThat(read(rate).resolve().tracing()).isEmpty();
+    assertThat(read(rate).resolve().get(TracingOptions.TRACING)).isEmpty();
     assertThatThrownBy(() -> read(rate + " --enable-distributed-tracing").resolve())
         .hasMessageContainingAll("1000000", "-1");
   }
 
   @Test
   void levelMayBeCalledWarning() {
-    assertThat(read("--log-level=warning").resolve().log().level()).isEqualTo(EventLog.Level.WARN);
+    assertThat(read("--log-level=warning").resolve().get(LogOptions.LOG).level())
+        .isEqualTo(EventLog.Level.WARN);
   }
 
   private static Retention compaction(String line) {
-    return read(line).resolve().limits().compaction();
+    return read(line).resolve().get(HistoryOptions.COMPACTION);
   }
 
   private static List<String> warnings(String line) {

@@ -4,8 +4,6 @@ package io.cairn.distribution.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.distribution.config.ServerConfig.Discovery;
-import io.cairn.distribution.config.ServerConfig.Origin;
 import io.cairn.member.InitialCluster;
 import io.cairn.member.PeerUrlMatch;
 import java.net.URL;
@@ -70,8 +68,7 @@ final class SrvDiscoveryTest {
     var dns = new Discovery.Dns(domain, "");
     return new SrvDiscovery(SearchList.parse(POD, "pod"), lookup)
         .find(
-            "m",
-            new Origin(Map.of(), false, token, List.of(URL), dns),
+            new InitialCluster("m", Map.of(), false, token, List.of(URL)),
             dns,
             new PeerUrlMatch(FounderDiscovery.DNS));
   }

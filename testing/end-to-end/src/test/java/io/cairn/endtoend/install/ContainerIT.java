@@ -70,8 +70,7 @@ final class ContainerIT {
         ServerProcess.run(null, Map.of(), image.commandOf(volume, List.of("etcd", "--version")));
 
     assertThat(told.lines()).first().asString().startsWith("etcd Version: 3.");
-    assertThat(Configuration.read(image.defaultArguments(), Map.of()).resolve().listen())
-        .isNotNull();
+    assertThat(Configuration.read(image.defaultArguments(), Map.of()).resolve()).isNotNull();
   }
 
   private ContainerImage image() throws Exception {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution.config;
+package io.cairn.distribution.option;
 
 import io.cairn.environment.GoDuration;
 import java.math.BigDecimal;
@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads numbers that have a unit. The launcher reads the same sizes for the memory budget. */
-final class Units {
+public final class Units {
   /** Kubernetes writes a fraction of a byte as thousandths, which would be taken for megabytes. */
   private static final String NOT_THOUSANDTHS = "(?!\\d{10,}m)";
 
@@ -36,7 +36,7 @@ final class Units {
   /**
    * Parses a size such as {@code 512M}, {@code 1.5Gi} or {@code 8 GB}. Units are powers of 1024.
    */
-  static Optional<Long> bytes(String text) {
+  public static Optional<Long> bytes(String text) {
     Matcher size = SIZE.matcher(text);
     if (!size.matches()) {
       return Optional.empty();
@@ -57,7 +57,7 @@ final class Units {
    * Converts a size or a duration to the unit of a numeric option. The result is empty if the
    * option has no such unit, or if the value is not a whole multiple of it.
    */
-  static Optional<Long> convert(String option, String text) {
+  public static Optional<Long> convert(String option, String text) {
     return switch (IMPLIED.getOrDefault(option, option.substring(option.lastIndexOf('-') + 1))) {
       case "bytes" -> bytes(text);
       case "megabytes" -> inUnitsOf(1 << 20, bytes(text));
