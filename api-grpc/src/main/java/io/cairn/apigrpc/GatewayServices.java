@@ -6,12 +6,15 @@ import io.cairn.apigrpc.call.MethodTable;
 import io.cairn.apigrpc.call.RequestMetadata;
 import io.cairn.apigrpc.call.StatusMapping;
 import io.cairn.apigrpc.memory.RequestMemoryLimiter;
+import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
 import io.cairn.apigrpc.service.GatewayWatchCall;
+import io.cairn.apigrpc.service.RouteServices;
 import io.cairn.apigrpc.service.ServiceBuilder;
 import io.cairn.apigrpc.wire.KvRequests;
 import io.cairn.apigrpc.wire.Replies;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.route.MountedRoutes;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -37,18 +40,24 @@ import org.jspecify.annotations.Nullable;
 public final class GatewayServices {
   private final StoreService store;
   private final CallEnvironment environment;
+  private final List<MountedRoutes> routes;
   private final MethodTable grpc;
   private final MethodTable methods;
   private final MethodTable wholeMethods;
 
   GatewayServices(
-      StoreService store, List<ServerServiceDefinition> services, CallEnvironment environment) {
+      StoreService store,
+      List<ServerServiceDefinition> services,
+      List<MountedRoutes> routes,
+      CallEnvironment environment) {
     this.store = store;
     this.environment = environment;
-    this.grpc = new MethodTable(services);
+    this.routes = routes;
+    List<ServerServiceDefinition> all = new ArrayList<>(services);
+    all.addAll(RouteServices.of(routes, store, environment));
+    this.grpc = new MethodTable(all);
     // Watches need their own implementation here, because gateway calls have no HTTP/2 stream to
     // write to.
-    List<ServerServiceDefinition> all = new ArrayList<>(services);
     all.add(
         new ServiceBuilder("etcdserverpb.Watch", environment)
             .bidirectional(
@@ -72,6 +81,16 @@ public final class GatewayServices {
   /** Returns the underlying store, for requests that are not part of etcd's API. */
   public StoreService store() {
     return store;
+  }
+
+  /** The routes of each plugin. */
+  public List<MountedRoutes> routes() {
+    return routes;
+  }
+
+  /** Returns the limiter that reserves memory for large results of the store. */
+  public ResponseMemoryLimiter responses() {
+    return environment.responses();
   }
 
   /** The size of the largest request message that a call accepts. */

@@ -4,6 +4,7 @@ package io.cairn.apigrpc;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.route.MountedRoutes;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.transport.SecureTransport;
@@ -36,6 +37,7 @@ public final class GrpcJavaPlugin implements TransportPlugin {
         context.find(HttpFrontend.class),
         context.find(TlsProvider.class),
         context.find(RequestTracer.class),
-        context.find(ClientMemory.class));
+        context.find(ClientMemory.class),
+        context.all(MountedRoutes.class));
   }
 }

@@ -84,7 +84,7 @@ public final class GrpcServices implements AutoCloseable {
       loops.add(loop);
     }
     List<ServerServiceDefinition> services = EtcdServices.of(store, environment);
-    GatewayServices methods = new GatewayServices(store, services, environment);
+    GatewayServices methods = new GatewayServices(store, services, List.of(), environment);
     this.definitions =
         services.stream()
             .filter(each -> !each.getServiceDescriptor().getName().equals(HealthGrpc.SERVICE_NAME))

@@ -13,6 +13,7 @@ import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.route.MountedRoutes;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tls.ListenAddress;
@@ -63,6 +64,7 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
   private final TlsProvider tls;
   private final RequestTracer tracer;
   private final ClientMemory memory;
+  private final List<MountedRoutes> routes;
 
   // Written by start and stop, read by the thread that collects metrics.
   private volatile @Nullable Running running;
@@ -102,7 +104,7 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
       Optional<TlsProvider> tls,
       Optional<RequestTracer> tracer,
       Optional<ClientMemory> memory) {
-    this(Http2Server.BUILT_IN, log, settings, frontend, tls, tracer, memory);
+    this(Http2Server.BUILT_IN, log, settings, frontend, tls, tracer, memory, List.of());
   }
 
   GrpcTransport(
@@ -112,8 +114,10 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
       Optional<HttpFrontend> frontend,
       Optional<TlsProvider> tls,
       Optional<RequestTracer> tracer,
-      Optional<ClientMemory> memory) {
+      Optional<ClientMemory> memory,
+      List<MountedRoutes> routes) {
     this.server = server;
+    this.routes = routes;
     this.memory =
         memory.orElseGet(
             () -> new ClientMemory(Runtime.getRuntime().maxMemory() / 3, System::nanoTime, log));
@@ -206,7 +210,7 @@ public final class GrpcTransport implements EarlyTransport, MetricSource {
       throw new IllegalStateException("the transport is not listening");
     }
     List<ServerServiceDefinition> services = EtcdServices.of(store, started.environment);
-    started.startup.complete(new GatewayServices(store, services, started.environment));
+    started.startup.complete(new GatewayServices(store, services, routes, started.environment));
   }
 
   private TlsEngines openTls() throws IOException {

@@ -59,6 +59,17 @@ final class LargeRequestLoginTest {
   }
 
   @Test
+  void minimalStagesCarryResultsAndRefusals() {
+    store.login = _ -> CompletableFuture.completedStage(true);
+    store.put = (_, _) -> CompletableFuture.failedStage(new StoreException(new Reason.NoLeader()));
+
+    TransportFixture.assertFails(
+        () -> KVGrpc.newBlockingStub(fixture.channel()).put(put(LARGE)),
+        Status.Code.UNAVAILABLE,
+        "etcdserver: no leader");
+  }
+
+  @Test
   void refusalNeedsOnlyTheLengthOfTheRequest() throws IOException {
     try (RawStream call = new RawStream(fixture.address(), "/etcdserverpb.KV/Put")) {
       call.send(ByteBuffer.allocate(5).put((byte) 0).putInt(LARGE).array());

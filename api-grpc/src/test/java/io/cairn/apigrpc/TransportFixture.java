@@ -97,7 +97,8 @@ public final class TransportFixture implements AutoCloseable {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.of(memory));
+            Optional.of(memory),
+            List.of());
   }
 
   void start(StoreService store, TransportOptions options) throws IOException {

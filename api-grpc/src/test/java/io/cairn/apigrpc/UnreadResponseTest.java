@@ -54,7 +54,8 @@ final class UnreadResponseTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
   }
 
   @BeforeEach

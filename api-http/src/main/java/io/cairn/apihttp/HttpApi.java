@@ -19,6 +19,7 @@ import io.cairn.apihttp.monitoring.InformationEndpoints;
 import io.cairn.apihttp.monitoring.LogLevelEndpoint;
 import io.cairn.apihttp.monitoring.MemberEndpoints;
 import io.cairn.apihttp.monitoring.MetricsEndpoint;
+import io.cairn.apihttp.routes.RouteEndpoints;
 import io.cairn.http2.HeaderField;
 import io.cairn.http2.Http2Stream;
 import io.cairn.spi.environment.EventLog;
@@ -144,6 +145,9 @@ public final class HttpApi implements HttpFrontend {
     }
     if (found == null) {
       found = new LogLevelEndpoint(services, log).endpoint(path);
+    }
+    if (found == null) {
+      found = new RouteEndpoints(services).endpoint(path);
     }
     return found == null && settings.console() && settings.gateway()
         ? new ConsoleEndpoints(services.store(), plugins).endpoint(path)

@@ -144,7 +144,7 @@ final class MemberAssembly {
                 log))
         .storage(
             new StorageSource(
-                parts.chosen(Choice.BACKEND).name(),
+                parts.backendStack().name(),
                 isDurable,
                 directory -> openEngine(backend, directory, plan)))
         .consensus(new ConsensusSource(parts::consensus, consensus.stoppedMember(), sharedLog))

@@ -9,11 +9,13 @@ import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.FeatureGates;
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.plugins.BackendStack;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.plugins.DropIns;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
+import io.cairn.distribution.requests.RequestPlugins;
 import io.cairn.environment.SplitMixRng;
 import io.cairn.spi.archive.ArchivePlugin;
 import io.cairn.spi.archive.ObjectStore;
@@ -26,12 +28,14 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.ConsensusPlugin;
+import io.cairn.spi.decorator.StorageDecorator;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.interceptor.InterceptorPlugin;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.network.MemberNetwork;
@@ -43,6 +47,8 @@ import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
 import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.plugin.TlsPlugin;
+import io.cairn.spi.route.MountedRoutes;
+import io.cairn.spi.route.RoutePlugin;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.tls.TlsProvider;
@@ -91,6 +97,8 @@ final class MemberParts implements PluginContext {
   private @Nullable Configuration settings;
   private @Nullable ConsensusOptions consensusOptions;
 
+  private @Nullable RequestPlugins requestPlugins;
+
   @Inject
   MemberParts(
       ServerConfig config,
@@ -125,9 +133,16 @@ final class MemberParts implements PluginContext {
    * Returns the plugin that the configuration selects for {@code choice}, or the default plugin.
    */
   Installed chosen(Choice choice) {
-    return plugins()
-        .choose(
-            choice, settings().isGiven(choice.option()) ? settings().text(choice.option()) : "");
+    return plugins().choose(choice, givenName(choice));
+  }
+
+  /** Returns the backend and the decorators that the configuration selects. */
+  BackendStack backendStack() {
+    return BackendStack.of(plugins(), givenName(Choice.BACKEND));
+  }
+
+  private String givenName(Choice choice) {
+    return settings().isGiven(choice.option()) ? settings().text(choice.option()) : "";
   }
 
   @Override
@@ -151,6 +166,8 @@ final class MemberParts implements PluginContext {
       found = List.of(access().authenticator());
     } else if (type == PeerNetwork.class) {
       found = List.of(network());
+    } else if (type == MountedRoutes.class) {
+      found = requestPlugins().routes();
     } else if (type == Consensus.class) {
       found = List.of(consensus());
     } else if (services.stream().anyMatch(type::isInstance)) {
@@ -221,13 +238,38 @@ final class MemberParts implements PluginContext {
         .getFirst();
   }
 
-  /** Configures the storage backend. Call this once. */
+  /** Configures the storage backend and its decorators. Call this once. */
   StorageBackend backend() {
-    return create(
-            chosen(Choice.BACKEND),
-            StorageBackend.class,
-            backend -> Optional.of(backend.configure(this)))
-        .orElseThrow();
+    BackendStack stack = backendStack();
+    return stack.decorate(
+        create(stack.backend(), StorageBackend.class, each -> Optional.of(each.configure(this)))
+            .orElseThrow(),
+        decorator ->
+            create(decorator, StorageDecorator.class, each -> Optional.of(each.configure(this)))
+                .orElseThrow());
+  }
+
+  /** The interceptors and routes. */
+  RequestPlugins requestPlugins() {
+    if (requestPlugins == null) {
+      RequestPlugins all = new RequestPlugins(scheduler(), time(), log());
+      requestPlugins = all;
+      for (Installed each : plugins().all(Kind.INTERCEPTOR)) {
+        var _ =
+            create(
+                each,
+                InterceptorPlugin.class,
+                plugin -> plugin.create(this).map(part -> all.add(each, part)));
+      }
+      for (Installed each : plugins().all(Kind.ROUTE)) {
+        var _ =
+            create(
+                each,
+                RoutePlugin.class,
+                plugin -> plugin.create(this).map(part -> all.add(each, part)));
+      }
+    }
+    return requestPlugins;
   }
 
   /** Creates a transport. Call this once per transport. */

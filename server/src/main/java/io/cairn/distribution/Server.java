@@ -16,6 +16,7 @@ import io.cairn.member.StartResult;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.plugin.Extension;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.StoreService;
@@ -66,7 +67,7 @@ public final class Server {
   private final CompletableFuture<Void> departed = new CompletableFuture<>();
 
   private Optional<MemberRun> member = Optional.empty();
-  private @Nullable Kernel opened;
+  private @Nullable StoreService store;
   private List<InetSocketAddress> bound = List.of();
 
   // Written during startup, and read by the thread that handles signals.
@@ -127,7 +128,7 @@ public final class Server {
     try {
       result = await(prepare(stopRequested), previous, stopRequested);
       if (result instanceof StartResult.Serving(Kernel kernel)) {
-        bound = clients.serve(kernel, started);
+        bound = clients.serve(store(), started);
         started.add("leadership", () -> handOver(kernel));
       }
     } catch (StartException | StorageException | ConsensusException | IllegalStateException e) {
@@ -155,16 +156,15 @@ public final class Server {
   }
 
   /**
-   * Returns the store. It is available after a successful {@link #start}.
+   * Returns the store, with its interceptors. It is available after a successful {@link #start}.
    *
    * @throws IllegalStateException if the store is not available yet
    */
   public StoreService store() {
-    Kernel kernel = opened;
-    if (kernel == null) {
+    if (store == null) {
       throw new IllegalStateException("the server has not been started");
     }
-    return kernel;
+    return store;
   }
 
   /** The server's metrics, for additional exporters. */
@@ -234,10 +234,17 @@ public final class Server {
   }
 
   private void connected(Kernel kernel) {
-    opened = kernel;
+    store =
+        parts
+            .requestPlugins()
+            .start(
+                kernel,
+                kernel.callers(),
+                parts.get(MetricRegistry.class),
+                stop -> started.add("interceptor or route", stop::run));
     exit.handOverWith(() -> handOver(kernel));
     for (Extension extension : parts.all(Extension.class)) {
-      extension.start(kernel);
+      extension.start(store());
       started.add("extension", extension::stop);
     }
     parts.logRunning();

@@ -7,6 +7,7 @@ import io.cairn.cli.command.ToolException;
 import io.cairn.distribution.config.ArchiveSettings;
 import io.cairn.distribution.config.ConfigException;
 import io.cairn.distribution.config.Configuration;
+import io.cairn.distribution.plugins.BackendStack;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.PluginException;
@@ -14,6 +15,7 @@ import io.cairn.distribution.plugins.Plugins;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.environment.SystemTime;
 import io.cairn.environment.ThreadLanes;
+import io.cairn.spi.decorator.StorageDecorator;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
@@ -37,7 +39,14 @@ import java.util.stream.Stream;
 final class ToolParts implements BackendSource {
   /** The kinds of plugins whose options are read by the server but not by the tools. */
   private static final Set<Kind> UNUSED =
-      Set.of(Kind.AUTH, Kind.TLS, Kind.TRANSPORT, Kind.LOGIN, Kind.EXTENSION);
+      Set.of(
+          Kind.AUTH,
+          Kind.TLS,
+          Kind.TRANSPORT,
+          Kind.LOGIN,
+          Kind.EXTENSION,
+          Kind.INTERCEPTOR,
+          Kind.ROUTE);
 
   private final Function<Optional<Path>, Plugins> plugins;
   private final Map<String, String> environment;
@@ -80,9 +89,11 @@ final class ToolParts implements BackendSource {
   public StorageBackend require(String name, Optional<Path> pluginsDir) throws ToolException {
     Configuration settings = configure(List.of(), pluginsDir);
     try {
-      StorageBackend backend =
-          (StorageBackend) settings.plugins().choose(Choice.BACKEND, name).plugin();
-      return backend.configure(contextOf(settings));
+      BackendStack stack = BackendStack.of(settings.plugins(), name);
+      PluginContext context = contextOf(settings);
+      return stack.decorate(
+          ((StorageBackend) stack.backend().plugin()).configure(context),
+          decorator -> ((StorageDecorator) decorator.plugin()).configure(context));
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new ToolException(e.getMessage(), e);
     }

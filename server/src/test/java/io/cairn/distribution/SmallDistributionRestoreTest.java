@@ -110,7 +110,7 @@ final class SmallDistributionRestoreTest {
     return List.copyOf(all.toCompletableFuture().join().kvs());
   }
 
-  private static String tool(Distribution distribution, String... arguments) {
+  static String tool(Distribution distribution, String... arguments) {
     ByteArrayOutputStream output = new ByteArrayOutputStream();
     PrintStream stream = new PrintStream(output, true, StandardCharsets.UTF_8);
     ToolParts parts = new ToolParts(Assembler.of(distribution).plugins(), Map.of());

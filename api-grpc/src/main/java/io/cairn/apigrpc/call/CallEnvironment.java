@@ -93,7 +93,7 @@ public final class CallEnvironment {
   }
 
   /** The memory limit for large responses. */
-  ResponseMemoryLimiter responses() {
+  public ResponseMemoryLimiter responses() {
     return responses;
   }
 

@@ -161,10 +161,9 @@ final class ServerStreamingCall<Q, P> extends EventLoopCall {
   }
 
   private void ask(Source<P> parts) {
-    CompletionStage<P> next = parts.next();
-    if (next instanceof CompletableFuture<P> future
-        && future.state() == CompletableFuture.State.SUCCESS) {
-      part = future.resultNow();
+    CompletableFuture<P> next = parts.next().toCompletableFuture();
+    if (next.state() == CompletableFuture.State.SUCCESS) {
+      part = next.resultNow();
       return;
     }
     var _ =

@@ -165,7 +165,8 @@ final class UnaryCall<Q, R> extends EventLoopCall
             ? method.invocation().invoke(caller, question)
             : followed.serve(question, () -> method.invocation().invoke(caller, question));
     request = null; // The store has its own copy of the data that it still needs.
-    if (response instanceof CompletableFuture<? extends R> future && future.isDone()) {
+    CompletableFuture<? extends R> future = response.toCompletableFuture();
+    if (future.isDone()) {
       // Fast path, taken by most reads: the future is already complete, so no callback has to be
       // allocated.
       if (future.state() == CompletableFuture.State.SUCCESS) {

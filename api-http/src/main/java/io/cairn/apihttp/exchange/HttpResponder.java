@@ -8,6 +8,7 @@ import io.cairn.apigrpc.GatewayServices;
 import io.cairn.apigrpc.call.CallEnvironment;
 import io.cairn.apigrpc.call.RequestMetadata;
 import io.cairn.apigrpc.call.ResponseClient;
+import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
 import io.cairn.http2.ConnectionMemory;
 import io.cairn.http2.Http2Handler;
 import io.cairn.spi.environment.EventLog;
@@ -33,6 +34,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -110,6 +112,24 @@ public final class HttpResponder implements ResponseClient {
   /** Creates the {@code Caller} for a request that is not part of etcd's API. */
   public Caller caller() {
     return GatewayServices.callerOf(GatewayHeaders.metadataOf(request), attributes());
+  }
+
+  /**
+   * Creates a {@code Caller} that may read large results. Their memory is reserved until {@code
+   * end} completes.
+   */
+  public Caller caller(GatewayServices services, CompletableFuture<?> end) {
+    ResponseMemoryLimiter.Account room = services.responses().open(channel.eventLoop());
+    var call =
+        new AccountedCall(
+            end,
+            room,
+            ConnectionMemory.of(channel),
+            RequestMetadata.remoteAddress(attributes()),
+            this::execute);
+    call.onEnd(room::end);
+    return RequestMetadata.caller(
+        RequestMetadata.of(GatewayHeaders.metadataOf(request)), null, call);
   }
 
   public ByteBufAllocator allocator() {

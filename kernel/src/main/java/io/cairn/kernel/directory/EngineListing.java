@@ -76,7 +76,7 @@ final class EngineListing {
     }
     String backend = null;
     if (lines.size() > 1) {
-      if (lines.size() > 2 || !lines.getLast().matches(BACKEND + "[a-z0-9-]+")) {
+      if (lines.size() > 2 || !lines.getLast().matches(BACKEND + "[a-z0-9+-]+")) {
         throw damaged("'" + lines.getLast() + "' does not name a backend");
       }
       backend = lines.getLast().substring(BACKEND.length());

@@ -173,8 +173,8 @@ public final class MemberDirectory {
   /** Returns the refusal for a directory that {@code backend} did not write. */
   public IllegalStateException otherBackend(MemberIdentity identity, String backend) {
     return new IllegalStateException(
-        "the data directory '%s' was written by backend '%s' and cannot be opened with backend '%s'; 'cairnutl migrate' converts it"
-            .formatted(shownPath, identity.backend(), backend));
+        "the data directory '%s' was written by backend '%s' and cannot be opened with backend '%s'; start with --backend=%s, or convert it with 'cairnutl migrate'"
+            .formatted(shownPath, identity.backend(), backend, identity.backend()));
   }
 
   /**

@@ -45,7 +45,7 @@ public final class MigrateCommand implements Command {
                 + " repeated. Run it as the user that runs the server.")
         .addOption(SharedOptions.dataDir())
         .addOption(text(FROM, "BACKEND", "The current backend."))
-        .addOption(text(TO, "BACKEND", "The new backend."))
+        .addOption(text(TO, "BACKEND", "The new backend, or BACKEND+DECORATOR."))
         .addOption(SharedOptions.pluginsDir())
         .addOption(OptionSpec.builder(TARGET_VERSION).type(String.class).hidden(true).build())
         .addOption(OptionSpec.builder(FORCE).hidden(true).build());

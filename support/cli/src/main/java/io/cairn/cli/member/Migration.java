@@ -59,7 +59,8 @@ final class Migration {
             "the data directory '%s' was written by backend '%s', not by '%s'"
                 .formatted(dataDir, written, from));
       }
-      EngineCopy.Content content = exchange(engines, source, target);
+      EngineCopy.Content content = copy(engines, source, target);
+      engines.complete(to.isEmpty() ? target.descriptor().name() : to);
       return "migrated '%s' from '%s' to '%s': %d rows, %d MiB, revision %d"
           .formatted(dataDir, from, to, content.rows(), content.bytes() >> 20, content.revision());
     });
@@ -74,14 +75,11 @@ final class Migration {
     return backend;
   }
 
-  private EngineCopy.Content exchange(
-      EngineSwap exchange, StorageBackend source, StorageBackend target) throws IOException {
-    EngineCopy.Content content;
+  private EngineCopy.Content copy(EngineSwap exchange, StorageBackend source, StorageBackend target)
+      throws IOException {
     try (StorageEngine present = member.open(source, exchange.current())) {
-      content = copy(exchange, present, target);
+      return copy(exchange, present, target);
     }
-    exchange.complete(target.descriptor().name());
-    return content;
   }
 
   private EngineCopy.Content copy(EngineSwap exchange, StorageEngine present, StorageBackend target)

@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.decorator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.conformancetests.ModelBackend;
+import io.cairn.conformancetests.forwarding.ForwardingEngine;
+import io.cairn.conformancetests.report.Outcome;
+import io.cairn.spi.decorator.StorageDecorator;
+import io.cairn.spi.decorator.ValueCodec;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.Table;
+import io.cairn.spi.store.Bytes;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** The kit passes a correct decorator, and reports the rule that a faulty one breaks. */
+final class DecoratorKitTest {
+  @Test
+  void correctDecoratorPasses() {
+    assertThat(broken((backend, options) -> ValueCodec.wrap(backend.open(options), new Masking(1))))
+        .isEmpty();
+  }
+
+  @Test
+  void keyThatExistsOnlyInMemoryBreaksD2() {
+    AtomicInteger masks = new AtomicInteger();
+
+    assertThat(
+            broken((backend, options) ->
+                ValueCodec.wrap(backend.open(options), new Masking(masks.incrementAndGet()))))
+        .containsExactly("D2");
+  }
+
+  @Test
+  void splittingABatchBreaksD3() {
+    assertThat(broken((backend, options) -> new Splitting(backend.open(options))))
+        .containsExactly("D3");
+  }
+
+  @Test
+  void reportingEveryFailureAsDamageBreaksD4() {
+    assertThat(
+            broken((backend, options) -> {
+              try {
+                return backend.open(options);
+              } catch (StorageException e) {
+                throw new StorageException.Damaged("cannot open", e);
+              }
+            }))
+        .containsExactly("D4");
+  }
+
+  private static List<String> broken(Unnamed decorator) {
+    DecoratorFixture fixture = () -> new DecoratorFixture.Subject(decorator, new ModelBackend());
+    return new DecoratorKit()
+        .examine("test", fixture, _ -> {}).resultsWith(Outcome.FAILED).stream()
+            .map(result -> result.rule().id())
+            .toList();
+  }
+
+  private interface Unnamed extends StorageDecorator {
+    @Override
+    default PluginDescriptor descriptor() {
+      return PluginDescriptor.of(
+          "test", PluginDescriptor.Kind.DECORATOR, PluginDescriptor.SPI_VERSION, "a test");
+    }
+  }
+
+  private record Splitting(StorageEngine delegate) implements ForwardingEngine {
+    @Override
+    public void commit(List<Mutation> batch) {
+      delegate.commit(batch.subList(0, 1));
+      delegate.commit(batch.subList(1, batch.size()));
+    }
+
+    @Override
+    public void stopReclaiming() {
+      delegate.stopReclaiming();
+    }
+  }
+
+  private record Masking(int mask) implements ValueCodec {
+    @Override
+    public Bytes encode(Table table, Bytes key, Bytes value) {
+      byte[] masked = value.toByteArray();
+      for (int i = 0; i < masked.length; i++) {
+        masked[i] ^= (byte) mask;
+      }
+      return Bytes.of(masked);
+    }
+
+    @Override
+    public Bytes decode(Table table, Bytes key, Bytes stored) {
+      return encode(table, key, stored);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.route;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.conformancetests.report.Outcome;
+import io.cairn.spi.route.Route;
+import io.cairn.spi.route.RouteContext;
+import io.cairn.spi.route.RouteRequest;
+import io.cairn.spi.route.RouteResponse;
+import io.cairn.spi.route.Routes;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The kit passes a correct route, and reports the rule that a faulty one breaks. */
+final class RouteKitTest {
+  private static final Route CORRECT = route((_, context) -> list(context, context.caller()));
+
+  @Test
+  void correctRoutePasses() {
+    assertThat(broken(CORRECT)).isEmpty();
+  }
+
+  @Test
+  void duplicateBreaksR1() {
+    assertThat(broken(CORRECT, CORRECT)).containsExactly("R1");
+  }
+
+  @Test
+  void uncheckedParameterBreaksR2() {
+    assertThat(
+            broken(route((request, _) -> RouteResponse.text(request.parameter("q").orElseThrow()))))
+        .containsExactly("R2");
+    assertThat(
+            broken(
+                route((request, _) ->
+                    RouteResponse.text("").withHeader("Q", request.parameter("q").orElse("")))))
+        .containsExactly("R2");
+  }
+
+  @Test
+  void callingAsTheProcessBreaksR3() {
+    assertThat(broken(route((_, context) -> list(context, Caller.LOCAL)))).containsExactly("R3");
+  }
+
+  private static RouteResponse list(RouteContext context, Caller caller)
+      throws InterruptedException {
+    return RouteResponse.text(context.await(context.store().lease().list(caller)).toString());
+  }
+
+  private static Route route(Route.Handler<RouteRequest, RouteResponse> handler) {
+    return new Route.Http("GET", "/", handler);
+  }
+
+  private static List<String> broken(Route... routes) {
+    var example = new RouteRequest("", Map.of("q", List.of("1")), Map.of(), Bytes.EMPTY);
+    RouteFixture fixture =
+        () -> new RouteFixture.Subject(Routes.of(routes), Map.of("GET /", example));
+    return new RouteKit()
+        .examine("test", fixture, _ -> {}).resultsWith(Outcome.FAILED).stream()
+            .map(result -> result.rule().id())
+            .toList();
+  }
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution.requests;
+
+import io.cairn.kernel.request.Callers;
+import io.cairn.kernel.request.StoreFutures;
+import io.cairn.spi.auth.Access;
+import io.cairn.spi.auth.AccessDirectory;
+import io.cairn.spi.auth.AccessView;
+import io.cairn.spi.auth.Identity;
+import io.cairn.spi.auth.Requester;
+import io.cairn.spi.auth.UserRecord;
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.interceptor.AsyncInterceptor;
+import io.cairn.spi.interceptor.Request;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Identifies the sender of a request, and consults the interceptors in their order (I5, I7). */
+@ThreadSafe
+final class InterceptorChain {
+  /** One interceptor. Its faults are refusals, because the request has had no effect (I8). */
+  record Link(
+      AsyncInterceptor interceptor, int order, PluginCalls calls, PluginCalls.Errors errors) {
+    Link(AsyncInterceptor interceptor, int order, PluginCalls calls) {
+      this(
+          interceptor,
+          order,
+          calls,
+          new PluginCalls.Errors(
+              Reason.Refused.class::isInstance,
+              new Reason.Refused(Refusal.INTERNAL, calls + " failed; see the member's log"),
+              new Reason.Refused(Refusal.UNAVAILABLE, calls + " timed out")));
+    }
+
+    CompletableFuture<Object> check(Request request) {
+      return calls.call(workers -> interceptor.checkAsync(request, workers), errors);
+    }
+  }
+
+  private final List<Link> links;
+  private final Callers callers;
+
+  InterceptorChain(List<Link> links, Callers callers) {
+    this.links = links;
+    this.callers = callers;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
+  static boolean isLocal(Caller caller) {
+    return caller == Caller.LOCAL;
+  }
+
+  /** Returns the sender once every interceptor has allowed the request. */
+  CompletableFuture<Requester> admit(Caller caller, Function<Requester, Request> request) {
+    return callers.known(
+        caller, identity -> consult(0, caller, request.apply(requesterOf(caller, identity))));
+  }
+
+  /** Runs {@code action} if the request is allowed. */
+  <R> CompletionStage<R> write(
+      Caller caller, Function<Requester, Request> request, Supplier<CompletionStage<R>> action) {
+    CompletableFuture<Requester> admitted = admit(caller, request);
+    return admitted.state() == Future.State.SUCCESS
+        ? action.get()
+        : StoreFutures.then(admitted, _ -> action.get().toCompletableFuture());
+  }
+
+  /** Like {@link #write}, except that the process itself may always read (I6). */
+  <R> CompletionStage<R> read(
+      Caller caller, Function<Requester, Request> request, Supplier<CompletionStage<R>> action) {
+    return isLocal(caller) ? action.get() : write(caller, request, action);
+  }
+
+  private CompletableFuture<Requester> consult(int position, Caller caller, Request request) {
+    if (position == links.size()) {
+      return CompletableFuture.completedFuture(request.requester());
+    }
+    CompletableFuture<Object> decision = links.get(position).check(request);
+    if (decision.state() == Future.State.SUCCESS) {
+      return consult(position + 1, caller, request);
+    }
+    return StoreFutures.then(
+        decision,
+        _ ->
+            caller.call().ended()
+                ? StoreFutures.refused(new Reason.RequestCanceled())
+                : consult(position + 1, caller, request));
+  }
+
+  private Requester requesterOf(Caller caller, Identity identity) {
+    AccessView view = callers.view();
+    UserRecord stored =
+        view instanceof AccessDirectory users ? users.findUser(identity.user()) : null;
+    List<String> roles = stored == null ? List.of() : stored.roles();
+    if (!identity.roles().isEmpty()) {
+      roles = Stream.concat(roles.stream(), identity.roles().stream()).distinct().toList();
+    }
+    return new Requester(
+        identity.user(),
+        roles,
+        view.check(identity, new Access.Administer()) == null,
+        Objects.requireNonNullElse(caller.certificateName(), ""),
+        caller.call().remoteAddress(),
+        isLocal(caller));
+  }
+}
