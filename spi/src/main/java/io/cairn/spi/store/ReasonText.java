@@ -13,7 +13,8 @@ final class ReasonText {
    * parentheses.
    */
   static String of(Reason reason) {
-    String name = reason.toString();
+    String name =
+        reason instanceof Reason.Refused refused ? refused.code().name() : reason.toString();
     return sentence(reason)
         + " ("
         + (name.endsWith("[]") ? reason.getClass().getSimpleName() : name)

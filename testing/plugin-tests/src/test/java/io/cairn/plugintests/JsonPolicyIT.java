@@ -99,13 +99,16 @@ final class JsonPolicyIT {
       var lines =
           new BufferedReader(
               new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
-      assertThat(lines.readLine()).isEqualTo("-ERR " + TEXT);
+      assertThat(lines.readLine()).isEqualTo("-ERR " + TEXT + " (INVALID_ARGUMENT)");
     }
   }
 
   @Test
   void javaApiRefusesPuts() {
     assertRefuses(server.embedded.client());
+    try (CairnClient remote = CairnClient.connect(server.embedded.clientUrl().toString())) {
+      assertRefuses(remote);
+    }
   }
 
   @Test
