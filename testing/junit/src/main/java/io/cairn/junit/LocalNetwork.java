@@ -8,9 +8,9 @@ import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.tls.ListenAddress;
+import io.cairn.virtualtime.PeerEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,8 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The in-process network between the members of a store. All running members are connected to each
@@ -45,7 +43,7 @@ final class LocalNetwork {
     separated = Set.copyOf(members);
     for (Endpoint one : endpoints.values()) {
       for (Endpoint other : endpoints.values()) {
-        if (isCut(one, other)) {
+        if (one.isCutFrom(other)) {
           one.lose(other);
         }
       }
@@ -58,39 +56,8 @@ final class LocalNetwork {
     return separated.contains(one) == separated.contains(other);
   }
 
-  private boolean isCut(Endpoint one, Endpoint other) {
-    return !passes(one.self, other.self);
-  }
-
   private void connectAll() {
-    for (Endpoint one : endpoints.values()) {
-      for (Endpoint other : endpoints.values()) {
-        if (one.self < other.self) {
-          connect(one, other);
-        }
-      }
-    }
-  }
-
-  private void connect(Endpoint one, Endpoint other) {
-    if (isCut(one, other) || one.links.containsKey(other.self)) {
-      return;
-    }
-    PeerNetwork.@Nullable Refusal ofOne = one.refusalOf(other);
-    PeerNetwork.@Nullable Refusal ofOther = other.refusalOf(one);
-    if (ofOther != null) {
-      one.report(watcher -> watcher.refused(other.self, ofOther));
-    }
-    if (ofOne != null) {
-      other.report(watcher -> watcher.refused(one.self, ofOne));
-    }
-    if (ofOne == null && ofOther == null) {
-      // Notify both members of the connection before the first message can arrive.
-      one.report(watcher -> watcher.connected(other.self, other.incarnation, other.boot));
-      other.report(watcher -> watcher.connected(one.self, one.incarnation, one.boot));
-      one.links.put(other.self, new Link(other));
-      other.links.put(one.self, new Link(one));
-    }
+    endpoints.values().forEach(one -> endpoints.values().forEach(one::connect));
   }
 
   /** One direction of a connection. */
@@ -112,23 +79,10 @@ final class LocalNetwork {
   }
 
   /** A member's network endpoint, which lasts until the member stops. */
-  final class Endpoint implements MemberNetwork {
+  final class Endpoint extends PeerEndpoint implements MemberNetwork {
     private final Scheduler scheduler;
     private final Lane lane;
     private final Map<Long, Link> links = new ConcurrentHashMap<>();
-    private final Set<Long> forgotten = ConcurrentHashMap.newKeySet();
-
-    // The receivers are registered before start(), which makes them visible to other threads.
-    private final Map<Channel, Receiver> receivers = new EnumMap<>(Channel.class);
-    private @Nullable Responder responder;
-    private @Nullable Watcher watcher;
-    private Gate gate = (_, _, _) -> null;
-    private Supplier<Bytes> evidence = () -> Bytes.EMPTY;
-
-    // Set by start(), before any other member can see this endpoint.
-    private long self;
-    private long incarnation;
-    private long boot;
 
     private Endpoint(Scheduler scheduler) {
       this.scheduler = scheduler;
@@ -148,9 +102,7 @@ final class LocalNetwork {
     @Override
     public void start(long clusterId, long memberId, long incarnation, long boot) {
       synchronized (LocalNetwork.this) {
-        this.self = memberId;
-        this.incarnation = incarnation;
-        this.boot = boot;
+        identify(memberId, incarnation, boot);
         endpoints.put(self, this);
         connectAll();
       }
@@ -168,13 +120,30 @@ final class LocalNetwork {
       }
     }
 
-    private PeerNetwork.@Nullable Refusal refusalOf(Endpoint other) {
-      if (forgotten.contains(other.self)) {
-        return PeerNetwork.Refusal.REMOVED;
+    private boolean isCutFrom(Endpoint other) {
+      return !passes(self, other.self);
+    }
+
+    private void connect(Endpoint other) {
+      if (self >= other.self || isCutFrom(other) || links.containsKey(other.self)) {
+        return;
       }
-      return gate.refuses(other.self, other.incarnation, other.boot, other.evidence.get()) == null
-          ? null
-          : PeerNetwork.Refusal.UNWELCOME;
+      boolean isAccepted = isAcceptedBy(other);
+      if (other.isAcceptedBy(this) && isAccepted) {
+        // Notify both members of the connection before the first message can arrive.
+        report(observer -> observer.connected(other.self, other.incarnation, other.boot));
+        other.report(observer -> observer.connected(self, incarnation, boot));
+        links.put(other.self, new Link(other));
+        other.links.put(self, new Link(this));
+      }
+    }
+
+    private boolean isAcceptedBy(Endpoint other) {
+      Rejection rejection = other.rejects(this);
+      if (rejection != null) {
+        report(observer -> observer.refused(other.self, rejection.refusal(), rejection.reason()));
+      }
+      return rejection == null;
     }
 
     private void lose(Endpoint other) {
@@ -262,36 +231,6 @@ final class LocalNetwork {
     public long connectedNanos(long member) {
       Link link = links.get(member);
       return link == null ? DISCONNECTED : System.nanoTime() - link.sinceNanos;
-    }
-
-    @Override
-    public void receive(Channel channel, Receiver receiver) {
-      receivers.put(channel, receiver);
-    }
-
-    @Override
-    public void respond(Responder responder) {
-      this.responder = responder;
-    }
-
-    @Override
-    public void watch(Watcher watcher) {
-      this.watcher = watcher;
-    }
-
-    @Override
-    public void present(Supplier<Bytes> presented) {
-      evidence = presented;
-    }
-
-    @Override
-    public void admit(Gate gate) {
-      this.gate = gate;
-    }
-
-    @Override
-    public void describe(Supplier<Bytes> description) {
-      // Only joining members request the cluster description, and no member joins a test store.
     }
 
     @Override

@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.junit;
 
-import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.environment.ThreadSafe;
-import java.io.IOException;
+import io.cairn.virtualtime.FileTree;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -19,17 +16,13 @@ import org.jspecify.annotations.Nullable;
  * This matters because the WAL preallocates its segments. The test controls how long a sync takes.
  */
 @ThreadSafe
-final class MemoryDisk implements Disk {
+final class MemoryDisk extends FileTree<MemoryDisk.Content> {
   private static final int PAGE_BYTES = 16 << 10;
 
   /** How often a slow sync checks whether the disk is fast again. */
   private static final long POLL_NANOS = 5_000_000;
 
   private static final ByteBuffer ZEROS = ByteBuffer.allocate(PAGE_BYTES).asReadOnlyBuffer();
-
-  // Guarded by this.
-  private final TreeMap<String, Content> files = new TreeMap<>();
-  private final TreeSet<String> directories = new TreeSet<>();
 
   // Written by the test's thread, read by lanes that sync.
   private volatile long syncNanos;
@@ -49,63 +42,21 @@ final class MemoryDisk implements Disk {
   }
 
   @Override
-  public synchronized DiskFile open(String path) throws IOException {
-    return new OpenFile(find(path));
+  protected Content newContent() {
+    return new Content();
   }
 
   @Override
-  public synchronized DiskFile create(String path) throws IOException {
-    if (files.containsKey(path)) {
-      throw new IOException("the file '" + path + "' already exists");
-    }
-    Content content = new Content();
-    files.put(path, content);
+  protected DiskFile handle(String path, Content content) {
     return new OpenFile(content);
   }
 
-  @Override
-  public synchronized boolean exists(String path) {
-    return files.containsKey(path) || directories.contains(path);
-  }
-
-  @Override
-  public synchronized void rename(String from, String to) throws IOException {
-    files.put(to, find(from));
-    files.remove(from);
-  }
-
-  @Override
-  public synchronized void remove(String path) throws IOException {
-    if (directories.contains(path) && !list(path).isEmpty()) {
-      throw new IOException("the directory '" + path + "' is not empty");
-    }
-    directories.remove(path);
-    files.remove(path);
-  }
-
+  /** Enters the name, because the directory of an engine on the heap has no files. */
   @Override
   public synchronized void createDirectories(String path) {
-    for (int end = path.indexOf('/'); end >= 0; end = path.indexOf('/', end + 1)) {
-      directories.add(path.substring(0, end));
+    if (!path.isEmpty()) {
+      names.putIfAbsent(path, new Content());
     }
-    directories.add(path);
-  }
-
-  @Override
-  public synchronized List<String> list(String directory) {
-    String prefix = directory.isEmpty() ? "" : directory + "/";
-    TreeSet<String> names = new TreeSet<>();
-    for (TreeSet<String> paths : List.of(new TreeSet<>(files.keySet()), directories)) {
-      for (String path : paths.tailSet(prefix)) {
-        if (!path.startsWith(prefix)) {
-          break;
-        }
-        if (path.length() > prefix.length()) {
-          names.add(path.substring(prefix.length()).split("/", 2)[0]);
-        }
-      }
-    }
-    return List.copyOf(names);
   }
 
   @Override
@@ -118,14 +69,6 @@ final class MemoryDisk implements Disk {
     return Runtime.getRuntime().maxMemory();
   }
 
-  private Content find(String path) throws IOException {
-    Content content = files.get(path);
-    if (content == null) {
-      throw new IOException("the file '" + path + "' does not exist");
-    }
-    return content;
-  }
-
   private void awaitSync() {
     long began = System.nanoTime();
     for (long left = syncNanos;
@@ -136,7 +79,7 @@ final class MemoryDisk implements Disk {
   }
 
   /** The content of a file; a null page represents zeros. */
-  private static final class Content {
+  static final class Content {
     private final List<byte @Nullable []> pages = new ArrayList<>();
     private long size;
 
