@@ -100,6 +100,18 @@ public final class ArchiveReader {
     return newestSegment().to();
   }
 
+  /** Returns the highest revision of any timeline in the archive. */
+  public long highestRevision() throws IOException {
+    long highest = newest().revision();
+    for (String name : Timeline.listNames(timeline.store())) {
+      if (!name.equals(timeline.name())) {
+        Optional<Segment> last = new Timeline(timeline.store(), name, timeline.keys()).findNewest();
+        highest = Math.max(highest, last.map(segment -> segment.to().revision()).orElse(0L));
+      }
+    }
+    return highest;
+  }
+
   /** Returns the time of {@link #newest}. */
   public long newestMillis() throws IOException {
     return newestSegment().millis();

@@ -46,6 +46,9 @@ public final class Restoration {
   /** The Raft term of the log entries that add the founding members. */
   public static final long TERM = 1;
 
+  /** The unit in which revisions are skipped. */
+  public static final long BUMP_STEP = 1_000_000_000;
+
   /**
    * The grant index of every restored lease. A grant index is the log index of the entry that
    * granted the lease. Leases granted after the restore have higher indexes.
@@ -90,6 +93,11 @@ public final class Restoration {
     this.source = source;
     this.founders = List.copyOf(founders);
     this.bump = bump;
+  }
+
+  /** Returns a bump that raises {@code revision} well above {@code highest}. */
+  public static long bumpBeyond(long revision, long highest) {
+    return Math.ceilDiv(highest - revision + BUMP_STEP / 10, BUMP_STEP) * BUMP_STEP;
   }
 
   /** Performs a dry run, which reads and validates the whole source without writing anything. */

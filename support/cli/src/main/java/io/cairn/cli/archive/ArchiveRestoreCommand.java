@@ -3,7 +3,6 @@ package io.cairn.cli.archive;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.archive.format.Timeline;
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.archive.replay.ArchivedState;
 import io.cairn.cli.command.BackendSource;
@@ -21,7 +20,6 @@ import picocli.CommandLine.ParseResult;
 /** {@code cairnutl archive restore}: creates a data directory from an archived snapshot. */
 final class ArchiveRestoreCommand implements Command {
   private static final String BUMP = "--bump-revision";
-  private static final long BUMP_STEP = 1_000_000_000;
 
   private final BackendSource backends;
   private final ClusterFounding founding;
@@ -58,12 +56,10 @@ final class ArchiveRestoreCommand implements Command {
         archive -> {
           RestoredMember member =
               new RestoredMember(arguments, backends, founding, archive.log(), archive.progress());
-          Timeline timeline = archive.timeline();
-          ArchiveReader reader = archive.reader(timeline);
+          ArchiveReader reader = archive.reader(archive.timeline());
           OpenArchive.Selection selected = archive.select(reader, OpenArchive.Selectors.TO);
           long revision = selected.point().revision();
-          long highest =
-              Math.max(reader.newest().revision(), archive.highestRevisionBesides(timeline));
+          long highest = reader.highestRevision();
           long bump =
               givenBump >= 0 ? givenBump : defaultBump(revision, highest, member.founders().size());
           if (bump < highest - revision) {
@@ -116,8 +112,8 @@ final class ArchiveRestoreCommand implements Command {
    * start. A cluster of several members therefore never gets a bump that depends on the archive.
    */
   private static long defaultBump(long revision, long highest, int members) throws ToolException {
-    long bump = Math.ceilDiv(highest - revision + BUMP_STEP / 10, BUMP_STEP) * BUMP_STEP;
-    if (bump > BUMP_STEP && members > 1) {
+    long bump = Restoration.bumpBeyond(revision, highest);
+    if (bump > Restoration.BUMP_STEP && members > 1) {
       throw new ToolException(
           ("the archive has revisions up to %d, which a restore of revision %d could use again;"
                   + " restore every member with %s %d. If other members of the new cluster are"

@@ -5,7 +5,6 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.archive.format.ArchiveKeys;
 import io.cairn.archive.format.Point;
-import io.cairn.archive.format.Segment;
 import io.cairn.archive.format.Timeline;
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.archive.replay.Catalog;
@@ -24,7 +23,6 @@ import java.nio.file.FileSystemException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
@@ -183,18 +181,6 @@ final class OpenArchive implements AutoCloseable {
       log.warn("ignoring an object that does not belong to the archive", field("object", name));
     }
     return catalog;
-  }
-
-  /** The highest revision of any timeline except {@code own}, or 0. */
-  long highestRevisionBesides(Timeline own) throws IOException {
-    long highest = 0;
-    for (String name : Timeline.listNames(archive.store())) {
-      if (!name.equals(own.name())) {
-        Optional<Segment> newest = new Timeline(archive.store(), name, archive.keys()).findNewest();
-        highest = Math.max(highest, newest.map(segment -> segment.to().revision()).orElse(0L));
-      }
-    }
-    return highest;
   }
 
   /**
