@@ -328,6 +328,13 @@ public final class MemberRun implements AutoCloseable {
   /** Abandons an unfinished start, stops consensus, and makes all applied entries durable. */
   public void stop() {
     result.complete(new StartResult.Stopped());
+    recordDeparture();
+    fetch.ifPresent(EngineRebuild.Fetch::stop);
+    opened.ifPresent(Kernel::stop);
+  }
+
+  /** Records in the directory that the member has been removed, if it has. No lane is needed. */
+  public void recordDeparture() {
     try {
       if (departed.isDone()) {
         replication.departed();
@@ -335,8 +342,6 @@ public final class MemberRun implements AutoCloseable {
     } catch (IOException e) {
       log.error("cannot record the removal of this member", field("error", home.describe(e)));
     }
-    fetch.ifPresent(EngineRebuild.Fetch::stop);
-    opened.ifPresent(Kernel::stop);
   }
 
   /** Releases the memory and the engine. The lanes must have stopped, because reads run on them. */

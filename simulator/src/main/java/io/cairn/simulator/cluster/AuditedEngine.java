@@ -81,6 +81,7 @@ final class AuditedEngine implements ForwardingEngine {
       engine.commit(batch);
       if (!receiving) {
         recall();
+        member.rebuild().received();
       }
       return;
     }

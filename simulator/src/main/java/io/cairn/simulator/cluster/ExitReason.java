@@ -11,12 +11,16 @@ import java.io.IOException;
  * @param cause the exception
  */
 record ExitReason(String what, Throwable cause) {
-  private static final String KNOWN_OTHERWISE = "the cluster has seen this member run";
+  static final String KNOWN_OTHERWISE = "the cluster has seen this member run";
 
   /** Whether the member's disk has failed. */
   boolean isDiskFailure() {
+    return isCausedBy(IOException.class);
+  }
+
+  boolean isCausedBy(Class<? extends Exception> kind) {
     for (Throwable at = cause; at != null; at = at.getCause()) {
-      if (at instanceof IOException) {
+      if (kind.isInstance(at)) {
         return true;
       }
       if (at instanceof InvariantViolation || at instanceof InvariantFailure) {
@@ -38,6 +42,8 @@ record ExitReason(String what, Throwable cause) {
    */
   boolean hasDetectedLoss() {
     return isRefusedByOthers()
+        || what.contains("has already been")
+        || what.contains("has been permanently removed")
         || (cause instanceof InvariantViolation
             && String.valueOf(cause.getMessage()).startsWith("this member has lost entries"));
   }

@@ -4,11 +4,13 @@ package io.cairn.simulator.cluster;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.simulator.check.RaftDecisions;
+import io.cairn.simulator.parts.KnownLog;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.CommittedEntry;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
@@ -24,6 +26,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Puts an observer between a consensus engine and the state machine. */
 @ThreadSafe
@@ -159,6 +163,29 @@ final class ObservedConsensus implements Consensus {
     return consensus.branch();
   }
 
+  /** An engine may also report this index through the deprecated {@link KnownLog#cutIndex}. */
+  @Override
+  @SuppressWarnings("deprecation")
+  public long truncatedIndex() {
+    return Math.max(
+        consensus.truncatedIndex(), consensus instanceof KnownLog log ? log.cutIndex() : 0);
+  }
+
+  @Override
+  public void whenLogIsLost(Predicate<ConsensusException> takesOver) {
+    consensus.whenLogIsLost(takesOver);
+  }
+
+  @Override
+  public boolean fetchesSnapshots() {
+    return consensus.fetchesSnapshots();
+  }
+
+  @Override
+  public CompletionStage<Void> fetchSnapshot(Supplier<SnapshotSink> sinks) {
+    return consensus.fetchSnapshot(sinks);
+  }
+
   @Override
   public void stop() {
     consensus.stop();
@@ -203,6 +230,7 @@ final class ObservedConsensus implements Consensus {
         // Keep track of the applied configuration, because the member needs it after a restart.
         configuration = after(configuration, change);
         invariants.changed(entry.index(), configuration);
+        member.kernel().members().membership().members().forEach(cluster::noteUrl);
       }
       invariants.shows(member, member.kernel().published().state());
       return accepted;

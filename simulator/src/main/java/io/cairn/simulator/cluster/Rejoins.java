@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
-import io.cairn.kernel.cluster.Joiner;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.environment.OnLane;
 import java.util.List;
@@ -105,20 +104,17 @@ public final class Rejoins {
   }
 
   /**
-   * Starts the successor of {@code former} on the same machine. The successor has an empty
-   * directory, and uses the new ID that the cluster has admitted.
+   * Passes the process and the disk of {@code former} to a member with the id that it has obtained.
    */
-  void succeed(SimulatedMember former, Joiner.Ids ids) {
-    if (cluster.members().containsKey(ids.memberId())) {
-      cluster.found(
-          new InvariantFailure("R1", former + " rejoins with the reused ID " + ids.memberId()));
-      return;
+  SimulatedMember succeed(SimulatedMember former, long id) {
+    if (cluster.members().containsKey(id)) {
+      throw new InvariantFailure("R1", former + " rejoins with the reused ID " + id);
     }
     cluster.reached().count("members that rejoined");
-    SimulatedMember successor = cluster.add(ids.memberId(), ids.members());
+    SimulatedMember successor = cluster.add(id, former.directory().handOver());
     successors.put(former.id(), successor);
-    cluster.network().listen(former.rejoin().url(), successor.id());
-    successor.start();
+    successor.succeed(former);
+    return successor;
   }
 
   void checkOneAtATime() {
@@ -136,10 +132,12 @@ public final class Rejoins {
   public boolean haveAllReturned() {
     boolean all = cluster.invariants().configuration().learners().isEmpty();
     for (SimulatedMember member : List.copyOf(cluster.members().values())) {
-      if (!member.isDamaged() || member.isRemoved() || isReplaced(member)) {
+      if (!(member.isDamaged() || isDrawn(member.id()))
+          || member.isRemoved()
+          || isReplaced(member)) {
         continue;
       }
-      if (repaired.add(member.id()) || !(member.isUp() || member.isRejoining())) {
+      if (repaired.add(member.id()) || !member.isRunning()) {
         member.repair();
       }
       all &= !member.rejoin().needsNewId() && !(member.isUp() && member.hasForgotten());

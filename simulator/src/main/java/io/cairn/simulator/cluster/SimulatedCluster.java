@@ -2,13 +2,10 @@
 package io.cairn.simulator.cluster;
 
 import io.cairn.conformancetests.consensus.ConsensusFixture;
-import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.simulator.check.RaftDecisions;
-import io.cairn.simulator.engines.Storage;
 import io.cairn.simulator.environment.SimulatedNetwork;
 import io.cairn.simulator.parts.Knobs;
 import io.cairn.simulator.parts.Parts;
-import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
@@ -47,6 +44,8 @@ public final class SimulatedCluster {
   private final RightsHistory rights;
   private final Map<Long, SimulatedMember> members = new TreeMap<>();
   private final List<Long> founders = new ArrayList<>();
+  private final Map<Long, String> urls = new TreeMap<>();
+  private long scrubNanos;
   private @Nullable InvariantFailure found;
   private @Nullable SimulatedArchive archive;
 
@@ -72,17 +71,35 @@ public final class SimulatedCluster {
    * adds it.
    */
   public SimulatedMember add(long id) {
-    return add(id, List.of());
+    return add(
+        id, new SimulatedDirectory("m" + id, queue, parts.storageOf(id), rng.split("disk " + id)));
   }
 
-  /**
-   * Creates a member that will be given {@code joinedMembers} at startup as the cluster's current
-   * membership.
-   */
-  public SimulatedMember add(long id, List<Member> joinedMembers) {
-    SimulatedMember member = new SimulatedMember(this, id, joinedMembers, rng.split("m" + id));
+  SimulatedMember add(long id, SimulatedDirectory directory) {
+    SimulatedMember member = new SimulatedMember(this, id, directory, rng.split("m" + id));
     members.put(id, member);
     return member;
+  }
+
+  void noteUrl(Member member) {
+    urls.put(member.id(), member.peerUrls().getFirst());
+  }
+
+  String urlOf(long id) {
+    return urls.getOrDefault(id, SimulatedNetwork.urlOf(id));
+  }
+
+  List<Long> founders() {
+    return founders;
+  }
+
+  /** Makes the members look for damage in their engines. It must be called before they start. */
+  public void enableScrubs() {
+    scrubNanos = SimulatedRebuild.SCRUB_NANOS;
+  }
+
+  long scrubNanos() {
+    return scrubNanos;
   }
 
   /** The event queue, which holds the simulated clock and the scheduled events. */
@@ -143,11 +160,6 @@ public final class SimulatedCluster {
   /** Returns the fixture that creates a consensus engine each time a member starts. */
   ConsensusFixture consensus() {
     return consensus;
-  }
-
-  /** The storage engines of a member. */
-  Storage storageOf(long member) {
-    return parts.storageOf(member);
   }
 
   /** All members, including former ones, by id. */
@@ -245,22 +257,6 @@ public final class SimulatedCluster {
     if (found == null) {
       found = failure;
     }
-  }
-
-  /**
-   * Returns the initial log entries of member {@code id}. The list is empty unless the member is a
-   * founder.
-   */
-  List<ConfigurationChange> bootstrapOf(long id) {
-    if (!founders.contains(id)) {
-      return List.of();
-    }
-    return founders.stream()
-        .map(member ->
-            MemberChange.ofInitialMember(
-                    member, "m" + member, List.of(SimulatedNetwork.urlOf(member)))
-                .encode())
-        .toList();
   }
 
   /** The status of all members, for reports. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
+import io.cairn.kernel.directory.EngineSwap;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.state.Tables;
@@ -16,7 +17,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * engines, and injects faults into them while no process runs.
  */
 @OnLane("simulation")
-final class SimulatedDirectory {
+public final class SimulatedDirectory {
   /**
    * {@link #rot} damages a log file only if more than this many bytes of the file are provably
    * durable.
@@ -65,37 +65,60 @@ final class SimulatedDirectory {
    */
   private record Copy(SimulatedDisk.Copy files, Engines engines, long boot) {}
 
-  SimulatedDirectory(String name, EventQueue queue, Storage storage, Rng rngOfDisk) {
+  /** Creates an empty directory. */
+  public SimulatedDirectory(String name, EventQueue queue, Storage storage, Rng rngOfDisk) {
+    this(
+        name,
+        queue,
+        storage,
+        new SimulatedDisk(queue, rngOfDisk),
+        storage.onNewDisk(queue, Tables.ALL));
+  }
+
+  private SimulatedDirectory(
+      String name, EventQueue queue, Storage storage, SimulatedDisk disk, Engines engines) {
     this.name = name;
     this.queue = queue;
     this.storage = storage;
-    this.disk = new SimulatedDisk(queue, rngOfDisk);
-    this.engines = storage.onNewDisk(queue, Tables.ALL);
+    this.disk = disk;
+    this.engines = engines;
   }
 
-  SimulatedDisk disk() {
+  /** Returns the same files for a successor, without the record of injected faults. */
+  SimulatedDirectory handOver() {
+    return new SimulatedDirectory(name, queue, storage, disk, engines);
+  }
+
+  /** Returns a copy on another disk. A process may be running. */
+  public SimulatedDirectory duplicate(Rng dice) {
+    SimulatedDisk other = new SimulatedDisk(queue, dice.split("copy " + dice.next()));
+    other.restore(disk.copy());
+    return new SimulatedDirectory(name, queue, storage, other, engines.copy());
+  }
+
+  /** The name of the storage backend. */
+  public String backend() {
+    return storage.name();
+  }
+
+  public SimulatedDisk disk() {
     return disk;
   }
 
-  /**
-   * Reads or creates the directory, as a server does when it starts.
-   *
-   * @param incarnation the incarnation to assign if the directory is new
-   */
-  MemberIdentity identify(long member, long incarnation) throws IOException {
-    disk.createDirectories(MemberDirectory.MEMBER);
-    MemberDirectory directory = new MemberDirectory(disk, name);
-    Optional<MemberIdentity> found = directory.read();
-    return found.isPresent()
-        ? directory.boot(found.get(), storage.name())
-        : directory.create(storage.name(), SimulatedCluster.CLUSTER_ID, member, incarnation);
+  /** The directory of the engine in use. */
+  String currentEngine() {
+    try {
+      return new EngineSwap(disk, new MemberDirectory(disk, name)).current();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**
    * Opens the storage engine in {@code directory}. The simulated disk holds only a placeholder file
    * instead of the engine's content.
    */
-  StorageEngine openEngine(String directory) {
+  public StorageEngine openEngine(String directory) {
     String file = directory + "/ENGINE";
     try {
       if (!disk.exists(file)) {
@@ -117,7 +140,7 @@ final class SimulatedDirectory {
    * @param power whether the power has failed too
    * @return how many engines have lost commits
    */
-  int processDied(boolean power, Rng rng) {
+  public int processDied(boolean power, Rng rng) {
     if (power) {
       disk.powerFailed();
     } else {
@@ -127,12 +150,9 @@ final class SimulatedDirectory {
     return engines.processDied(rng);
   }
 
-  /**
-   * Returns the engine that the running process has opened in a directory, without the wrappers
-   * that observe it.
-   */
-  StorageEngine openedEngine(String directory) {
-    return Objects.requireNonNull(open.get(directory));
+  /** Returns the engine that the running process uses, without the wrappers that observe it. */
+  public StorageEngine openedEngine() {
+    return Objects.requireNonNull(open.get(currentEngine()));
   }
 
   /** Empties the engine in a directory. No process may be running. */
@@ -177,6 +197,8 @@ final class SimulatedDirectory {
   private long boot() {
     try {
       return new MemberDirectory(disk, name).read().map(MemberIdentity::boot).orElse(0L);
+    } catch (MemberDirectory.IdentityLost _) {
+      return 0; // A power cut has interrupted a rejoin.
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -2,20 +2,20 @@
 package io.cairn.simulator.cluster;
 
 import io.cairn.kernel.Kernel;
-import io.cairn.kernel.cluster.JoinMode;
+import io.cairn.member.StartResult;
 import io.cairn.simulator.environment.MemberLife;
 import io.cairn.simulator.environment.SimulatedDisk;
+import io.cairn.simulator.parts.CoreInside;
 import io.cairn.simulator.parts.KnownLog;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.store.Member;
 import io.cairn.virtualtime.EventQueue;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +39,6 @@ public final class SimulatedMember {
   private final SimulatedCluster cluster;
   private final EventQueue queue;
   private final long id;
-  private final List<Member> joinedMembers;
   private final String name;
   private final Rng rng;
   private final SimulatedDirectory directory;
@@ -53,9 +52,11 @@ public final class SimulatedMember {
   private List<KnownLog> knownLog = List.of();
 
   private long boots;
+  private boolean isNew = true;
   private MemberLife.Machine machine = MemberLife.Machine.HEALTHY;
 
   // The member's current process.
+  private @Nullable ObservedProcess process;
   private @Nullable MemberLife life;
   private @Nullable Kernel kernel;
   private @Nullable Consensus consensus;
@@ -66,16 +67,15 @@ public final class SimulatedMember {
   private boolean refused;
   private long failuresAtStart;
 
-  SimulatedMember(SimulatedCluster cluster, long id, List<Member> joinedMembers, Rng rng) {
+  SimulatedMember(SimulatedCluster cluster, long id, SimulatedDirectory directory, Rng rng) {
     this.cluster = cluster;
     this.queue = cluster.queue();
     this.id = id;
-    this.joinedMembers = joinedMembers;
     this.name = "m" + id;
     this.rng = rng;
-    this.directory = new SimulatedDirectory(name, queue, cluster.storageOf(id), rng.split("disk"));
+    this.directory = directory;
     this.powerCut = new ImpendingPowerCut(queue, name, disk());
-    this.rejoin = new SimulatedRejoin(cluster, this, joinedMembers, rng.split("rejoin"));
+    this.rejoin = new SimulatedRejoin(cluster, this, rng.split("rejoin"));
     this.log = cluster.logs().watch(this);
     this.rebuild = new SimulatedRebuild(cluster, this, directory, rng.split("rebuild"));
     this.statusObserver = new StatusObserver(cluster, this);
@@ -92,18 +92,28 @@ public final class SimulatedMember {
     return directory.disk();
   }
 
-  /** Whether the member's process is running. */
+  /** Whether the member's process is running, and has opened its store. */
   public boolean isUp() {
     MemberLife running = life;
     return running != null && running.isAlive() && kernel != null;
   }
 
-  /**
-   * Whether the member's process has lost its log and is requesting a new id. Such a member does
-   * not count as up.
-   */
-  public boolean isRejoining() {
-    return rejoin.isRunning();
+  /** Whether the member has a process, which may still be joining or rebuilding its engine. */
+  public boolean isRunning() {
+    return life != null && life.isAlive();
+  }
+
+  /** Whether the member has never opened its store. */
+  public boolean isNew() {
+    return isNew;
+  }
+
+  String url() {
+    return cluster.urlOf(id);
+  }
+
+  SimulatedDirectory directory() {
+    return directory;
   }
 
   SimulatedRejoin rejoin() {
@@ -171,7 +181,7 @@ public final class SimulatedMember {
   /** Sets the properties of the member's machine, for this process and later ones. */
   public void machine(MemberLife.Machine next) {
     machine = next;
-    if (isUp()) {
+    if (isRunning()) {
       life().change(next);
     }
   }
@@ -183,6 +193,7 @@ public final class SimulatedMember {
    * @return whether there was such a part
    */
   public boolean rot(int perMille) {
+    clearAway();
     boolean found =
         !knownLog.isEmpty() && directory.rot(knownLog.getFirst().logDirectory(), perMille);
     mayFail |= found;
@@ -194,6 +205,7 @@ public final class SimulatedMember {
    * down.
    */
   public void wipe() {
+    clearAway();
     mayFail = true;
     directory.wipe();
     log.forgets();
@@ -296,14 +308,6 @@ public final class SimulatedMember {
     return rebuild;
   }
 
-  /**
-   * Whether {@code process} is the member's latest process, and the simulator has not cleaned it up
-   * yet.
-   */
-  boolean runs(MemberLife process) {
-    return life == process;
-  }
-
   /** Allows the member to exit because of a disk error from now on. */
   public void mayFail() {
     mayFail = true;
@@ -311,7 +315,12 @@ public final class SimulatedMember {
 
   /** Starts a process on the data that the previous process left. */
   public void start() {
-    if (isUp() || cluster.rejoins().isReplaced(this) || (lacksWitness() && !rejoin.needsNewId())) {
+    start(Optional.empty());
+  }
+
+  private void start(Optional<StartResult.Restart> previous) {
+    boolean rejoins = previous.filter(StartResult.Restart::rejoins).isPresent();
+    if (isRunning() || cluster.rejoins().isReplaced(this) || (lacksWitness() && !rejoins)) {
       return;
     }
     clearAway();
@@ -319,42 +328,82 @@ public final class SimulatedMember {
     statusObserver.begins();
     lastApplied = 0;
     failuresAtStart = disk().failures();
-    MemberLife started =
-        new MemberLife(queue, name, machine, rng.split("life " + boots), new LifeObserver());
-    life = started;
+    ObservedProcess started =
+        new ObservedProcess(cluster, this, machine, rng.split("life " + boots));
+    process = started;
+    life = started.life;
     cluster.reached().count(boots == 1 ? "first starts" : "restarts");
-    started.enter(() -> rejoin.run(started, () -> open(started)));
+    started.server.start(started.life, disk(), started.network, started, previous);
+  }
+
+  /** Takes over the process and the machine of a member that has obtained this member's id. */
+  void succeed(SimulatedMember former) {
+    process = former.process;
+    life = former.life;
+    machine = former.machine;
+    mayFail = former.mayFail;
+    failuresAtStart = former.failuresAtStart;
+    former.powerCut.callOff();
+    boots = 1;
+    former.process = null;
+    former.life = null;
+  }
+
+  Consensus observe(Consensus engine) {
+    if (engine instanceof CoreInside core) {
+      core.observe(log);
+    }
+    knownLog = engine instanceof KnownLog known ? List.of(known) : List.of();
+    rebuild.begins(engine);
+    consensus = new ObservedConsensus(engine, this, cluster);
+    return consensus;
+  }
+
+  void opened(Kernel opened) {
+    kernel = opened;
+    isNew = false;
+    cluster.invariants().recovered(this, opened.published().state());
+  }
+
+  void reached(StartResult result) {
+    switch (result) {
+      case StartResult.Serving _, StartResult.Stopped _ -> {}
+      case StartResult.Removed _ -> departed();
+      case StartResult.Refused refusal -> {
+        life().kill();
+        ended(new ExitReason(refusal.message(), refusal.cause()));
+      }
+      case StartResult.Restart restart -> {
+        if (!(restart.rejoins() ? isDamaged() : rebuild.explains(restart))) {
+          throw new InvariantFailure(
+              "stop", name + " restarts without a cause: " + restart.reason());
+        }
+        if (restart.rejoins()) {
+          rejoin.foundLoss();
+          noteRefusal(restart.reason());
+        }
+        restartAfter(0, Optional.of(restart));
+      }
+    }
+  }
+
+  /** Ends the process, and starts the next one unless a fault or a repair comes first. */
+  void restartAfter(long nanos, Optional<StartResult.Restart> previous) {
+    MemberLife ended = life();
+    ended.kill();
+    queue.after(
+        nanos,
+        name + " restarts",
+        () -> {
+          if (life == ended) {
+            start(previous);
+          }
+        });
   }
 
   /** Cleans up after a process that died during a disk operation, if that has not been done yet. */
   private void clearAway() {
     crash(powerCut.takeHappened());
-  }
-
-  private void open(MemberLife started) {
-    try {
-      SimulatedServer.Start start =
-          new SimulatedServer.Start(
-              directory.identify(id, rng.split("incarnation " + boots).next() >>> 1),
-              joinedMembers,
-              rng,
-              boots);
-      SimulatedServer server = SimulatedServer.open(cluster, this, directory, started, start);
-      if (server == null) {
-        return;
-      }
-      knownLog = server.log();
-      consensus = server.consensus();
-      Kernel opened = server.kernel();
-      kernel = opened;
-      opened.enableJoins(cluster.rejoins().isEnabled() ? JoinMode.VOTER : JoinMode.MANUAL);
-      cluster.invariants().recovered(this, opened.published().state());
-      rebuild.opened(opened);
-      rebuild.started(opened, opened.start());
-      opened.departed().thenRun(() -> departed(started));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   /**
@@ -363,16 +412,20 @@ public final class SimulatedMember {
    * @param power whether the power fails too
    */
   public void crash(boolean power) {
-    MemberLife running = life;
+    ObservedProcess running = process;
     if (running == null) {
       return;
     }
-    running.kill();
+    running.life.kill();
     log.ended();
     cluster.reached().count(power ? "power cuts" : "kills");
     cluster.reached().add("engines that lost commits", directory.processDied(power, rng));
-    close();
-    cluster.network().died(id, !power);
+    kernel = null;
+    consensus = null;
+    life = null;
+    process = null;
+    running.server.close();
+    cluster.network().died(running.network, !power);
   }
 
   /** Cuts the power in the middle of one of the next few disk operations. */
@@ -422,47 +475,23 @@ public final class SimulatedMember {
     repair();
   }
 
-  private void close() {
-    Kernel open = kernel;
-    kernel = null;
-    consensus = null;
-    life = null;
-    if (open != null) {
-      open.close();
-    }
-  }
-
-  private final class LifeObserver implements MemberLife.Observer {
-    @Override
-    public void logged(String message, EventLog.Field... fields) {
-      SimulatedMember.this.logged(message, fields);
-    }
-
-    @Override
-    public void ran() {
-      Consensus running = consensus;
-      try {
-        if (isUp() && running != null) {
-          statusObserver.look(running);
-        }
-      } catch (InvariantFailure failure) {
-        cluster.found(failure);
+  void ran() {
+    try {
+      if (isUp() && consensus != null) {
+        statusObserver.look(consensus);
       }
-    }
-
-    @Override
-    public void ended(String what, Throwable cause) {
-      SimulatedMember.this.ended(new ExitReason(what, cause));
+    } catch (InvariantFailure failure) {
+      cluster.found(failure);
     }
   }
 
   /** Checks that an injected fault justifies the exit of the process. */
-  private void ended(ExitReason reason) {
+  void ended(ExitReason reason) {
     if (reason.cause() instanceof InvariantFailure failure) {
       cluster.found(failure);
       return;
     }
-    if (rebuild.handles(life(), reason.cause())) {
+    if (rebuild.handles(Objects.requireNonNull(process).server, reason) || rejoin.retries(reason)) {
       return;
     }
     refused = hasForgotten() && reason.hasDetectedLoss();
@@ -481,12 +510,7 @@ public final class SimulatedMember {
                     ? "wiped members that were refused"
                     : "older copies that were refused"
                 : "members that stopped because of their disk");
-    if (reason.isRefusedByOthers() && disk().failures() == failuresAtStart) {
-      if (directory.needsWitness() && rng.below(2) == 0) {
-        queue.after(WITNESS_DIES_AFTER_NANOS, name + " loses a witness", this::loseWitnesses);
-      }
-      directory.remembersRefusal(); // The member has recorded that it is refused.
-    }
+    noteRefusal(reason.what());
     rejoin.exited(reason);
     // The exiting process's code is still on the call stack, so clean up in a separate event.
     MemberLife ended = life;
@@ -498,6 +522,15 @@ public final class SimulatedMember {
             crash(false);
           }
         });
+  }
+
+  private void noteRefusal(String message) {
+    if (message.contains(ExitReason.KNOWN_OTHERWISE) && disk().failures() == failuresAtStart) {
+      if (directory.needsWitness() && rng.below(2) == 0) {
+        queue.after(WITNESS_DIES_AFTER_NANOS, name + " loses a witness", this::loseWitnesses);
+      }
+      directory.remembersRefusal(); // The member has recorded that it is refused.
+    }
   }
 
   /**
@@ -513,9 +546,9 @@ public final class SimulatedMember {
     }
   }
 
-  private void logged(String message, EventLog.Field... fields) {
+  void logged(String message, EventLog.Field... fields) {
     cluster.reached().count("log: " + message);
-    rejoin.logged(message);
+    rejoin.logged(message, fields);
     if (message.startsWith("members have different data")) {
       cluster.found(
           new InvariantFailure(
@@ -527,7 +560,8 @@ public final class SimulatedMember {
   }
 
   /** Stops the member's process after the member has learned of its removal from the cluster. */
-  private void departed(MemberLife of) {
+  void departed() {
+    MemberLife of = life;
     removed = true;
     queue.after(
         1_000_000,

@@ -19,7 +19,8 @@ public final class SimulatedOutside implements SharedSurroundings {
   private final Set<Long> cutOff = new TreeSet<>();
   private boolean faults;
 
-  SimulatedOutside(EventQueue queue, Rng rng) {
+  /** Creates an environment without faults. */
+  public SimulatedOutside(EventQueue queue, Rng rng) {
     this.queue = queue;
     this.rng = rng;
   }

@@ -1,37 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
-import io.cairn.kernel.Kernel;
-import io.cairn.kernel.directory.EngineDirectories;
-import io.cairn.kernel.directory.EngineHome;
-import io.cairn.kernel.directory.Repairs;
-import io.cairn.kernel.repair.EngineRebuild;
 import io.cairn.kernel.state.Tables;
-import io.cairn.simulator.environment.MemberLife;
+import io.cairn.member.StartResult;
 import io.cairn.simulator.environment.MemberStopped;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Damages the storage engine of one member, and rebuilds it as a server does. */
+/** Damages the storage engine of one member, and cuts the power while the member rebuilds it. */
 @OnLane("simulation")
 final class SimulatedRebuild {
-  private static final long SCRUB_NANOS = 1_000_000_000;
+  static final long SCRUB_NANOS = 1_000_000_000;
   private static final int RESTART_NANOS_MAX = 50_000_000;
 
   /**
@@ -46,14 +36,8 @@ final class SimulatedRebuild {
   private final Rng rng;
 
   // The following fields belong to the member's latest process.
-  private @Nullable EngineDirectories engines;
-  private @Nullable EngineRebuild rebuild;
   private boolean isPossible;
   private boolean hasFoundDamage;
-  private boolean isScrubbing;
-
-  /** Whether the engine was ever damaged. From then on, the member scans its engine for damage. */
-  private boolean wasSpoiled;
 
   private boolean areFaultsOver;
 
@@ -84,25 +68,21 @@ final class SimulatedRebuild {
    * deletes the engine.
    */
   boolean spoil(int perMille) {
-    if (engines == null || !isPossible) {
+    if (!isPossible || member.isNew()) {
       return false;
     }
-    String current = engines.current();
+    String current = directory.currentEngine();
     if (!member.isUp()) {
       directory.deleteEngine(current);
       damage = new Damage(current, null);
     } else if (!flipBit(current, perMille)) {
       return false;
     }
-    wasSpoiled = true;
-    if (member.isUp()) {
-      scrub(member.kernel());
-    }
     return true;
   }
 
   private boolean flipBit(String current, int perMille) {
-    StorageEngine engine = directory.openedEngine(current);
+    StorageEngine engine = directory.openedEngine();
     List<Mutation.Put> records = records(engine);
     if (records.isEmpty()) {
       return false;
@@ -151,9 +131,7 @@ final class SimulatedRebuild {
    */
   boolean isDue() {
     return hasFoundDamage
-        || (damage != null
-            && engines != null
-            && records(directory.openedEngine(engines.current())).contains(damage.record()));
+        || (damage != null && records(directory.openedEngine()).contains(damage.record()));
   }
 
   /** Stops cutting the power during rebuilds. */
@@ -161,170 +139,71 @@ final class SimulatedRebuild {
     areFaultsOver = true;
   }
 
-  /**
-   * Called before the engine is opened. Returns true if the process will fetch a snapshot instead
-   * of opening the engine.
-   */
-  boolean fetches(
-      MemberLife life, EngineDirectories found, Consensus consensus, PeerNetwork network)
-      throws IOException {
-    Repairs repairs = new Repairs(directory.disk(), life, life, 0);
-    repairs.load();
-    EngineRebuild own = new EngineRebuild(directory.disk(), repairs, life);
-    rebuild = own;
-    isPossible = EngineRebuild.isPossibleWith(consensus);
+  /** Called when a process creates its consensus engine. */
+  void begins(Consensus consensus) {
+    isPossible = consensus.fetchesSnapshots() || !consensus.needsMajority();
     hasFoundDamage = false;
-    isScrubbing = false;
-    engines = null; // The engine in use is unknown if the next step fails.
-    boolean isDue = own.isDue(found, consensus, isPossible);
-    engines = found;
-    if (!isDue) {
-      return false;
-    }
-    EngineRebuild.Parts parts =
-        new EngineRebuild.Parts(
-            new Interrupted(found),
-            consensus,
-            network,
-            life,
-            SimulatedCluster.CLUSTER_ID,
-            Long.MAX_VALUE);
-    var _ =
-        own.fetch(parts)
-            .installed()
-            .whenComplete((_, failure) -> {
-              // A failure is not a bug: the simulated network may have dropped every request to the
-              // leader.
-              cluster.reached().count(failure == null ? "engines rebuilt" : "fetches given up");
-              if (failure == null) {
-                damage = null;
-              }
-              restart(life, null);
-            });
-    return true;
   }
 
-  /** Called before the kernel starts. */
-  void opened(Kernel kernel) {
-    if (isPossible) {
-      // The second callback would report that the members' data differs. It is empty, because
-      // injected damage is always detected as a checksum failure.
-      kernel.enableRebuild(() -> hasFoundDamage = true, _ -> {});
-    }
-    if (wasSpoiled) {
-      scrub(kernel);
-    }
+  void foundDamage() {
+    hasFoundDamage = true;
   }
 
   /** Called when consensus has accepted the state of the engine. */
-  void started(Kernel kernel, CompletionStage<Void> announced) {
+  void started() {
     // Forget the damage if it has been repaired: either the deleted engine has been refilled from
     // the log, or the damaged engine has been replaced.
-    String current = Objects.requireNonNull(engines).current();
-    if (damage != null && (damage.record() == null || !damage.directory().equals(current))) {
+    if (damage != null
+        && (damage.record() == null || !damage.directory().equals(directory.currentEngine()))) {
       damage = null;
     }
-    EngineRebuild own = Objects.requireNonNull(rebuild);
-    var _ = announced.thenRun(() -> own.finish(kernel.corruptionAlarm()));
   }
 
-  private void scrub(Kernel kernel) {
-    if (!isScrubbing) {
-      isScrubbing = true;
-      kernel.scrubEvery(SCRUB_NANOS);
+  /** Whether injected damage explains a restart. */
+  boolean explains(StartResult.Restart restart) {
+    boolean wasSpoiled = isSpoiled();
+    if (restart.reason().contains("has been replaced")) {
+      cluster.reached().count("engines rebuilt");
+      damage = null;
     }
+    return wasSpoiled;
   }
 
   /**
    * Restarts a process that has exited because of injected damage. Returns false for any other
    * exit.
    */
-  boolean handles(MemberLife life, Throwable cause) {
-    Optional<StorageException.Damaged> found =
-        EngineRebuild.findDamage(cause).filter(_ -> isSpoiled());
-    found.ifPresent(failure -> restart(life, failure));
-    return found.isPresent();
+  boolean handles(SimulatedServer server, ExitReason reason) {
+    // A failed fetch is not a bug: the network may have dropped every request to the leader.
+    if (!isSpoiled()
+        || !(reason.isCausedBy(StorageException.Damaged.class)
+            || reason.what().contains("cannot be rebuilt"))) {
+      return false;
+    }
+    try {
+      var _ = server.repairsAtNextStart(reason.cause());
+    } catch (MemberStopped _) {
+      cluster.reached().count("marks of damage that a disk has lost");
+    }
+    member.restartAfter(rng.below(RESTART_NANOS_MAX), Optional.empty());
+    return true;
   }
 
-  /**
-   * Schedules a restart of the process. The restart cannot happen immediately, because the process
-   * itself is calling this method.
-   */
-  private void restart(MemberLife life, StorageException.@Nullable Damaged found) {
-    cluster
-        .queue()
-        .after(
-            rng.below(RESTART_NANOS_MAX),
-            member + " restarts for a rebuild",
-            () -> {
-              if (!member.runs(life)) {
-                return;
-              }
-              try {
-                if (found != null) {
-                  var _ = Objects.requireNonNull(rebuild).request(found);
+  /** Called when a snapshot is complete. The power often fails during a rebuild's switch to it. */
+  void received() {
+    if (!member.isUp() && !areFaultsOver && rng.below(2) == 0) {
+      cluster.reached().count("power cuts at the end of a rebuild");
+      member.crashWithin(rng.below(OPERATIONS_MAX));
+      cluster
+          .queue()
+          .after(
+              SCRUB_NANOS / 2,
+              member + " gets power",
+              () -> {
+                if (!areFaultsOver && !member.isRemoved()) {
+                  member.start();
                 }
-              } catch (IOException | MemberStopped e) {
-                cluster.reached().count("marks of damage that a disk has lost");
-              }
-              member.start();
-            });
-  }
-
-  /**
-   * An {@link EngineHome} that injects faults during a rebuild. It often simulates a power failure
-   * while the member is switching to the new engine.
-   */
-  @ThreadSafe // A simulation has only one thread.
-  private final class Interrupted implements EngineHome {
-    private final EngineHome home;
-
-    Interrupted(EngineHome home) {
-      this.home = home;
-    }
-
-    @Override
-    public boolean hasNext() {
-      return home.hasNext();
-    }
-
-    @Override
-    public StorageEngine openNext() {
-      return home.openNext();
-    }
-
-    @Override
-    public void discardNext() {
-      home.discardNext();
-    }
-
-    @Override
-    public long freeBytes() {
-      return home.freeBytes();
-    }
-
-    @Override
-    public void completeNext(long appliedIndex) {
-      if (!areFaultsOver && rng.below(2) == 0) {
-        cluster.reached().count("power cuts at the end of a rebuild");
-        member.crashWithin(rng.below(OPERATIONS_MAX));
-        cluster
-            .queue()
-            .after(
-                SCRUB_NANOS / 2,
-                member + " gets power",
-                () -> {
-                  if (!areFaultsOver && !member.isRemoved()) {
-                    member.start();
-                  }
-                });
-      }
-      home.completeNext(appliedIndex);
-    }
-
-    @Override
-    public Runnable switchToNext() {
-      return home.switchToNext();
+              });
     }
   }
 }

@@ -1,58 +1,42 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
-import io.cairn.kernel.cluster.Joiner;
-import io.cairn.simulator.environment.MemberLife;
+import io.cairn.member.InitialCluster;
 import io.cairn.simulator.environment.SimulatedNetwork;
 import io.cairn.spi.consensus.ConsensusException;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Member;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeMap;
 
-/**
- * Obtains a new id for a member that has lost its log, in the same way as a real server. Between
- * the steps of a join, this class also injects crashes of the joining member and of the leader.
- */
+/** Configures a member for joining, and crashes it and the leader between the steps of a join. */
 @OnLane("simulation")
 final class SimulatedRejoin {
   private static final int RESTART_NANOS_MAX = 500_000_000;
 
+  /** About this many disk operations move the old files aside and create the new ones. */
+  private static final int OPERATIONS_MAX = 40;
+
   private final SimulatedCluster cluster;
   private final SimulatedMember member;
-  private final String url;
   private final Rng rng;
-
-  /** The latest process that has asked for a new id. */
-  private @Nullable MemberLife joining;
 
   private boolean hasFoundLoss;
   private boolean hasPublished;
 
-  SimulatedRejoin(SimulatedCluster cluster, SimulatedMember member, List<Member> joined, Rng rng) {
+  SimulatedRejoin(SimulatedCluster cluster, SimulatedMember member, Rng rng) {
     this.cluster = cluster;
     this.member = member;
     this.rng = rng;
-    this.url =
-        joined.stream()
-            .filter(each -> each.id() == member.id())
-            .map(each -> each.peerUrls().getFirst())
-            .findAny()
-            .orElse(SimulatedNetwork.urlOf(member.id()));
-  }
-
-  String url() {
-    return url;
   }
 
   boolean hasPublished() {
     return hasPublished;
-  }
-
-  boolean isRunning() {
-    return joining != null && joining.isAlive();
   }
 
   /**
@@ -65,71 +49,51 @@ final class SimulatedRejoin {
   }
 
   /**
-   * Runs the startup of the given process. If the member needs a new id, it first asks the cluster
-   * for one.
-   *
-   * @param open opens the data directory once the member has its id
+   * Returns the value of {@code --initial-cluster} that an operator would give to the next start.
    */
-  void run(MemberLife life, Runnable open) {
-    if (!needsNewId()) {
-      open.run();
-      return;
+  InitialCluster initialCluster() {
+    if (cluster.rejoins().isEnabled()
+        && (member.isDamaged() || cluster.rejoins().isDrawn(member.id()))) {
+      return initialCluster(cluster.members().keySet(), false);
     }
-    joining = life;
-    Joiner.Environment environment =
-        new Joiner.Environment(
-            cluster.network().callerOn(member.id(), url, life),
-            life,
-            life.lane("join"),
-            life,
-            cluster.rejoins()::drawId,
-            life,
-            cluster.knobs().electionMillis());
-    var _ =
-        new Joiner(candidate(), environment, _ -> {})
-            .start()
-            .whenComplete((ids, failure) -> {
-              if (failure != null) {
-                cluster.found(new InvariantFailure("stop", member + " failed to join", failure));
-              } else {
-                cluster.queue().after(0, member + " has its ids", () -> proceed(life, ids, open));
-              }
-            });
-  }
-
-  /**
-   * Builds the description of the joining member. If a founding member's directory is empty, the
-   * member uses the same options as at its first start.
-   */
-  private Joiner.Candidate candidate() {
-    List<String> contacts =
-        cluster.rejoins().listCurrent().stream()
-            .filter(other -> other != member)
-            .map(other -> other.rejoin().url)
+    if (cluster.founders().contains(member.id())) {
+      return initialCluster(cluster.founders(), false);
+    }
+    List<List<Long>> lists =
+        cluster.members().values().stream()
+            .filter(SimulatedMember::isUp)
+            .map(other ->
+                other.kernel().members().membership().members().stream().map(Member::id).toList())
+            .filter(ids -> ids.contains(member.id()))
             .toList();
-    Optional<Joiner.Ids> founder =
-        Optional.of(new Joiner.Ids(SimulatedCluster.CLUSTER_ID, member.id(), List.of()))
-            .filter(_ -> !hasFoundLoss && !cluster.bootstrapOf(member.id()).isEmpty());
-    long clusterId = hasFoundLoss ? SimulatedCluster.CLUSTER_ID : 0;
-    long formerId = hasFoundLoss || founder.isPresent() ? member.id() : 0;
-    return new Joiner.Candidate(List.of(url), contacts, clusterId, formerId, founder, false, false);
+    return initialCluster(
+        lists.isEmpty() ? cluster.members().keySet() : lists.get(rng.below(lists.size())), true);
   }
 
-  private void proceed(MemberLife life, Joiner.Ids ids, Runnable open) {
-    if (!life.isAlive()) {
-      return;
+  private InitialCluster initialCluster(Collection<Long> ids, boolean joins) {
+    Map<String, List<String>> urls = new TreeMap<>();
+    ids.forEach(id -> urls.put(nameOf(id), List.of(cluster.urlOf(id))));
+    return new InitialCluster(nameOf(member.id()), urls, joins, "", List.of(member.url()));
+  }
+
+  private String nameOf(long id) {
+    return "m" + SimulatedNetwork.numberOf(cluster.urlOf(id));
+  }
+
+  /** Repeats a start that has found no peer with the expected member list. */
+  boolean retries(ExitReason reason) {
+    boolean retries =
+        reason.what().startsWith("cannot fetch cluster info")
+            || reason.what().startsWith("error validating peerURLs");
+    if (retries) {
+      member.restartAfter(RESTART_NANOS_MAX, Optional.empty());
     }
-    if (ids.members().isEmpty()) {
-      cluster.reached().count("wiped members that no other member knew as started");
-      joining = null;
-      life.enter(open);
-    } else if (strikes()) {
-      cluster.reached().count("callers that crashed after their admission");
-      crashAndRestart();
-    } else {
-      member.crash(false);
-      cluster.rejoins().succeed(member, ids);
-    }
+    return retries;
+  }
+
+  /** Called when the process restarts to rejoin. */
+  void foundLoss() {
+    hasFoundLoss = true;
   }
 
   /** Called when a process has exited because of an injected fault. */
@@ -144,9 +108,16 @@ final class SimulatedRejoin {
   }
 
   /** Called for every message that the member logs. */
-  void logged(String message) {
+  void logged(String message, EventLog.Field... fields) {
     if (message.startsWith("published local member")) {
       hasPublished = true;
+    } else if (message.startsWith("this member cannot join")
+        && List.of(fields).toString().contains("has been removed from the cluster")) {
+      member.departed();
+    } else if (message.startsWith("this member is repairing itself") && needsNewId() && strikes()) {
+      cluster.reached().count("power cuts during a rejoin");
+      member.crashWithin(rng.below(OPERATIONS_MAX));
+      cluster.queue().after(RESTART_NANOS_MAX, member + " gets power", this::restartLater);
     } else if (message.startsWith("added a learner at its own request")) {
       cluster.rejoins().checkOneAtATime();
     } else if (message.startsWith("removed a member that has lost its log") && strikes()) {

@@ -1,39 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.cluster;
 
-import io.cairn.archive.archiver.Archiver;
+import io.cairn.archive.archiver.ArchiveOptions;
 import io.cairn.conformancetests.consensus.Surroundings;
 import io.cairn.kernel.Kernel;
-import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.MemberIdentity;
+import io.cairn.kernel.directory.Repairs;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
+import io.cairn.member.ConsensusSource;
+import io.cairn.member.InitialCluster;
+import io.cairn.member.MemberComponent;
+import io.cairn.member.MemberHost;
+import io.cairn.member.MemberRun;
+import io.cairn.member.MemberSettings;
+import io.cairn.member.Naming;
+import io.cairn.member.StartResult;
+import io.cairn.member.StorageSource;
 import io.cairn.simulator.environment.MemberLife;
-import io.cairn.simulator.parts.CoreInside;
 import io.cairn.simulator.parts.Knobs;
-import io.cairn.simulator.parts.KnownLog;
-import io.cairn.spi.consensus.Consensus;
-import io.cairn.spi.consensus.ConsensusOptions;
+import io.cairn.spi.auth.AccessPlugin;
+import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Probe;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scale;
-import io.cairn.spi.network.PeerNetwork;
-import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.plugin.HealthCheck;
 import io.cairn.spi.store.Member;
 import io.cairn.spi.tracing.RequestTracer;
-import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The components of one process, assembled as in a server but with observers between them.
- *
- * @param kernel the kernel, which is open but not started
- * @param consensus the kernel's consensus engine
- * @param log the location of the consensus log, if the engine reports it
- */
-record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
+/** One process of a member: the server's {@link MemberComponent} in a simulated environment. */
+@OnLane("simulation")
+public final class SimulatedServer implements MemberHost {
   private static final int REQUEST_BYTES = 4_000;
   private static final int TXN_OPERATIONS_MAX = 128;
   private static final long WAITING_BYTES = 1 << 20;
@@ -52,106 +56,167 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
    */
   private static final int SPARE_BYTES_MAX = 1 << 20;
 
-  private static final int RETAINED_REVISIONS = 50;
-  private static final long RETAINED_NANOS = TimeUnit.MINUTES.toNanos(10);
-  private static final long FREED_COMPARISON_NANOS = TimeUnit.MINUTES.toNanos(3);
-  private static final long CONTENT_COMPARISON_NANOS = TimeUnit.MINUTES.toNanos(15);
+  /** What differs between the kinds of runs, and what they observe. */
+  public interface Owner extends MemberLife.Observer {
+    /** Creates the consensus engine. */
+    ConsensusSource consensus(Surroundings surroundings);
 
-  /**
-   * The parameters for starting one process of a member.
-   *
-   * @param identity the identity stored in the member's directory
-   * @param joined the member list that the operator supplied when the member joined; empty for an
-   *     initial member
-   * @param dice the member's random number generator
-   * @param number how many times the member has been started
-   */
-  record Start(MemberIdentity identity, List<Member> joined, Rng dice, long number) {}
+    StorageSource storage();
 
-  /**
-   * Recovers the state from the directory, without starting consensus. Returns null if the process
-   * rebuilds its engine instead.
-   */
-  static @Nullable SimulatedServer open(
-      SimulatedCluster cluster,
-      SimulatedMember member,
-      SimulatedDirectory directory,
+    /** Called before consensus starts. {@code joins} tells whether peers have supplied the id. */
+    void opened(Kernel kernel, boolean joins);
+
+    /** Called when consensus has accepted the state of the engine. */
+    default void connected() {}
+
+    /** Called when the running member decides to rebuild its engine. */
+    default void foundDamage() {}
+
+    /** Called when the start has ended, and again if a serving member is removed. */
+    void reached(StartResult result);
+  }
+
+  /** The command line of the process. */
+  public record Options(
+      InitialCluster cluster,
+      MemberSettings.Start start,
+      MemberSettings.Upkeep upkeep,
+      KernelOptions.Comparisons comparisons,
+      KernelOptions.Retention retention,
+      Optional<ArchiveOptions> archive) {}
+
+  private final Owner owner;
+  private final Options options;
+  private final Knobs knobs;
+  private final CoverageCounters reached;
+  private final Rng rng;
+  private @Nullable MemberRun run;
+  private boolean joins;
+
+  /** Creates a process that has not started. */
+  public SimulatedServer(
+      Owner owner, Options options, Knobs knobs, CoverageCounters reached, Rng rng) {
+    this.owner = owner;
+    this.options = options;
+    this.knobs = knobs;
+    this.reached = reached;
+    this.rng = rng;
+  }
+
+  /** Starts the member. {@code previous} is the result that has asked for this start, if any. */
+  public void start(
       MemberLife life,
-      Start start)
-      throws IOException {
-    Knobs knobs = cluster.knobs();
-    MemberIdentity identity = start.identity();
-    Rng random = start.dice().split("random " + start.number());
-    PeerNetwork network =
-        cluster.network().attach(member.id(), identity.incarnation(), identity.boot(), life);
-    Consensus engine =
-        cluster
-            .consensus()
-            .member(
-                consensusOptions(cluster, member, identity),
-                new Surroundings(directory.disk(), life, life, random, life, life, network));
-    if (engine instanceof CoreInside core) {
-      core.observe(member.log());
+      Disk disk,
+      MemberNetwork network,
+      Naming naming,
+      Optional<StartResult.Restart> previous) {
+    SimulatedAccess access = SimulatedAccess.of(life, rng.split("access"));
+    MemberSettings.Log log =
+        new MemberSettings.Log(
+            knobs.heartbeatMillis(),
+            knobs.electionMillis(),
+            knobs.requestMillis(),
+            true,
+            rng.below(2) == 0,
+            WAITING_BYTES + 4L * knobs.longestValueBytes(),
+            WAITING_MAX,
+            0);
+    MemberRun member =
+        MemberComponent.builder()
+            .settings(new MemberSettings(options.cluster(), log, options.start(), options.upkeep()))
+            .environment(
+                new Kernel.Environment(
+                    life,
+                    life,
+                    rng.split("kernel"),
+                    life,
+                    probe(),
+                    RequestTracer.OFF,
+                    KernelOptions.Warnings.NONE,
+                    life,
+                    spareMemory(rng.split("spare"))))
+            .volume(() -> disk)
+            .repairs(new Repairs(disk, life, life, 0))
+            .network(network)
+            .naming(naming)
+            .storage(owner.storage())
+            .consensus(
+                owner.consensus(
+                    new Surroundings(
+                        disk, life, life, rng.split("consensus"), life, life, network)))
+            .access(new AccessPlugin.Parts(access.control(), access.authenticator()))
+            .host(this)
+            .build()
+            .member();
+    run = member;
+    Lane lane = life.lane("start");
+    // Results are handled in tasks of their own, because a future would swallow the owner's errors.
+    life.enter(() -> {
+      var _ =
+          member
+              .start(previous, lane::execute, new CompletableFuture<>())
+              .thenAccept(result -> lane.execute(() -> report(member, result, lane)));
+    });
+  }
+
+  private void report(MemberRun member, StartResult result, Lane lane) {
+    if (result instanceof StartResult.Serving) {
+      member
+          .departed()
+          .thenRun(() -> lane.execute(() -> report(member, new StartResult.Removed(), lane)));
+    } else {
+      member.recordDeparture();
     }
-    List<KnownLog> log = engine instanceof KnownLog known ? List.of(known) : List.of();
-    EngineDirectories engines =
-        new EngineDirectories(
-            directory.disk(),
-            path -> new AuditedEngine(directory.openEngine(path), member, cluster.invariants()),
-            () -> truncatedIndex(engine, log));
-    if (member.rebuild().fetches(life, engines, engine, network)) {
-      return null;
+    owner.reached(result);
+  }
+
+  /** Handles a fatal failure, and returns whether the next start rebuilds the engine. */
+  public boolean repairsAtNextStart(Throwable failure) {
+    return run != null && run.repairsAtNextStart(failure);
+  }
+
+  /** Releases the memory of a process that has exited. */
+  public void close() {
+    if (run != null) {
+      run.close();
     }
-    engines.keepIndexImage(identity);
-    StorageEngine storage = engines.open();
-    Consensus observed = new ObservedConsensus(engine, member, cluster);
-    SimulatedAccess access = SimulatedAccess.of(life, random.split("access"));
-    Kernel kernel =
-        Kernel.open(
-            kernelOptions(knobs, member, start),
-            new Kernel.Parts(
-                storage, engines, observed, network, access.control(), access.authenticator()),
-            new Kernel.Environment(
-                life,
-                life,
-                random.split("kernel"),
-                life,
-                probe(cluster, start),
-                RequestTracer.OFF,
-                KernelOptions.Warnings.NONE,
-                life,
-                spareMemory(cluster, random.split("spare"))));
-    cluster
-        .findArchive()
-        .ifPresent(archive -> new Archiver(kernel.archiveSources(), archive.options()));
-    return new SimulatedServer(kernel, observed, log);
+  }
+
+  @Override
+  public Optional<ArchiveOptions> archive() {
+    return options.archive();
+  }
+
+  @Override
+  public void opened(Kernel kernel) {
+    owner.opened(kernel, joins);
+  }
+
+  @Override
+  public void connected(Kernel kernel) {
+    owner.connected();
+  }
+
+  @Override
+  public void addCheck(String name, HealthCheck check) {
+    if (name.equals("repair")
+        && check.problems().stream()
+            .anyMatch(problem -> problem.severity() == HealthCheck.Severity.FAILURE)) {
+      owner.foundDamage();
+    }
   }
 
   /**
    * Returns the memory limit of the secondary cache. The limit changes each time the member reads
    * it.
    */
-  private static SpareMemory spareMemory(SimulatedCluster cluster, Rng dice) {
+  private SpareMemory spareMemory(Rng dice) {
     return borrowedBytes -> {
       long limit = dice.below(SPARE_BYTES_MAX);
       if (borrowedBytes > 0) {
-        cluster
-            .reached()
-            .count(limit < borrowedBytes ? "secondary cache reduced" : "secondary cache in use");
+        reached.count(limit < borrowedBytes ? "secondary cache reduced" : "secondary cache in use");
       }
       return limit;
-    };
-  }
-
-  /**
-   * Chooses a random retention policy. One member in three compacts automatically while it is the
-   * leader.
-   */
-  private static KernelOptions.Retention retention(Rng dice) {
-    return switch (dice.below(6)) {
-      case 0 -> new KernelOptions.Retention.Revisions(RETAINED_REVISIONS);
-      case 1 -> new KernelOptions.Retention.Period(Scale.nanos(RETAINED_NANOS));
-      default -> new KernelOptions.Retention.Everything();
     };
   }
 
@@ -159,51 +224,25 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
    * Returns a probe that fires at random. When the probe fires, the calling code takes a valid but
    * unlikely path.
    */
-  private static Probe probe(SimulatedCluster cluster, Start start) {
-    int perMille = cluster.knobs().probePerMille();
-    Rng dice = start.dice().split("probe " + start.number());
+  private Probe probe() {
+    int perMille = knobs.probePerMille();
+    Rng dice = rng.split("probe");
     return site -> {
       boolean hit = perMille > 0 && dice.below(1000) < perMille;
       if (hit) {
-        cluster.reached().count("probe " + site);
+        reached.count("probe " + site);
       }
       return hit;
     };
   }
 
-  /**
-   * Returns the index up to which the consensus log has been truncated. An engine may also report
-   * this index through the deprecated {@code cutIndex} method, so the greater value is used.
-   */
-  @SuppressWarnings("deprecation")
-  private static long truncatedIndex(Consensus engine, List<KnownLog> log) {
-    return Math.max(
-        engine.truncatedIndex(), log.stream().mapToLong(KnownLog::cutIndex).max().orElse(0));
-  }
-
-  private static ConsensusOptions consensusOptions(
-      SimulatedCluster cluster, SimulatedMember member, MemberIdentity identity) {
-    Knobs knobs = cluster.knobs();
-    return new ConsensusOptions(
-        SimulatedCluster.CLUSTER_ID,
-        member.id(),
-        identity.incarnation(),
-        identity.boot(),
-        cluster.bootstrapOf(member.id()),
-        knobs.heartbeatMillis(),
-        knobs.electionMillis(),
-        true,
-        knobs.requestMillis(),
-        WAITING_BYTES + 4L * knobs.longestValueBytes(),
-        WAITING_MAX,
-        false,
-        0);
-  }
-
-  private static KernelOptions kernelOptions(Knobs knobs, SimulatedMember member, Start start) {
+  @Override
+  public KernelOptions kernelOptions(MemberIdentity self, List<Member> joined) {
+    joins = !joined.isEmpty();
+    String name = options.cluster().self();
     return new KernelOptions(
-        SimulatedCluster.CLUSTER_ID,
-        member.id(),
+        self.clusterId(),
+        self.memberId(),
         REQUEST_BYTES + knobs.longestValueBytes(),
         TXN_OPERATIONS_MAX,
         0,
@@ -212,16 +251,15 @@ record SimulatedServer(Kernel kernel, Consensus consensus, List<KnownLog> log) {
         false,
         new KernelOptions.Watch(knobs.progressMillis(), knobs.fragmentBytes()),
         new KernelOptions.Cluster(
-            member.toString(),
-            List.of("http://" + member + ":2379"),
+            name,
+            List.of("http://" + name + ":2379"),
             false,
             3,
-            start.dice().below(4) != 0,
+            rng.below(4) != 0,
             true,
-            start.joined(),
-            new KernelOptions.Comparisons(
-                Scale.nanos(FREED_COMPARISON_NANOS), Scale.nanos(CONTENT_COMPARISON_NANOS))),
-        retention(start.dice().split("retention")),
+            joined,
+            options.comparisons()),
+        options.retention(),
         new KernelOptions.Memory(
             knobs.recentBytes(), Math.max(CACHE_BYTES_MIN, Scale.bytes(CACHE_BYTES))),
         new KernelOptions.Flush(

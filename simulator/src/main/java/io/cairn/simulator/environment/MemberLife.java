@@ -21,13 +21,16 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("simulation")
 public final class MemberLife implements Scheduler, TimeSource, ProcessExit, EventLog {
+  /** The exit message of a process whose task has thrown. */
+  public static final String UNCAUGHT = "an error that must not be caught";
+
   // The name that the consensus engine gives to its log lane.
   private static final String LOG_LANE = "log";
   private static final String SYNC_LANES = "log-sync";
   private static final String CONSENSUS_LANE = "raft";
 
   /** The wall-clock time at which the simulation begins. */
-  private static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
+  public static final long WALL_ORIGIN_MILLIS = 1_700_000_000_000L;
 
   /**
    * The properties of a member's machine.
@@ -196,7 +199,7 @@ public final class MemberLife implements Scheduler, TimeSource, ProcessExit, Eve
     } catch (MemberStopped stopped) {
       // The exit has already been reported.
     } catch (RuntimeException | Error broken) {
-      end("an error that must not be caught", broken);
+      end(UNCAUGHT, broken);
     }
     if (alive) {
       observer.ran();

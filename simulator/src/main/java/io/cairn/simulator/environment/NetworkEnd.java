@@ -3,8 +3,14 @@ package io.cairn.simulator.environment;
 
 import io.cairn.simulator.environment.SimulatedNetwork.Wire;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.tls.ListenAddress;
+import io.cairn.virtualtime.PeerEndpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +19,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * which messages arrive.
  */
 @OnLane("simulation")
-final class NetworkEnd implements PeerNetwork {
+public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
   /** The maximum number of messages in flight from one member to another. */
   private static final int UNDER_WAY_MAX = 4096;
 
@@ -34,6 +41,7 @@ final class NetworkEnd implements PeerNetwork {
     final NetworkEnd to;
     final long sinceNanos;
     final Map<PeerNetwork.Channel, Long> lastArrival = new EnumMap<>(PeerNetwork.Channel.class);
+    final List<CompletableFuture<Bytes>> requests = new ArrayList<>();
     boolean open = true;
     int inFlight;
 
@@ -50,42 +58,72 @@ final class NetworkEnd implements PeerNetwork {
     boolean lossReported;
     long heardIncarnation = -1;
     long heardBoot = -1;
-    PeerNetwork.@Nullable Refusal refusal;
+    @Nullable Rejection rejection;
+
+    /** The URLs in the member list. */
+    List<String> urls = List.of();
+
+    /** The URL from which the peer has called. */
+    String advertised = "";
   }
 
   private final SimulatedNetwork network;
-  private final long member;
-  private final long incarnation;
-  private final long boot;
+  private final String url;
   private final MemberLife life;
   private final Map<Long, Peer> peers = new TreeMap<>();
-  private final Map<Long, Boolean> forgotten = new TreeMap<>();
-  private final Map<Channel, Receiver> receivers = new EnumMap<>(Channel.class);
-  private @Nullable Responder responder;
-  private @Nullable Watcher watcher;
-  private Gate gate = (_, _, _) -> null;
-  private Supplier<Bytes> evidence = () -> Bytes.EMPTY;
-  private @Nullable Supplier<Bytes> description;
-  private @Nullable JoinResponder joinResponder;
-  private String certifiedUrl = "";
+  private @Nullable Bytes earlyDescription;
 
-  NetworkEnd(SimulatedNetwork network, long member, long incarnation, long boot, MemberLife life) {
+  /** The number of the machine, which selects the links. */
+  long host;
+
+  /** The member's cluster, or 0 before the start. */
+  private long cluster;
+
+  NetworkEnd(SimulatedNetwork network, long host, String url, MemberLife life) {
     this.network = network;
-    this.member = member;
-    this.incarnation = incarnation;
-    this.boot = boot;
+    this.host = host;
+    this.url = url;
     this.life = life;
+  }
+
+  /** Makes this endpoint use the links of another number. */
+  public void renumber(long number) {
+    host = number;
+  }
+
+  @Override
+  public List<InetSocketAddress> bindSecured(List<ListenAddress> addresses) {
+    return List.of();
+  }
+
+  @Override
+  public void expectCertificatesFor(String name) {}
+
+  @Override
+  public void describeUntilStart(Bytes early) {
+    earlyDescription = early;
+  }
+
+  @Override
+  public void start(long clusterId, long memberId, long itsIncarnation, long itsBoot) {
+    cluster = clusterId;
+    identify(memberId, itsIncarnation, itsBoot);
+  }
+
+  @Override
+  public void stop() {
+    cluster = 0;
+  }
+
+  private boolean runs() {
+    return cluster != 0 && life.isAlive();
   }
 
   @Override
   public void reach(long other, List<String> urls) {
-    // A newly added member may not have started yet, so register its addresses on its behalf.
-    urls.forEach(url -> network.listeners.putIfAbsent(url, other));
-    if (other == member) {
-      return;
-    }
     forgotten.remove(other);
     Peer peer = peers.computeIfAbsent(other, _ -> new Peer());
+    peer.urls = urls;
     if (peer.connection == null) {
       dial(other, peer, network.rng.below(1000) * 1000L);
     }
@@ -93,8 +131,8 @@ final class NetworkEnd implements PeerNetwork {
 
   @Override
   public void forget(long other) {
-    forgotten.put(other, true);
-    lose(other, null);
+    forgotten.add(other);
+    lose(to -> to.self == other);
     peers.remove(other);
   }
 
@@ -114,32 +152,34 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   private void connect(long other, Peer peer) {
-    NetworkEnd target = network.ends.get(other);
-    boolean there =
-        target != null
-            && target.life.isAlive()
-            && network.wireOf(member, other).open()
-            && network.wireOf(other, member).open();
-    if (!there || target == null) {
+    NetworkEnd target =
+        Stream.concat(peer.urls.stream(), Stream.of(peer.advertised))
+            .map(network.listeners::get)
+            .filter(end -> end != null && end.runs() && end.cluster == cluster && end.self == other)
+            .findFirst()
+            .orElse(null);
+    if (target == null
+        || !network.wireOf(host, target.host).open()
+        || !network.wireOf(target.host, host).open()) {
       dial(other, peer, REDIAL_NANOS / 2 + network.rng.below((int) REDIAL_NANOS));
       return;
     }
-    Refusal refusal = target.refuses(this);
+    Rejection refusal = target.rejects(this);
     if (refusal != null) {
       hearRefusal(target, peer, refusal);
       dial(other, peer, 10 * REDIAL_NANOS);
       return;
     }
-    if (refusalOf(target) != null) {
+    if (rejects(target) != null) {
       target.callBack(this);
       dial(other, peer, 10 * REDIAL_NANOS);
       return;
     }
-    peer.refusal = null;
+    peer.rejection = null;
     peer.lossReported = false;
     peer.connection = new Connection(target, network.queue.now());
     target.hear(this);
-    if (target.refusalOf(this) == null) {
+    if (target.rejects(this) == null) {
       peer.heardIncarnation = target.incarnation;
       peer.heardBoot = target.boot;
     }
@@ -149,21 +189,11 @@ final class NetworkEnd implements PeerNetwork {
     }
   }
 
-  private @Nullable String refusalOf(NetworkEnd other) {
-    return gate.refuses(other.member, other.incarnation, other.boot, other.evidence.get());
-  }
-
-  private @Nullable Refusal refuses(NetworkEnd caller) {
-    return forgotten.containsKey(caller.member)
-        ? Refusal.REMOVED
-        : refusalOf(caller) != null ? Refusal.UNWELCOME : null;
-  }
-
-  private void hearRefusal(NetworkEnd by, Peer peer, Refusal refusal) {
+  private void hearRefusal(NetworkEnd by, Peer peer, Rejection refusal) {
     Watcher observer = watcher;
-    if (peer.refusal != refusal && observer != null) {
-      peer.refusal = refusal;
-      life.enter(() -> observer.refused(by.member, refusal));
+    if (!refusal.equals(peer.rejection) && observer != null) {
+      peer.rejection = refusal;
+      life.enter(() -> observer.refused(by.self, refusal.refusal(), refusal.reason()));
     }
   }
 
@@ -173,18 +203,18 @@ final class NetworkEnd implements PeerNetwork {
    * why.
    */
   private void callBack(NetworkEnd caller) {
-    if (peers.containsKey(caller.member) || refuses(caller) != null) {
+    if (peers.containsKey(caller.self) || rejects(caller) != null) {
       return;
     }
     network.queue.after(
         network.rng.below(1000) * 1000L,
         "call back",
         () -> {
-          Refusal refusal = caller.refuses(this);
+          Rejection refusal = caller.rejects(this);
           if (refusal != null
               && life.isAlive()
               && caller.life.isAlive()
-              && network.wireOf(member, caller.member).open()) {
+              && network.wireOf(host, caller.host).open()) {
             hearRefusal(caller, new Peer(), refusal);
           }
         });
@@ -195,42 +225,33 @@ final class NetworkEnd implements PeerNetwork {
    * connecting member.
    */
   private void hear(NetworkEnd from) {
-    Peer peer = peers.computeIfAbsent(from.member, _ -> new Peer());
+    Peer peer = peers.computeIfAbsent(from.self, _ -> new Peer());
+    peer.advertised = from.url;
     if (peer.heardBoot != from.boot || peer.heardIncarnation != from.incarnation) {
       peer.heardBoot = from.boot;
       peer.heardIncarnation = from.incarnation;
       Watcher observer = watcher;
       if (observer != null) {
-        life.enter(() -> observer.connected(from.member, from.incarnation, from.boot));
+        life.enter(() -> observer.connected(from.self, from.incarnation, from.boot));
       }
     }
     if (peer.connection == null) {
-      dial(from.member, peer, network.rng.below(1000) * 1000L);
+      dial(from.self, peer, network.rng.below(1000) * 1000L);
     }
   }
 
-  /** Whether this endpoint knows a member, from the configuration or from a connection. */
-  boolean knows(long other) {
-    return peers.containsKey(other);
-  }
-
-  /**
-   * Closes the connection to member {@code other}, reports the loss and reconnects. If {@code
-   * ofLife} is given and is not the connection's remote endpoint, this method does nothing.
-   */
-  void lose(long other, @Nullable NetworkEnd ofLife) {
-    Peer peer = peers.get(other);
-    if (peer == null || peer.connection == null) {
-      return;
-    }
-    if (ofLife != null && peer.connection.to != ofLife) {
-      return;
-    }
-    peer.connection.open = false;
-    peer.connection = null;
-    network.counters.broken++;
-    tellLost(other, peer);
-    dial(other, peer, network.rng.below((int) REDIAL_NANOS));
+  /** Closes the connections to the selected endpoints, reports the losses and reconnects. */
+  void lose(Predicate<NetworkEnd> selected) {
+    peers.forEach((other, peer) -> {
+      if (peer.connection != null && selected.test(peer.connection.to)) {
+        peer.connection.open = false;
+        peer.connection.requests.forEach(this::disconnect);
+        peer.connection = null;
+        network.counters.broken++;
+        tellLost(other, peer);
+        dial(other, peer, network.rng.below((int) REDIAL_NANOS));
+      }
+    });
   }
 
   private void tellLost(long other, Peer peer) {
@@ -267,7 +288,7 @@ final class NetworkEnd implements PeerNetwork {
       tellLost(other, peer);
       return;
     }
-    Wire wire = network.wireOf(member, other);
+    Wire wire = network.wireOf(host, connection.to.host);
     if (!wire.open()
         || (wire.lossPerMille() > 0 && network.rng.below(1000) < wire.lossPerMille())) {
       network.counters.lost++;
@@ -303,18 +324,19 @@ final class NetworkEnd implements PeerNetwork {
           boolean wasLate = late && !connection.open;
           if (wasLate) {
             network.counters.late++;
-            target = network.ends.getOrDefault(target.member, target);
+            NetworkEnd next = network.listeners.getOrDefault(target.url, target);
+            target = next.cluster == cluster && next.self == target.self ? next : target;
           } else if (!connection.open) {
             network.counters.lost++;
             return;
           }
-          target.take(member, channel, message);
+          target.take(self, channel, message);
         });
   }
 
   private void take(long from, Channel channel, Bytes message) {
     Receiver receiver = receivers.get(channel);
-    if (receiver != null && life.isAlive() && !forgotten.containsKey(from)) {
+    if (receiver != null && life.isAlive() && !forgotten.contains(from)) {
       network.queue.fold(message.hashCode());
       life.enter(() -> receiver.received(from, message));
     }
@@ -327,11 +349,17 @@ final class NetworkEnd implements PeerNetwork {
         timeoutNanos, "request timeout", () -> life.enter(() -> fail(result, other)));
     Peer peer = peers.get(other);
     Connection connection = peer == null ? null : peer.connection;
-    if (connection == null || !network.passes(member, other)) {
+    if (connection == null) {
+      disconnect(result);
+      return result;
+    }
+    connection.requests.removeIf(CompletableFuture::isDone);
+    connection.requests.add(result);
+    if (!network.passes(host, connection.to.host)) {
       return result;
     }
     network.queue.after(
-        network.delay(network.wireOf(member, other)),
+        network.delay(network.wireOf(host, connection.to.host)),
         "request",
         () -> {
           NetworkEnd target = connection.to;
@@ -341,11 +369,18 @@ final class NetworkEnd implements PeerNetwork {
           }
           target.life.enter(() ->
               responding
-                  .respond(member, request)
+                  .respond(self, request)
                   .whenComplete(
                       (response, failure) -> target.sendResponse(this, result, response, failure)));
         });
     return result;
+  }
+
+  private void disconnect(CompletableFuture<Bytes> request) {
+    network.queue.after(
+        REDIAL_NANOS,
+        "request fails",
+        () -> life.enter(() -> request.completeExceptionally(new IOException("no connection"))));
   }
 
   private void sendResponse(
@@ -353,11 +388,11 @@ final class NetworkEnd implements PeerNetwork {
       CompletableFuture<Bytes> result,
       @Nullable Bytes response,
       @Nullable Throwable failure) {
-    if (!life.isAlive() || !network.passes(member, asker.member)) {
+    if (!life.isAlive() || !network.passes(host, asker.host)) {
       return;
     }
     network.queue.after(
-        network.delay(network.wireOf(member, asker.member)),
+        network.delay(network.wireOf(host, asker.host)),
         "response",
         () ->
             asker.life.enter(() -> {
@@ -375,53 +410,15 @@ final class NetworkEnd implements PeerNetwork {
   }
 
   @Override
-  public void receive(Channel channel, Receiver receiver) {
-    receivers.put(channel, receiver);
-  }
-
-  @Override
-  public void respond(Responder responder) {
-    this.responder = responder;
-  }
-
-  @Override
-  public void watch(Watcher noticing) {
-    watcher = noticing;
-  }
-
-  @Override
-  public void present(Supplier<Bytes> presented) {
-    evidence = presented;
-  }
-
-  @Override
-  public void admit(Gate deciding) {
-    gate = deciding;
-  }
-
-  @Override
-  public void describe(Supplier<Bytes> describing) {
-    description = describing;
-  }
-
-  @Override
-  public void respondToJoins(JoinResponder responding) {
-    joinResponder = responding;
-  }
-
-  void certifyFor(String url) {
-    certifiedUrl = url;
-  }
-
-  @Override
   public CompletionStage<Bytes> ask(String url, long timeoutNanos) {
-    return call(
-        url,
-        timeoutNanos,
-        other ->
-            other.description == null
-                ? new CompletableFuture<>()
-                : CompletableFuture.completedFuture(other.description.get()));
+    return call(url, timeoutNanos, NetworkEnd::describeCluster);
+  }
+
+  private CompletionStage<Bytes> describeCluster() {
+    Bytes known = runs() && description != null ? description.get() : earlyDescription;
+    return known == null
+        ? CompletableFuture.failedStage(new IOException("the member is starting"))
+        : CompletableFuture.completedStage(known);
   }
 
   @Override
@@ -430,9 +427,9 @@ final class NetworkEnd implements PeerNetwork {
         url,
         timeoutNanos,
         other ->
-            other.joinResponder == null
+            other.joinResponder == null || !other.runs()
                 ? new CompletableFuture<>()
-                : other.joinResponder.respond(certifiedUrl::equals, request));
+                : other.joinResponder.respond(this.url::equals, request));
   }
 
   /**
@@ -443,11 +440,10 @@ final class NetworkEnd implements PeerNetwork {
       String url, long timeoutNanos, Function<NetworkEnd, CompletionStage<Bytes>> serve) {
     CompletableFuture<Bytes> result = new CompletableFuture<>();
     network.queue.after(timeoutNanos, "ask timeout", () -> life.enter(() -> fail(result, 0)));
-    Long listener = network.listeners.get(url);
-    NetworkEnd other = listener == null ? null : network.ends.get(listener);
-    if (other != null && other.life.isAlive() && network.passes(member, other.member)) {
+    NetworkEnd other = network.listeners.get(url);
+    if (other != null && other.life.isAlive() && network.passes(host, other.host)) {
       network.queue.after(
-          network.delay(network.wireOf(member, other.member)),
+          network.delay(network.wireOf(host, other.host)),
           "ask",
           () ->
               other.life.enter(() ->

@@ -3,7 +3,6 @@ package io.cairn.simulator.environment;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.spi.network.PeerNetwork;
 import io.cairn.virtualtime.EventQueue;
 import java.util.Map;
 import java.util.TreeMap;
@@ -66,8 +65,7 @@ public final class SimulatedNetwork {
   // These fields are shared with the endpoints.
   final EventQueue queue;
   final Rng rng;
-  final Map<Long, NetworkEnd> ends = new TreeMap<>();
-  final Map<String, Long> listeners = new TreeMap<>();
+  final Map<String, NetworkEnd> listeners = new TreeMap<>();
   private final Map<Long, Map<Long, Wire>> wires = new TreeMap<>();
   final Counters counters = new Counters();
   private Wire usual = Wire.GOOD;
@@ -91,25 +89,9 @@ public final class SimulatedNetwork {
     return "http://m" + number + ":2380";
   }
 
-  /** Registers a newly added member as the listener on machine {@code number}. */
-  public void listen(long number, long member) {
-    listen(urlOf(number), member);
-  }
-
-  /** Registers a member as the listener at {@code url}. */
-  public void listen(String url, long member) {
-    listeners.put(url, member);
-  }
-
-  /**
-   * Returns the endpoint of a process that has no member ID yet. No other process can reach this
-   * endpoint. The endpoint uses the network links of {@code formerId}, and has a certificate for
-   * {@code url}.
-   */
-  public PeerNetwork callerOn(long formerId, String url, MemberLife life) {
-    NetworkEnd end = new NetworkEnd(this, formerId, 0, 0, life);
-    end.certifyFor(url);
-    return end;
+  /** The inverse of {@link #urlOf}. */
+  public static long numberOf(String url) {
+    return Long.parseLong(url.substring("http://m".length(), url.lastIndexOf(':')));
   }
 
   /** Sets the default properties of the links between members. */
@@ -149,13 +131,12 @@ public final class SimulatedNetwork {
   }
 
   /**
-   * Returns the endpoint for a member's new process, and closes the endpoint of its previous
-   * process.
+   * Returns the endpoint of a new process on machine {@code host}, which has a certificate for
+   * {@code url} and listens there.
    */
-  public PeerNetwork attach(long member, long incarnation, long boot, MemberLife life) {
-    NetworkEnd end = new NetworkEnd(this, member, incarnation, boot, life);
-    ends.put(member, end);
-    listeners.putIfAbsent(urlOf(member), member);
+  public NetworkEnd attach(long host, String url, MemberLife life) {
+    NetworkEnd end = new NetworkEnd(this, host, url, life);
+    listeners.put(url, end);
     return end;
   }
 
@@ -163,13 +144,10 @@ public final class SimulatedNetwork {
    * Reports the exit of a process. Its peers notice the exit through a connection reset or a
    * timeout.
    */
-  public void died(long member, boolean connectionsReset) {
-    for (NetworkEnd other : ends.values()) {
-      if (other.knows(member)) {
-        long after = connectionsReset ? rng.below(20) * MILLI : (500 + rng.below(2500)) * MILLI;
-        NetworkEnd dead = ends.get(member);
-        queue.after(after, "reset", () -> other.lose(member, dead));
-      }
+  public void died(NetworkEnd dead, boolean connectionsReset) {
+    for (NetworkEnd other : listeners.values()) {
+      long after = connectionsReset ? rng.below(20) * MILLI : (500 + rng.below(2500)) * MILLI;
+      queue.after(after, "reset", () -> other.lose(dead::equals));
     }
   }
 
@@ -185,10 +163,9 @@ public final class SimulatedNetwork {
   }
 
   private void breakNow(long from, long to) {
-    NetworkEnd end = ends.get(from);
-    if (end != null) {
-      end.lose(to, null);
-    }
+    listeners.values().stream()
+        .filter(end -> end.host == from)
+        .forEach(end -> end.lose(other -> other.host == to));
   }
 
   /** Draws a random delay for the next message. */

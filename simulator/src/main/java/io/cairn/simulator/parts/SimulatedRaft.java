@@ -9,12 +9,14 @@ import io.cairn.consensusraft.runtime.RaftSizes;
 import io.cairn.consensusraft.wal.WalOptions;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
+import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.consensus.ConsensusStatus;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.StateMachine;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -81,6 +83,11 @@ final class SimulatedRaft implements Consensus, KnownLog, CoreInside {
   @Override
   public void start(StateMachine machine) {
     raft.start(machine);
+  }
+
+  @Override
+  public void whenLogIsLost(Predicate<ConsensusException> takesOver) {
+    raft.whenLogIsLost(takesOver);
   }
 
   @Override

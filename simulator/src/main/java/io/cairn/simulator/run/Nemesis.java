@@ -82,7 +82,7 @@ final class Nemesis {
     switch (fault) {
       case Fault.Crash(long number, boolean power) -> {
         SimulatedMember member = find(number);
-        if (member != null && (member.isUp() || member.isRejoining())) {
+        if (member != null && member.isRunning()) {
           member.crash(power);
         }
       }
@@ -333,8 +333,8 @@ final class Nemesis {
                 () -> {
                   if (!cluster.members().containsKey(id)) {
                     joined.put(number, id);
-                    cluster.network().listen(number, id);
-                    cluster.add(id, added.members()).start();
+
+                    cluster.add(id).start();
                   }
                 });
       }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Repairs the cluster after the fault phase. It first repairs and connects a random majority, while
@@ -20,6 +21,9 @@ import java.util.TreeMap;
 final class Repairs {
   /** How many times a removed member may be restarted because the others need its vote. */
   private static final int BROUGHT_BACK_MAX = 3;
+
+  /** The time for a first start, which waits ten seconds for a silent peer and may be repeated. */
+  private static final long JOIN_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final SimulatedCluster cluster;
   private final Rng rng;
@@ -47,7 +51,8 @@ final class Repairs {
    */
   long effectiveNanos() {
     return core.stream()
-        .mapToLong(member -> member.disk().slowUntilNanos())
+        .mapToLong(member ->
+            member.isNew() ? cluster.queue().now() + JOIN_NANOS : member.disk().slowUntilNanos())
         .reduce(cluster.queue().now(), Math::max);
   }
 

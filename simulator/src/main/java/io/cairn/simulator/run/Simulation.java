@@ -205,6 +205,9 @@ public final class Simulation {
     if (plan.faults().stream().anyMatch(timed -> timed.fault() instanceof Fault.AutoRejoin)) {
       cluster.rejoins().enable();
     }
+    if (plan.faults().stream().anyMatch(timed -> timed.fault() instanceof Fault.Spoil)) {
+      cluster.enableScrubs();
+    }
     cluster.start();
     for (int i = 1; i <= plan.clients(); i++) {
       LoadClient client =
