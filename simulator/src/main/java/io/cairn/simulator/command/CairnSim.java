@@ -9,6 +9,7 @@ import io.cairn.simulator.history.History;
 import io.cairn.simulator.history.HistoryText;
 import io.cairn.simulator.run.Batch;
 import io.cairn.simulator.run.Minimizer;
+import io.cairn.simulator.run.OperatorRun;
 import io.cairn.simulator.run.Outcome;
 import io.cairn.simulator.run.Plan;
 import io.cairn.simulator.run.Swarm;
@@ -46,7 +47,8 @@ public final class CairnSim {
       hunt from to                   runs these seeds until one fails
       hash seed...                   the hashes of runs, for comparing builds and machines
 
-      Options that select other parts, for ci, soak, replay, minimize, hunt and hash:
+      Options for ci, soak, replay, minimize, hunt and hash:
+      --operator       runs of the simulated operator; without it, a third of a batch
       --jar PATH       a jar with a storage backend or a consensus engine; may be repeated
       --backend NAME   a backend in the jars; if repeated, members use the backends in turn
       --fixture CLASS  the class in the jars that creates the consensus engine
@@ -66,6 +68,7 @@ public final class CairnSim {
 
   private final PrintStream out;
   private ChosenParts parts = ChosenParts.parse(List.of());
+  private boolean operates;
 
   CairnSim(PrintStream out) {
     this.out = out;
@@ -88,7 +91,11 @@ public final class CairnSim {
 
   int run(List<String> all) throws IOException, InterruptedException {
     parts = ChosenParts.parse(all);
-    List<String> args = parts.words();
+    List<String> args = new ArrayList<>(parts.words());
+    operates = args.remove("--operator");
+    if (operates && !parts.areOfCairn()) {
+      throw new IllegalArgumentException("--operator runs only with the default parts");
+    }
     String command = args.isEmpty() ? "" : args.getFirst();
     return switch (command) {
       case "ci" -> batch(args.size() > 1 ? number(args, 1) : 60, base(args, 2));
@@ -140,9 +147,13 @@ public final class CairnSim {
     return args.size() > at ? number(args, at) : new SplittableRandom().nextLong(Long.MAX_VALUE);
   }
 
-  private static Plan plan(String seedOrFile) throws IOException {
+  private Plan planOf(long seed) {
+    return operates ? OperatorRun.plan(seed) : Swarm.plan(seed);
+  }
+
+  private Plan plan(String seedOrFile) throws IOException {
     return seedOrFile.matches("[0-9]+")
-        ? Swarm.plan(Long.parseLong(seedOrFile))
+        ? planOf(Long.parseLong(seedOrFile))
         : read(seedOrFile, Plan::parse);
   }
 
@@ -171,7 +182,9 @@ public final class CairnSim {
       }
       long seed = seeds.nextLong(Long.MAX_VALUE);
       long cpu = cpuNanos();
-      Outcome outcome = parts.run(Swarm.plan(seed));
+      Outcome outcome =
+          parts.run(
+              parts.areOfCairn() && batch.runs() % 3 == 2 ? OperatorRun.plan(seed) : planOf(seed));
       batch.add(outcome, cpuNanos() - cpu);
       if (!outcome.isGood()) {
         Findings.write(outcome).forEach(out::println);
@@ -182,7 +195,8 @@ public final class CairnSim {
     // consensus
     // engines, in which some situations cannot occur. It is also skipped for real storage engines,
     // which do not report lost commits.
-    boolean enough = !parts.areOfCairn() || batch.runs() < 500 || batch.unreached().isEmpty();
+    boolean enough =
+        operates || !parts.areOfCairn() || batch.runs() < 750 || batch.unreached().isEmpty();
     boolean decided = !batch.leavesTooMuchUndecided();
     return batch.failures().isEmpty() && enough && decided ? 0 : 1;
   }
@@ -230,7 +244,7 @@ public final class CairnSim {
     int next = 1;
     do {
       long seed = number(args, next);
-      out.println(seed + " " + Long.toHexString(parts.run(Swarm.plan(seed)).hash()));
+      out.println(seed + " " + Long.toHexString(parts.run(planOf(seed)).hash()));
       next++;
     } while (next < args.size());
     return 0;
@@ -265,7 +279,7 @@ public final class CairnSim {
     for (long seed = from; seed <= to; seed++) {
       // Simulate the Raft cores on their own first, because that is much faster than simulating
       // complete members.
-      if (seed - from < CORE_SEEDS) {
+      if (!operates && seed - from < CORE_SEEDS) {
         try {
           RandomCluster.playSome(seed);
         } catch (InvariantViolation violation) {
@@ -274,7 +288,7 @@ public final class CairnSim {
         }
       }
 
-      Outcome outcome = parts.run(Swarm.plan(seed));
+      Outcome outcome = parts.run(planOf(seed));
       if (!outcome.isGood()) {
         out.println("found " + seed + " " + outcome.violations().getFirst());
         return 1;

@@ -88,7 +88,7 @@ final class Mutants {
       Path classes = compile(mutant);
       for (int range = 0; range < (all ? RANGES : 1); range++) {
         long from = 1 + 1_000_000L * range;
-        String found = hunt(classes, from, from + mutant.seeds() - 1, names.isEmpty());
+        String found = hunt(mutant, classes, from, names.isEmpty());
         out.println(mutant.name() + ": " + found);
         if (!found.startsWith("found")) {
           survivors.add(mutant.name());
@@ -294,26 +294,26 @@ final class Mutants {
     return text.substring(0, at) + String.join("\n", after) + text.substring(at + from.length());
   }
 
-  private static String hunt(Path classes, long from, long to, boolean isShort)
+  private static String hunt(Mutant mutant, Path classes, long from, boolean isShort)
       throws IOException, InterruptedException {
-    Process process =
+    ProcessBuilder hunter =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx1g",
-                "-XX:+UseSerialGC",
-                // In a short run, the optimizing JIT compiler takes more time than it saves.
-                "-XX:TieredStopAtLevel=" + (isShort ? 1 : 4),
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                classes
-                    + System.getProperty("path.separator")
-                    + System.getProperty("java.class.path"),
-                CairnSim.class.getName(),
-                "hunt",
-                Long.toString(from),
-                Long.toString(to))
-            .redirectErrorStream(true)
-            .start();
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx1g",
+            "-XX:+UseSerialGC",
+            // In a short run, the optimizing JIT compiler takes more time than it saves.
+            "-XX:TieredStopAtLevel=" + (isShort ? 1 : 4),
+            "--enable-native-access=ALL-UNNAMED",
+            "-cp",
+            classes + System.getProperty("path.separator") + System.getProperty("java.class.path"),
+            CairnSim.class.getName(),
+            "hunt",
+            Long.toString(from),
+            Long.toString(from + mutant.seeds() - 1));
+    if (mutant.patch().contains("needs the operator")) {
+      hunter.command().add("--operator");
+    }
+    Process process = hunter.redirectErrorStream(true).start();
     String last = "no output";
     try (BufferedReader reader =
         new BufferedReader(

@@ -11,6 +11,7 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
+import java.util.EnumSet;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * cannot confirm a commit.
  */
 @OnLane("simulation")
-final class SimulatedDatabase {
+public final class SimulatedDatabase {
   private static final int LATENCY_NANOS = 1_000_000;
   private static final int TIMEOUT_NANOS = 150_000_000;
 
@@ -69,6 +70,11 @@ final class SimulatedDatabase {
   /** The standby's tables while it lags behind the primary; null while it is up to date. */
   private @Nullable JournalTables standby;
 
+  /** Creates a database without a journal. */
+  public SimulatedDatabase(SharedSurroundings surroundings) {
+    this(surroundings, EnumSet.noneOf(Bug.class));
+  }
+
   SimulatedDatabase(SharedSurroundings surroundings, Set<Bug> bugs) {
     this.surroundings = surroundings;
     this.bugs = bugs;
@@ -78,22 +84,33 @@ final class SimulatedDatabase {
   /**
    * Opens the journal for one process. The journal's asynchronous calls complete on {@code lane}.
    */
-  Journal connect(long member, Lane lane) {
+  public Journal connect(long member, Lane lane) {
     return new Client(member, lane);
   }
 
   /** Creates the journal immediately, unless it exists. */
-  void create(long cluster, long index, long term, long epoch) {
+  public void create(long cluster, long index, long term, long epoch) {
     if (primary == null) {
       primary = new JournalTables(cluster, index, term, epoch);
     }
   }
 
   /** Returns another database with the same contents, as a dump or a clone has them. */
-  SimulatedDatabase copy() {
+  public SimulatedDatabase copy() {
     SimulatedDatabase copy = new SimulatedDatabase(surroundings, bugs);
     copy.primary = primary().copy();
     return copy;
+  }
+
+  /** Replaces the contents with those of {@code dump}. */
+  public void turnBackTo(SimulatedDatabase dump) {
+    standby = dump.primary().copy();
+    failOver();
+  }
+
+  /** The cluster of the journal, if there is one. */
+  public OptionalLong findCluster() {
+    return primary == null ? OptionalLong.empty() : OptionalLong.of(primary.cluster());
   }
 
   private JournalTables primary() {

@@ -11,11 +11,13 @@ import java.util.TreeMap;
 @OnLane("owner")
 public final class Batch {
   /**
-   * The situations that must occur in every batch of 500 seeds. This list ensures that each fault
+   * The situations that must occur in every batch of 750 seeds. This list ensures that each fault
    * and code path is actually exercised.
    */
   public static final List<String> MUST_REACH =
       List.of(
+          "advice: --accept-data-loss",
+          "advice: Restart the member with the key",
           "alarms cleared",
           "alarms raised",
           "bits flipped",
@@ -86,12 +88,17 @@ public final class Batch {
           "ranges read twice",
           "removals",
           "removed members that stopped",
+          "restores by revision",
+          "restores by time",
           "runs with healthy members",
           "search ok",
+          "second restores",
           "secondary cache in use",
           "small tables compared",
           "states installed",
           "snapshots installed with a checkpointed lease",
+          "times refused",
+          "times selected",
           "wiped members that were refused",
           "watchers cancelled by clients",
           "watchers that lost their permission",

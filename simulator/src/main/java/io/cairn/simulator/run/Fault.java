@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.run;
 
+import io.cairn.simulator.operator.Incident;
 import java.util.List;
 
 /** A fault or an operator's action. The member is given by its number, or {@link #LEADER}. */
@@ -129,6 +130,14 @@ public sealed interface Fault {
   /** Raises or clears a NOSPACE alarm. */
   record Alarm(long member, boolean raise) implements Fault {}
 
+  /**
+   * An incident for the simulated operator. Incidents take as long as they need, so their times
+   * give only the order. A plan with incidents has no other faults.
+   *
+   * @param seed the source of the incident's random choices, including the faults during it
+   */
+  record Operate(Incident incident, long seed) implements Fault {}
+
   /** A fault and its scheduled time, in milliseconds from the start of the run. */
   record Timed(long atMillis, Fault fault) {}
 
@@ -184,7 +193,7 @@ public sealed interface Fault {
       case Room _ -> Kind.FULL_DISK;
       case AutoRejoin _ -> Kind.ROT;
       case Transfer _ -> Kind.TRANSFER;
-      case Change _ -> Kind.CHANGE;
+      case Change _, Operate _ -> Kind.CHANGE;
       case Defragment _ -> Kind.DEFRAGMENT;
       case Alarm _ -> Kind.ALARM;
     };
@@ -203,6 +212,7 @@ public sealed interface Fault {
       case Sleep f -> "sleep " + f.member() + " " + f.millis();
       case Cut f -> "cut " + f.from() + " " + f.to();
       case Heal _ -> "heal";
+      case Operate f -> "incident " + f.incident() + " " + f.seed();
       case Wires f ->
           "wires %d %d %d".formatted(f.delayMicros(), f.lossPerMille(), f.wildPerMille());
       case Break f -> "break " + f.a() + " " + f.b();
@@ -236,6 +246,7 @@ public sealed interface Fault {
           new Machine(at(words, 1), (int) at(words, 2), at(words, 3), (int) at(words, 4));
       case "sleep" -> new Sleep(at(words, 1), at(words, 2));
       case "cut" -> new Cut(at(words, 1), at(words, 2));
+      case "incident" -> new Operate(Incident.valueOf(words.get(1)), at(words, 2));
       case "heal" -> new Heal();
       case "wires" -> new Wires(at(words, 1), (int) at(words, 2), (int) at(words, 3));
       case "break" -> new Break(at(words, 1), at(words, 2));

@@ -197,6 +197,8 @@ final class Nemesis {
         }
       }
       case Fault.AutoRejoin _ -> {} // The option is set before the members start.
+      case Fault.Operate _ ->
+          throw new IllegalArgumentException("incidents run only with the default parts");
       case Fault.Transfer(long to) -> {
         SimulatedMember leader = cluster.leader();
         SimulatedMember target = find(to);

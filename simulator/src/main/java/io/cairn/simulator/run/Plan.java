@@ -85,6 +85,11 @@ public record Plan(
         seed, members, clients, watchers, idlePercent, users, others, knobs, scale, mix, faults);
   }
 
+  /** Whether this is a plan for the simulated operator. */
+  public boolean hasIncidents() {
+    return faults.stream().anyMatch(timed -> timed.fault() instanceof Fault.Operate);
+  }
+
   /** Whether the only faults are leadership transfers. */
   static boolean leaveMembersHealthy(List<Fault.Timed> faults) {
     return faults.stream().allMatch(timed -> timed.fault() instanceof Fault.Transfer);

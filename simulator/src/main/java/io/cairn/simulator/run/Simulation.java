@@ -88,6 +88,9 @@ public final class Simulation {
    * test the Raft cores on their own. The outcome lists all violations.
    */
   public static Outcome run(Plan plan) {
+    if (plan.hasIncidents()) {
+      return plan.scale().call(() -> OperatorRun.run(plan));
+    }
     Simulation simulation = new Simulation(plan, Parts.ofCairn());
     simulation.cores();
     return plan.scale().call(simulation::run);

@@ -26,7 +26,7 @@ public final class Findings {
   public static List<String> write(Outcome outcome) throws IOException {
     long seed = outcome.plan().seed();
     List<String> lines = new ArrayList<>();
-    lines.add("FAILED seed " + seed);
+    lines.add("FAILED seed " + seed + (outcome.plan().hasIncidents() ? " --operator" : ""));
     for (Violation violation : outcome.violations().stream().limit(SHOWN).toList()) {
       lines.add("  " + violation);
     }
