@@ -14,6 +14,7 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,12 +74,13 @@ public final class PluginLogins {
           return account.get();
         }
       } catch (IOException | RuntimeException | LinkageError e) {
-        // Log the message only for an IOException. For other exceptions, log just the class name,
-        // because their messages might contain the password.
+        // The messages of other exceptions might contain the password.
+        boolean isPrintable = e instanceof IOException || e instanceof LinkageError;
+        // The proxy of a drop-in describes itself by the plugin's class and jar.
         failure =
-            check.getClass().getName()
+            (check instanceof Proxy ? check.toString() : check.getClass().getName())
                 + ": "
-                + (e instanceof IOException ? e : e.getClass().getName());
+                + (isPrintable ? e : e.getClass().getName());
         if (!failure.equals(logged)) {
           log.warn("a login plugin cannot check passwords", field("error", failure));
           logged = failure;

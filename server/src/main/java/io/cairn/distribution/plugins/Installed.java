@@ -7,8 +7,11 @@ import io.cairn.spi.auth.LoginPlugin;
 import io.cairn.spi.consensus.ConsensusPlugin;
 import io.cairn.spi.decorator.StorageDecorator;
 import io.cairn.spi.interceptor.InterceptorPlugin;
+import io.cairn.spi.metrics.MetricRegistry;
+import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.NetworkPlugin;
 import io.cairn.spi.plugin.ExtensionPlugin;
+import io.cairn.spi.plugin.HealthCheck;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginDescriptor;
@@ -70,7 +73,7 @@ public record Installed(
       // A plugin compiled against another version of the SPI can fail here with any error.
       throw new PluginException(
           "the plugin '%s' in '%s' failed to return its descriptor"
-              .formatted(plugin.getClass().getName(), source),
+              .formatted(ContextSwitch.unwrap(plugin).getClass().getName(), source),
           e);
     }
     Installed installed =
@@ -108,6 +111,21 @@ public record Installed(
     return new Installed(other, plugin, descriptor, options, source, isDropIn);
   }
 
+  /** The plugin's own class. {@link #plugin} may be a proxy. */
+  Class<?> type() {
+    return ContextSwitch.unwrap(plugin).getClass();
+  }
+
+  /** Publishes the metrics and the health of a part that this plugin has created (P9). */
+  public void publish(Object part, MetricRegistry metrics, PluginRegistry registry) {
+    if (part instanceof MetricSource source) {
+      metrics.add((MetricSource) ContextSwitch.unwrap(part), source);
+    }
+    if (part instanceof HealthCheck check) {
+      registry.addCheck(name, check);
+    }
+  }
+
   /** The plugin's kind. */
   public Kind kind() {
     return descriptor.kind();
@@ -121,7 +139,7 @@ public record Installed(
     return new PluginRegistry.Entry(
         descriptor,
         source.substring(source.lastIndexOf('/') + 1),
-        Objects.requireNonNullElse(plugin.getClass().getPackage().getImplementationVersion(), ""));
+        Objects.requireNonNullElse(type().getPackage().getImplementationVersion(), ""));
   }
 
   /** Names the plugin and its jar, for messages. */

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.plugins;
 
+import java.util.Objects;
 import java.util.ServiceConfigurationError;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A plugin cannot be used. The message is one line that names the plugin's jar. */
 public final class PluginException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
+  private static final int CAUSES_MAX = 16;
 
   /** Creates an exception without a cause. */
   public PluginException(String message) {
@@ -18,7 +21,17 @@ public final class PluginException extends IllegalStateException {
     super(message + ": " + describe(cause), cause);
   }
 
-  private static String describe(Throwable failure) {
+  static String describe(Throwable failure) {
+    // A library often reports a missing class as the cause of an exception of its own.
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(CAUSES_MAX)
+        .flatMap(cause -> MissingClass.describe(cause).stream())
+        .findFirst()
+        .map(missing -> "it " + missing)
+        .orElseGet(() -> inOneLine(failure));
+  }
+
+  private static String inOneLine(Throwable failure) {
     Throwable cause = failure;
     while ((cause instanceof ServiceConfigurationError
             || cause instanceof ExceptionInInitializerError)

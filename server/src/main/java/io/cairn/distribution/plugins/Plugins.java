@@ -6,7 +6,9 @@ import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.transport.TransportPlugin;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -26,15 +28,23 @@ public final class Plugins {
   /** A server has at most one plugin of each of these kinds. */
   private static final Set<Kind> SINGLE = Set.of(Kind.AUTH, Kind.TLS, Kind.NETWORK);
 
-  private final List<Installed> all;
-  private final List<Path> libraries;
+  /** The types under whose names a jar lists its plugins (P5). */
+  static final List<Class<? extends Plugin>> SERVICES = List.of(Plugin.class, StorageBackend.class);
 
-  private Plugins(Stream<Installed> plugins, List<Path> libraries) {
+  /** The directory, alongside the server's jar, of the distribution's isolated plugins. */
+  private static final String ISOLATED = "isolated-plugins";
+
+  private final List<Installed> all;
+  private final List<PluginDirectory> directories;
+
+  private Plugins(Stream<Installed> plugins, List<PluginDirectory> directories) {
+    List<Installed> given = plugins.toList();
     this.all =
-        plugins
+        given.stream()
+            .filter(each -> given.stream().noneMatch(other -> replaces(other, each)))
             .sorted(Comparator.comparing(Installed::kind).thenComparing(Installed::name))
             .toList();
-    this.libraries = libraries;
+    this.directories = directories;
     for (int i = 1; i < all.size(); i++) {
       Installed first = all.get(i - 1);
       Installed second = all.get(i);
@@ -51,6 +61,14 @@ public final class Plugins {
     }
   }
 
+  private static boolean replaces(Installed plugin, Installed other) {
+    return plugin.kind() == other.kind()
+        && SINGLE.contains(plugin.kind())
+        && !other.isDropIn()
+        && plugin.descriptor().offers(Plugin.REPLACES_BUILT_IN)
+        && !other.descriptor().offers(Plugin.REPLACES_BUILT_IN);
+  }
+
   /** Creates an instance from the plugins that a distribution lists. */
   public static Plugins of(Collection<? extends Plugin> listed) {
     return new Plugins(listed.stream().map(Installed::builtIn), List.of());
@@ -59,7 +77,7 @@ public final class Plugins {
   /** Finds the plugins that are declared as services in the class loader's jars. */
   public static List<Plugin> find(ClassLoader classes) {
     Map<Class<?>, ServiceLoader.Provider<? extends Plugin>> found = new LinkedHashMap<>();
-    for (Class<? extends Plugin> service : List.of(Plugin.class, StorageBackend.class)) {
+    for (Class<? extends Plugin> service : SERVICES) {
       ServiceLoader.load(service, classes).stream()
           .forEach(provider -> found.putIfAbsent(provider.type(), provider));
     }
@@ -68,22 +86,34 @@ public final class Plugins {
 
   /** Returns these plugins plus {@code plugin}. */
   public Plugins with(Installed plugin) {
-    return new Plugins(Stream.concat(all.stream(), Stream.of(plugin)), libraries);
+    return new Plugins(Stream.concat(all.stream(), Stream.of(plugin)), directories);
   }
 
   /**
-   * Returns these plugins plus the drop-ins in a directory. Drop-ins are loaded only if {@link
-   * DropIns} is installed.
+   * Returns these plugins plus the isolated plugins of the distribution and the drop-ins in a
+   * directory. Drop-ins are loaded only if {@link DropIns} is installed.
    *
    * @param directory the drop-in directory; defaults to the installation's {@code plugins}
    *     directory
    */
   public Plugins withDropIns(Optional<Path> directory) {
-    if (all.stream().noneMatch(each -> each.plugin() instanceof DropIns)) {
-      return this;
+    List<PluginDirectory> found = new ArrayList<>();
+    findInstalled(ISOLATED).ifPresent(path -> found.add(PluginDirectory.load(path, false)));
+    if (all.stream().anyMatch(each -> each.plugin() instanceof DropIns)) {
+      directory
+          .or(() -> findInstalled("../plugins"))
+          .ifPresent(path -> found.add(PluginDirectory.load(path, true)));
     }
-    DropIns.Found found = DropIns.load(directory);
-    return new Plugins(Stream.concat(all.stream(), found.plugins().stream()), found.libraries());
+    return new Plugins(
+        Stream.concat(all.stream(), found.stream().flatMap(each -> each.plugins().stream())),
+        found);
+  }
+
+  /** Resolves a directory against that of the server's jar. */
+  private static Optional<Path> findInstalled(String directory) {
+    return Optional.ofNullable(Installed.jarOf(Plugins.class))
+        .map(jar -> jar.resolveSibling(directory).normalize())
+        .filter(Files::isDirectory);
   }
 
   /** All plugins. */
@@ -98,7 +128,12 @@ public final class Plugins {
 
   /** The drop-in jars that contain no plugin. */
   public List<Path> libraries() {
-    return libraries;
+    return directories.stream().flatMap(each -> each.libraries().stream()).toList();
+  }
+
+  /** What an operator should correct in the plugin directories. */
+  public List<String> warnings() {
+    return directories.stream().flatMap(each -> each.warnings().stream()).toList();
   }
 
   /** Whether there is a plugin of this kind and name. */

@@ -2,8 +2,9 @@
 /**
  * The installed plugins: those that a distribution lists, and those in drop-in jars.
  *
- * <p>This package checks plugins and chooses among them. It must not create the components that the
- * plugins provide. Start reading at {@link io.cairn.distribution.plugins.Plugins}.
+ * <p>This package checks plugins and chooses among them. It gives drop-ins their class loaders. It
+ * must not know what the parts of plugins do. Start reading at {@link
+ * io.cairn.distribution.plugins.Plugins}.
  */
 @NullMarked
 package io.cairn.distribution.plugins;

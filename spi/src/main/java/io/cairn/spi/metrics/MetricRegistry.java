@@ -9,13 +9,22 @@ import java.util.function.BiConsumer;
 /** All metric sources of one server, in the order in which the server's components were started. */
 @ThreadSafe
 public final class MetricRegistry {
-  private final List<MetricSource> sources = new CopyOnWriteArrayList<>();
+  private record Entry(MetricSource source, MetricSource wrapper) {}
+
+  private final List<Entry> entries = new CopyOnWriteArrayList<>();
 
   /** Registers {@code part} if it is a {@link MetricSource} and is not registered yet. */
-  @SuppressWarnings("ReferenceEquality") // Equal sources may measure different components.
   public void add(Object part) {
-    if (part instanceof MetricSource source && sources.stream().noneMatch(each -> each == part)) {
-      sources.add(source);
+    if (part instanceof MetricSource source) {
+      add(source, source);
+    }
+  }
+
+  /** Registers {@code source} if it is not registered yet. It is called through {@code wrapper}. */
+  @SuppressWarnings("ReferenceEquality") // Equal sources may measure different components.
+  public void add(MetricSource source, MetricSource wrapper) {
+    if (entries.stream().noneMatch(each -> each.source() == source)) {
+      entries.add(new Entry(source, wrapper));
     }
   }
 
@@ -26,9 +35,10 @@ public final class MetricRegistry {
    *     wrapped in an exception. The values that the source had already reported are kept.
    */
   public void collect(MetricSink sink, BiConsumer<MetricSource, RuntimeException> failed) {
-    for (MetricSource source : sources) {
+    for (Entry entry : entries) {
+      MetricSource source = entry.source();
       try {
-        source.collect(sink);
+        entry.wrapper().collect(sink);
       } catch (RuntimeException e) {
         failed.accept(source, e);
       } catch (Error e) {

@@ -9,6 +9,9 @@ import java.util.Optional;
 public interface ExtensionPlugin extends Plugin {
   /**
    * Creates the extension. Returns an empty value if this plugin's options disable the extension.
+   *
+   * <p>Look up other extensions before acquiring resources. If {@link PluginContext#get} fails
+   * because its extension is still being created, the server calls this method again later.
    */
   Optional<Extension> create(PluginContext context);
 }

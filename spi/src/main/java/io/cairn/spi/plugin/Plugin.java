@@ -13,6 +13,12 @@ import java.util.List;
  */
 @ThreadSafe
 public interface Plugin {
+  /**
+   * The capability by which a plugin of the kind {@code AUTH}, {@code TLS} or {@code NETWORK} takes
+   * the place of the distribution's own. Without it, a second plugin of such a kind is refused.
+   */
+  String REPLACES_BUILT_IN = "replaces-built-in";
+
   /** The name, kind and capabilities of this plugin (P1). */
   PluginDescriptor descriptor();
 
