@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -61,6 +62,7 @@ final class Assembly {
       Files.deleteIfExists(stamp);
       writeFiles(runtime);
       writeRuntime(runtime);
+      checkPlugins();
       if (recipe.format() != Format.NONE) {
         progress.accept("Recording the start-up cache");
         warnings = StartupCache.record(home, recipe.trainingArguments(), programs);
@@ -87,7 +89,7 @@ final class Assembly {
 
   private String inputs(RuntimeImage runtime) throws IOException {
     List<Path> files = new ArrayList<>(FileTrees.list(recipe.packager()));
-    recipe.libraries().forEach(library -> files.add(library.jar()));
+    recipe.shipped().forEach(library -> files.add(library.jar()));
     StringBuilder inputs = new StringBuilder(recipe + "\n" + runtime + "\n");
     for (Path file : files) {
       inputs.append(checksum(file, file.getFileName()));
@@ -101,7 +103,7 @@ final class Assembly {
   }
 
   private void writeFiles(RuntimeImage runtime) throws IOException {
-    progress.accept("Copying " + recipe.libraries().size() + " jars to " + home);
+    progress.accept("Copying " + recipe.shipped().size() + " jars to " + home);
     Files.deleteIfExists(home.resolve(CHECKSUMS));
     for (String name : CONTENTS) {
       if (!name.equals(RUNTIME)) {
@@ -111,8 +113,12 @@ final class Assembly {
     Path lib = home.resolve("lib");
     Scripts.write(recipe, home);
     ClassPath.write(recipe.libraries(), recipe.architecture(), lib);
+    for (Map.Entry<String, List<Library>> plugin : recipe.plugins().entrySet()) {
+      ClassPath.writePlugin(plugin.getValue(), lib.resolve("isolated-plugins/" + plugin.getKey()));
+    }
+    ClassPath.writeTools(recipe, lib);
     Sbom.write(recipe, runtime, lib, home.resolve("share/sbom.cdx.json"));
-    LicenseReport.write(recipe.libraries(), home.resolve("share/THIRD-PARTY.txt"));
+    LicenseReport.write(recipe.shipped(), home.resolve("share/THIRD-PARTY.txt"));
   }
 
   private void writeRuntime(RuntimeImage runtime) throws IOException, InterruptedException {
@@ -122,6 +128,21 @@ final class Assembly {
       Files.deleteIfExists(stamp);
       runtime.write(home.resolve(RUNTIME), programs);
       Files.writeString(stamp, runtime.toString());
+    }
+  }
+
+  /** Loads the plugins as a member does, because a build without a training run starts none. */
+  private void checkPlugins() throws IOException, InterruptedException {
+    List<String> listing =
+        programs.run(
+            "loading the plugins", Programs.launcher(home, "cairnutl", List.of("plugins")));
+    for (String kind : List.of("storage", "consensus", "transport", "network")) {
+      if (listing.stream().noneMatch(line -> line.startsWith(kind + " "))) {
+        throw new IOException(
+            ("no member could start, because there is no %s plugin; add one to the dependencies."
+                    + " A jar is a plugin only if it lists one in META-INF/services")
+                .formatted(kind));
+      }
     }
   }
 

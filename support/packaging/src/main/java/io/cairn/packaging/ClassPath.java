@@ -7,11 +7,12 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -50,38 +51,86 @@ final class ClassPath {
 
   private ClassPath() {}
 
-  /** Writes the jars, their index and the native libraries. */
+  /** Writes the server's jars, their index and the native libraries. */
   static void write(List<Library> libraries, Architecture architecture, Path lib)
       throws IOException {
+    requireDistinctNames(libraries);
     Path natives = Files.createDirectories(lib.resolve("native"));
-    Map<String, String> owners = new HashMap<>();
-    StringJoiner order = new StringJoiner(" ");
     for (Library library : libraries) {
-      String name = library.fileName();
-      String owner = owners.put(name, library.key());
+      if (TRIMMED.contains(library.key()) && hasNativeCode(library.jar())) {
+        trim(library.jar(), lib.resolve(library.fileName()), architecture, natives);
+      } else {
+        copy(library, lib);
+      }
+    }
+    writeIndex(
+        libraries.stream().map(ClassPath::url).toList(),
+        Map.of("Main-Class", "io.cairn.distribution.Main"),
+        lib.resolve(INDEX));
+  }
+
+  /** Replaces {@code directory} with one that holds a plugin's jars. */
+  static void writePlugin(List<Library> libraries, Path directory) throws IOException {
+    requireDistinctNames(libraries);
+    FileTrees.delete(directory);
+    for (Library library : libraries) {
+      copy(library, directory);
+    }
+  }
+
+  /** Writes the index of each tool into {@code lib/tools}, with the jars that the server lacks. */
+  static void writeTools(Recipe recipe, Path lib) throws IOException {
+    Path tools = lib.resolve("tools");
+    for (Map.Entry<String, List<Library>> tool : recipe.tools().entrySet()) {
+      List<String> urls = new ArrayList<>();
+      for (Library library : tool.getValue()) {
+        if (recipe.libraries().contains(library)) {
+          urls.add("../" + url(library));
+        } else {
+          copy(library, tools);
+          urls.add(url(library));
+        }
+      }
+      writeIndex(urls, Map.of(), tools.resolve(tool.getKey() + ".jar"));
+    }
+  }
+
+  private static void requireDistinctNames(List<Library> libraries) throws IOException {
+    Map<String, String> owners = new HashMap<>();
+    for (Library library : libraries) {
+      String owner = owners.put(library.fileName(), library.key());
       if (owner != null) {
         throw new IOException(
             "%s and %s both have the file name '%s'; exclude or rename one of them"
-                .formatted(owner, library.key(), name));
+                .formatted(owner, library.key(), library.fileName()));
       }
-      if (TRIMMED.contains(library.key()) && hasNativeCode(library.jar())) {
-        trim(library.jar(), lib.resolve(name), architecture, natives);
-      } else {
-        // Copy from a stream rather than a path. Otherwise the copy would inherit the permissions
-        // of the jar in the local Maven repository.
-        try (InputStream in = Files.newInputStream(library.jar())) {
-          Files.copy(in, lib.resolve(name));
-        }
-      }
-      order.add(URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20"));
     }
+  }
+
+  private static void copy(Library library, Path directory) throws IOException {
+    // Copy from a stream rather than a path. Otherwise the copy would inherit the permissions
+    // of the jar in the local Maven repository.
+    try (InputStream in = Files.newInputStream(library.jar())) {
+      Files.copy(
+          in,
+          Files.createDirectories(directory).resolve(library.fileName()),
+          StandardCopyOption.REPLACE_EXISTING);
+    }
+  }
+
+  private static String url(Library library) {
+    return URLEncoder.encode(library.fileName(), StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  private static void writeIndex(List<String> urls, Map<String, String> more, Path file)
+      throws IOException {
     Manifest manifest = new Manifest();
     Attributes attributes = manifest.getMainAttributes();
     attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
-    attributes.put(Attributes.Name.MAIN_CLASS, "io.cairn.distribution.Main");
-    attributes.put(Attributes.Name.CLASS_PATH, order.toString());
+    more.forEach(attributes::putValue);
+    attributes.put(Attributes.Name.CLASS_PATH, String.join(" ", urls));
     attributes.putValue("Enable-Native-Access", "ALL-UNNAMED");
-    new JarOutputStream(Files.newOutputStream(lib.resolve(INDEX)), manifest).close();
+    new JarOutputStream(Files.newOutputStream(file), manifest).close();
   }
 
   private static boolean hasNativeCode(Path jar) throws IOException {

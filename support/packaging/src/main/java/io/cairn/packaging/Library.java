@@ -1,8 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.packaging;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
 
 /**
  * A jar included in a distribution.
@@ -27,6 +30,13 @@ record Library(
 
   String key() {
     return group + ":" + artifact;
+  }
+
+  boolean listsPlugins() throws IOException {
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      return Stream.of("plugin.Plugin", "storage.StorageBackend")
+          .anyMatch(service -> zip.getEntry("META-INF/services/io.cairn.spi." + service) != null);
+    }
   }
 
   String fileName() {

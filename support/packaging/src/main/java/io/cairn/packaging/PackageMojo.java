@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.packaging;
 
-import io.cairn.packaging.Library.License;
 import io.cairn.packaging.Recipe.Format;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -9,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import javax.inject.Inject;
 import org.apache.maven.artifact.Artifact;
 import org.apache.maven.execution.MavenSession;
@@ -19,14 +17,11 @@ import org.apache.maven.plugins.annotations.LifecyclePhase;
 import org.apache.maven.plugins.annotations.Mojo;
 import org.apache.maven.plugins.annotations.Parameter;
 import org.apache.maven.plugins.annotations.ResolutionScope;
-import org.apache.maven.project.DefaultProjectBuildingRequest;
 import org.apache.maven.project.MavenProject;
 import org.apache.maven.project.ProjectBuilder;
-import org.apache.maven.project.ProjectBuildingException;
-import org.apache.maven.project.ProjectBuildingRequest;
 import org.apache.maven.toolchain.Toolchain;
 import org.apache.maven.toolchain.ToolchainManager;
-import org.jspecify.annotations.Nullable;
+import org.eclipse.aether.RepositorySystem;
 
 /**
  * Packages the project's jar and its runtime dependencies as a Cairn distribution: the directory
@@ -55,6 +50,13 @@ public final class PackageMojo extends AbstractMojo {
   @Parameter(property = "cairn.archive", defaultValue = "gz")
   private String archive;
 
+  /**
+   * Whether each direct dependency that lists a plugin, except Cairn's own, gets a class loader and
+   * libraries of its own. The project's classes cannot refer to such a plugin.
+   */
+  @Parameter(property = "cairn.isolatePlugins", defaultValue = "false")
+  private boolean isolatePlugins;
+
   /** Additional JDK modules that plugins need, beyond the modules that the server needs. */
   @Parameter private List<String> modules = List.of();
 
@@ -71,21 +73,32 @@ public final class PackageMojo extends AbstractMojo {
   private Map<String, Artifact> pluginArtifacts;
 
   private final ProjectBuilder projects;
+  private final RepositorySystem repositories;
   private final ToolchainManager toolchains;
 
   @Inject
-  PackageMojo(ProjectBuilder projects, ToolchainManager toolchains) {
+  PackageMojo(ProjectBuilder projects, RepositorySystem repositories, ToolchainManager toolchains) {
     this.projects = projects;
+    this.repositories = repositories;
     this.toolchains = toolchains;
   }
 
   @Override
   public void execute() throws MojoExecutionException {
     try {
+      requireServer();
+      Dependencies dependencies = new Dependencies(project, session, projects, repositories);
+      Layout layout =
+          Layout.of(dependencies, dependencies.describe(project.getArtifacts()), isolatePlugins);
+      List<Library> libraries = new ArrayList<>(List.of(dependencies.own(TRAINING)));
+      libraries.addAll(layout.server());
+      libraries.add(dependencies.describe(pluginArtifact(TRAINING)));
       Recipe recipe =
           new Recipe(
               name,
-              libraries(),
+              libraries,
+              layout.plugins(),
+              layout.tools(),
               jdk(),
               Architecture.of(System.getProperty("os.name"), System.getProperty("os.arch")),
               modules,
@@ -94,7 +107,7 @@ public final class PackageMojo extends AbstractMojo {
               pluginArtifact(PLUGIN).getFile().toPath());
       Path target = Path.of(project.getBuild().getDirectory());
       new Assembly(recipe, target, Programs::execute, getLog()::info).run().forEach(getLog()::warn);
-    } catch (IOException | ProjectBuildingException | IllegalArgumentException e) {
+    } catch (IOException | IllegalArgumentException e) {
       throw new MojoExecutionException("cannot package the distribution: " + e.getMessage(), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -122,7 +135,7 @@ public final class PackageMojo extends AbstractMojo {
         : Path.of(java).resolve("../..").normalize();
   }
 
-  private List<Library> libraries() throws ProjectBuildingException {
+  private void requireServer() {
     String version = pluginArtifact(PLUGIN).getBaseVersion();
     Artifact server = project.getArtifactMap().get(SERVER);
     if (server == null || !server.getBaseVersion().equals(version)) {
@@ -130,55 +143,9 @@ public final class PackageMojo extends AbstractMojo {
           "the project must depend on %s:%s, the version of this plugin"
               .formatted(SERVER, version));
     }
-    List<Library> libraries =
-        new ArrayList<>(List.of(library(project.getArtifact(), project, TRAINING)));
-    for (Artifact artifact : project.getArtifacts()) {
-      if (artifact.getArtifactHandler().isAddedToClasspath()) {
-        libraries.add(library(artifact, pomOf(artifact)));
-      }
-    }
-    Artifact training = pluginArtifact(TRAINING);
-    libraries.add(library(training, pomOf(training)));
-    return libraries;
   }
 
   private Artifact pluginArtifact(String key) {
     return Objects.requireNonNull(pluginArtifacts.get(key), key);
-  }
-
-  private MavenProject pomOf(Artifact artifact) throws ProjectBuildingException {
-    ProjectBuildingRequest request =
-        new DefaultProjectBuildingRequest(session.getProjectBuildingRequest())
-            .setRemoteRepositories(project.getRemoteArtifactRepositories())
-            .setProcessPlugins(false)
-            .setResolveDependencies(false)
-            .setValidationLevel(0); // Published POMs cannot be corrected.
-    return projects.build(artifact, true, request).getProject();
-  }
-
-  private static Library library(Artifact artifact, MavenProject pom, String... alsoRequired) {
-    if (artifact.getFile() == null || !artifact.getFile().isFile()) {
-      throw new IllegalArgumentException(artifact + " has no jar yet; run 'mvn package'");
-    }
-    List<License> licenses =
-        pom.getLicenses().stream()
-            .map(each -> new License(text(each.getName()), text(each.getUrl())))
-            .toList();
-    Stream<String> declared =
-        pom.getDependencies().stream()
-            .filter(each -> !Artifact.SCOPE_TEST.equals(each.getScope()))
-            .map(each -> each.getGroupId() + ":" + each.getArtifactId());
-    return new Library(
-        artifact.getGroupId(),
-        artifact.getArtifactId(),
-        artifact.getBaseVersion(),
-        text(artifact.getClassifier()),
-        artifact.getFile().toPath(),
-        licenses,
-        Stream.concat(declared, Stream.of(alsoRequired)).toList());
-  }
-
-  private static String text(@Nullable String value) {
-    return value == null ? "" : value.strip();
   }
 }

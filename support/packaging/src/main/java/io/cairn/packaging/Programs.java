@@ -22,6 +22,18 @@ interface Programs {
    */
   List<String> run(String purpose, ProcessBuilder program) throws IOException, InterruptedException;
 
+  /** Prepares a launcher of the distribution in {@code home}. */
+  static ProcessBuilder launcher(Path home, String name, List<String> arguments) {
+    ProcessBuilder program = new ProcessBuilder(home.resolve("bin").resolve(name).toString());
+    program.command().addAll(arguments);
+    // The user's own settings could select a real cluster, or another Java runtime.
+    program
+        .environment()
+        .keySet()
+        .removeIf(key -> key.startsWith("ETCD_") || key.equals("CAIRN_JAVA_HOME"));
+    return program;
+  }
+
   /** Implements {@link #run} with a child process. */
   static List<String> execute(String purpose, ProcessBuilder program)
       throws IOException, InterruptedException {

@@ -2,13 +2,18 @@
 package io.cairn.packaging;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * All inputs of an {@link Assembly}.
  *
  * @param name the first part of the archive's file name
  * @param libraries the class path in order, beginning with the project's own jar
+ * @param plugins the jars of each isolated plugin, by the name of its directory; its own is first
+ * @param tools the class path of each tool, by its command in {@code cairnutl}; its own jar is
+ *     first
  * @param jdk the home directory of the JDK from which the runtime is made
  * @param modules the JDK modules to include in addition to those that the server needs
  * @param trainingArguments further options for the members of the training run
@@ -17,6 +22,8 @@ import java.util.List;
 record Recipe(
     String name,
     List<Library> libraries,
+    Map<String, List<Library>> plugins,
+    Map<String, List<Library>> tools,
     Path jdk,
     Architecture architecture,
     List<String> modules,
@@ -37,6 +44,19 @@ record Recipe(
   /** Whether the directory is also packed into a file. */
   boolean hasArchive() {
     return format == Format.GZ || format == Format.XZ;
+  }
+
+  /** The class paths of the server, the isolated plugins and the tools. */
+  List<List<Library>> classPaths() {
+    List<List<Library>> all = new ArrayList<>(List.of(libraries));
+    all.addAll(plugins.values());
+    all.addAll(tools.values());
+    return all;
+  }
+
+  /** Every jar of the distribution, once. */
+  List<Library> shipped() {
+    return classPaths().stream().flatMap(List::stream).distinct().toList();
   }
 
   Library project() {

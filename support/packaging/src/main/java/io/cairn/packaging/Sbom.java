@@ -14,6 +14,7 @@ import java.util.Properties;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.cyclonedx.Version;
@@ -50,10 +51,15 @@ final class Sbom {
     Bom bom = new Bom();
     bom.setMetadata(new Metadata());
     bom.getMetadata().setTimestamp(null);
-    for (Library library : recipe.libraries()) {
-      Component component = shipped(library, lib);
+    for (Library library : recipe.shipped()) {
+      Component component =
+          shipped(
+              library,
+              recipe.libraries().contains(library)
+                  ? lib.resolve(library.fileName())
+                  : library.jar());
       Dependency edges = new Dependency(purl(library));
-      recipe.libraries().stream()
+      visibleTo(library, recipe)
           .filter(other -> !other.equals(library) && library.requires().contains(other.key()))
           .forEach(other -> edges.addDependency(new Dependency(purl(other))));
       if (library.equals(recipe.project())) {
@@ -86,8 +92,15 @@ final class Sbom {
     }
   }
 
-  private static Component shipped(Library library, Path lib) throws IOException {
-    Path jar = lib.resolve(library.fileName());
+  /** The jars on a class path with {@code library}. The project also has its plugins and tools. */
+  private static Stream<Library> visibleTo(Library library, Recipe recipe) {
+    int foreign = library.equals(recipe.project()) ? 1 : 0;
+    return recipe.classPaths().stream()
+        .flatMap(path -> path.contains(library) ? path.stream() : path.stream().limit(foreign))
+        .distinct();
+  }
+
+  private static Component shipped(Library library, Path jar) throws IOException {
     Component shipped = hashed(library, jar);
     if (Files.mismatch(jar, library.jar()) >= 0) {
       Pedigree pedigree = new Pedigree();

@@ -4,7 +4,6 @@ package io.cairn.packaging;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -36,12 +35,9 @@ final class StartupCache {
       throws IOException, InterruptedException {
     Path scratch = Files.createTempDirectory("cairn-training");
     try {
-      List<String> command = new ArrayList<>(List.of(home.resolve("bin/cairn").toString()));
-      command.addAll(arguments);
-      ProcessBuilder training = new ProcessBuilder(command).directory(scratch.toFile());
+      ProcessBuilder training =
+          Programs.launcher(home, "cairn", arguments).directory(scratch.toFile());
       Map<String, String> environment = training.environment();
-      // Remove the user's own settings, which could point the training run at a real cluster.
-      environment.keySet().removeIf(name -> name.startsWith("ETCD_"));
       environment.put("CAIRN_MAIN_CLASS", "io.cairn.training.Training");
       environment.put("CAIRN_JAVA_OPTIONS", "-XX:AOTCacheOutput=" + FILE + " " + PROFILING);
       List<String> output = programs.run("the training run", training);

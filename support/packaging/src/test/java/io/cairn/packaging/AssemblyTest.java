@@ -14,6 +14,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -35,6 +37,10 @@ final class AssemblyTest {
 
   private final List<Library> libraries = new ArrayList<>();
   private final List<String> runs = new ArrayList<>();
+  private final Map<String, List<Library>> plugins = new TreeMap<>();
+  private final Map<String, List<Library>> tools = new TreeMap<>();
+  private final List<String> listing =
+      new ArrayList<>(List.of("storage a", "consensus b", "transport c", "network d"));
   private boolean trainingFails;
 
   @BeforeEach
@@ -217,6 +223,69 @@ final class AssemblyTest {
     assertThatThrownBy(() -> assemble(Format.NONE)).hasMessageContainingAll("JDK 25", "17.0.15");
   }
 
+  @Test
+  void isolatedPluginKeepsItsVersionOfALibrary() throws Exception {
+    Library codec = add("org.example", "codec", "Codec.class");
+    Library plugin = add("org.acme", "clash", "Clash.class");
+    libraries.remove(plugin);
+    plugins.put("clash", List.of(plugin, inVersion(codec, "0.9")));
+
+    assemble(Format.NONE);
+
+    assertThat(home("lib/codec-1.jar")).exists();
+    assertThat(home("lib/isolated-plugins/clash").toFile().list())
+        .containsExactlyInAnyOrder("clash-1.jar", "codec-0.9.jar");
+    assertThat(sbom().getDependencies().get(2).getDependencies())
+        .map(Dependency::getRef)
+        .containsExactly("pkg:maven/org.example/codec@0.9");
+    assertThat(home("share/THIRD-PARTY.txt")).content().contains("codec-0.9.jar");
+  }
+
+  @Test
+  void replacedLibraryIsNamedWithBothVersions() throws Exception {
+    Library codec = add("org.example", "codec", "Codec.class");
+    Library plugin = add("org.acme", "clash", "Clash.class");
+    List<Library> needed = List.of(inVersion(codec, "9.1"));
+    List<Library> older = List.of(plugin, inVersion(codec, "8.5"));
+    List<Library> newer = List.of(plugin, inVersion(codec, "10.0"));
+
+    assertThatThrownBy(() -> Layout.requireVersions(needed, older, List.of(codec.key())))
+        .hasMessageContainingAll(
+            "org.example:codec 9.1", "8.5", "org.acme:clash", "cairn.isolatePlugins");
+    assertThatThrownBy(() -> Layout.requireVersions(needed, newer, List.of()))
+        .hasMessageContainingAll("9.1", "10.0");
+    Layout.requireVersions(needed, newer, List.of(codec.key()));
+  }
+
+  @Test
+  void toolSharesTheJarsOfTheServer() throws Exception {
+    Library codec = add("org.example", "codec", "Codec.class");
+    Library tool = add("io.cairn", "suites", "Main.class");
+    libraries.remove(tool);
+    tools.put("kit", List.of(tool, codec));
+
+    assemble(Format.NONE);
+
+    assertThat(home("lib/tools").toFile().list())
+        .containsExactlyInAnyOrder("kit.jar", "suites-1.jar");
+    try (JarFile index = new JarFile(home("lib/tools/kit.jar").toFile())) {
+      assertThat(index.getManifest().getMainAttributes().getValue("Class-Path"))
+          .isEqualTo("suites-1.jar ../codec-1.jar");
+    }
+  }
+
+  @Test
+  void distributionWithoutABackendIsRefused() {
+    listing.remove("storage a");
+
+    assertThatThrownBy(() -> assemble(Format.NONE)).hasMessageContaining("no storage plugin");
+  }
+
+  private static Library inVersion(Library library, String version) {
+    return new Library(
+        library.group(), library.artifact(), version, "", library.jar(), List.of(), List.of());
+  }
+
   /** Returns the programs that have run. */
   private List<String> assemble(Format format) throws Exception {
     runs.clear();
@@ -224,6 +293,8 @@ final class AssemblyTest {
         new Recipe(
             "store",
             libraries,
+            plugins,
+            tools,
             scratch,
             Architecture.AMD64,
             List.of(),
@@ -236,6 +307,9 @@ final class AssemblyTest {
 
   private List<String> run(String purpose, ProcessBuilder program)
       throws IOException, InterruptedException {
+    if (program.command().contains("plugins")) {
+      return listing;
+    }
     runs.add(purpose);
     if (purpose.equals("jlink")) {
       program.command("mkdir", home("runtime").toString());
