@@ -12,6 +12,7 @@ import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.BackendStack;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.plugins.DropIns;
+import io.cairn.distribution.plugins.Extensions;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
@@ -42,7 +43,6 @@ import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.network.NetworkPlugin;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.plugin.ExtensionPlugin;
-import io.cairn.spi.plugin.HealthCheck;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor.Kind;
 import io.cairn.spi.plugin.PluginRegistry;
@@ -63,6 +63,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.ServiceConfigurationError;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -96,6 +97,7 @@ final class MemberParts implements PluginContext {
 
   private @Nullable Configuration settings;
   private @Nullable ConsensusOptions consensusOptions;
+  private @Nullable Extensions extensions;
 
   private @Nullable RequestPlugins requestPlugins;
 
@@ -173,9 +175,20 @@ final class MemberParts implements PluginContext {
     } else if (services.stream().anyMatch(type::isInstance)) {
       found = services;
     } else {
-      found = parts(Kind.EXTENSION, ExtensionPlugin.class, extension -> extension.create(this));
+      found = extensions().all(type);
     }
     return found.stream().filter(type::isInstance).map(type::cast).toList();
+  }
+
+  private Extensions extensions() {
+    if (extensions == null) {
+      extensions =
+          new Extensions(
+              plugins().all(Kind.EXTENSION),
+              each -> create(each, ExtensionPlugin.class, plugin -> plugin.create(this)),
+              log());
+    }
+    return extensions;
   }
 
   TlsProvider tls() {
@@ -314,25 +327,20 @@ final class MemberParts implements PluginContext {
       part = creation.apply(type.cast(plugin.plugin()));
     } catch (PluginException | ConsensusException | StorageException e) {
       throw e;
-    } catch (RuntimeException | LinkageError e) {
+    } catch (RuntimeException | LinkageError | ServiceConfigurationError e) {
       throw new PluginException(plugin + " cannot start", e);
     }
     if (part.isPresent()) {
       registry.add(plugin.entry());
       if (part.get() instanceof AccessPlugin.Parts(AccessControl control, Authenticator logins)) {
-        Stream.of(control, logins).distinct().forEach(each -> publish(plugin, each));
+        Stream.of(control, logins)
+            .distinct()
+            .forEach(each -> plugin.publish(each, metrics, registry));
       } else {
-        publish(plugin, part.get());
+        plugin.publish(part.get(), metrics, registry);
       }
     }
     return part;
-  }
-
-  private void publish(Installed plugin, Object part) {
-    metrics.add(part);
-    if (part instanceof HealthCheck check) {
-      registry.addCheck(plugin.name(), check);
-    }
   }
 
   /** Logs the drop-in jars. */
@@ -347,6 +355,10 @@ final class MemberParts implements PluginContext {
                 field("jar", plugin.source()));
       }
     }
+    plugins()
+        .warnings()
+        .forEach(problem ->
+            log().warn("the plugin directory needs attention", field("problem", problem)));
     for (Path jar : plugins().libraries()) {
       log()
           .info(
