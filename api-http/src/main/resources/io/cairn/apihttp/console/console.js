@@ -9,7 +9,7 @@ import {diagnose, verdict} from './diagnosis.js';
 import {keysPage} from './keys.js';
 import {leasesPage} from './leases.js';
 import {loginDialog, loginPage} from './login.js';
-import {latest, refresh} from './monitor.js';
+import {forgetNames, latest, refresh} from './monitor.js';
 import {overviewPage} from './overview.js';
 import {transactionPage} from './transaction.js';
 
@@ -69,6 +69,7 @@ function showSession() {
   // The reload removes everything that the user has seen or typed.
   const leave = () => {
     logOut();
+    forgetNames();
     location.reload();
   };
   update(document.getElementById('session'), user() === null ? '' : el('button', {onclick: leave}, `Log out ${user()}`));

@@ -11,6 +11,9 @@ const LIMIT_WARNING = 0.9;
 const SYNC_SECONDS_MAX = 0.5;
 const LAG_ENTRIES_MAX = 10000;
 
+/** A member that has been down for less time is probably restarting, so the console does not offer to remove it. */
+const REMOVAL_SECONDS_MIN = 600;
+
 /** The options that name the certificate of each role. */
 const CERTIFICATE_OPTIONS = {
   'client listener': '--cert-file and --key-file',
@@ -57,6 +60,17 @@ export function lag({raftAppliedIndex = 0}, own) {
 /** The days until the first of a member's certificates expires; Infinity if it has none. */
 export function certificateDays(member) {
   return Math.min(...member.metrics?.certificates.values() ?? []);
+}
+
+/** Says how long a member has been disconnected. Whole minutes keep screen readers from repeating the text at each poll. */
+export function absence({absentSeconds}) {
+  const length = absentSeconds < 60 ? 'under a minute' : duration(absentSeconds - absentSeconds % 60);
+  return absentSeconds > 0 ? `The connection has been down for ${length}. ` : '';
+}
+
+/** A command for the member that serves the console, which is known to respond at this origin. */
+function etcdctl(command) {
+  return `etcdctl ${command} --endpoints '${location.origin}'`;
 }
 
 /** The number of voters that must run; null if the consensus engine needs no majority. */
@@ -107,7 +121,7 @@ function leadership(state) {
 }
 
 function freeSpace(own) {
-  return [`etcdctl compact ${own.header.revision}`, 'etcdctl --command-timeout=10m defrag --cluster'];
+  return [`compact ${own.header.revision}`, 'defrag --cluster --command-timeout=10m'].map(etcdctl);
 }
 
 /** A status lists alarms in the form `memberID:5 alarm:NOSPACE`. */
@@ -140,13 +154,15 @@ function down(member, state) {
     // cannot be removed without a majority.
     return [];
   }
+  const mayBeGone = member.absentSeconds >= REMOVAL_SECONDS_MIN;
   return {
     tone: 'warning',
     title: member.started ? `${member.name} is down` : `Member ${member.name} was added but has not started`,
-    remedy: (member.started ? `It does not respond at ${member.urls.join(' or ')}. ` : '')
+    remedy: (member.started ? `It does not respond at ${member.urls.join(' or ')}. ${absence(member)}` : '')
       + (spare === 0 ? 'The cluster works, but one more failure will stop it. ' : '')
-      + 'Start the member, or check its log and its network. Only if it is gone for good, remove it and add a replacement:',
-    commands: [`etcdctl member remove ${hexId(member.id)}`],
+      + 'Start the member, or check its log and its network. '
+      + (mayBeGone ? 'Only if it is gone for good, remove it and add a replacement:' : 'This command shows when it is back:'),
+    commands: [etcdctl(mayBeGone ? `member remove ${hexId(member.id)}` : 'endpoint health --cluster')],
   };
 }
 
@@ -168,7 +184,7 @@ function ofRunning(member, {own}) {
       tone: index >= 1 ? 'critical' : 'warning',
       title: `${name} uses ${percent(index)} of the memory for its key index`,
       remedy: 'At the limit the cluster refuses puts. Delete keys and compact the history, or raise --index-memory-limit.',
-      commands: [`etcdctl compact --physical ${own.header.revision}`],
+      commands: [etcdctl(`compact --physical ${own.header.revision}`)],
     },
     certificate(member),
     status && lag(status, own) > LAG_ENTRIES_MAX && {

@@ -1,8 +1,10 @@
 // The login page, and the dialog that renews a session without losing unsaved text.
 
 import {logIn} from './api.js';
+import {absence} from './diagnosis.js';
 import {ask} from './dialog.js';
-import {el, field, quiet} from './page.js';
+import {outage} from './monitor.js';
+import {el, field, quiet, update} from './page.js';
 
 function fields() {
   return [
@@ -15,7 +17,20 @@ function submit(data) {
   return logIn(data.get('name'), data.get('password'));
 }
 
-export function loginPage() {
+function outageView(signal) {
+  const view = el('div', {class: 'health', 'aria-live': 'polite'});
+  const render = async () => {
+    // If the member does not respond, the login reports it.
+    const lost = await outage().catch(() => null);
+    update(view, lost === null ? '' : el('div', {class: 'finding critical'},
+      el('h2', {}, 'This member has no leader'),
+      lost.map((member) => el('p', {}, `It cannot reach ${member.name}. ${absence(member)}`))));
+  };
+  addEventListener('cluster', render, {signal});
+  return view;
+}
+
+export function loginPage(_, signal) {
   const message = el('p', {class: 'bad', role: 'alert'});
   const onsubmit = (event) => {
     event.preventDefault();
@@ -29,6 +44,7 @@ export function loginPage() {
   return el('form', {class: 'panel login', onsubmit},
     el('h1', {}, 'Log in'),
     quiet('This cluster requires authentication.'),
+    outageView(signal),
     fields(),
     message,
     el('button', {class: 'main'}, 'Log in'));

@@ -8,6 +8,7 @@ const GAUGES = {
   files: 'process_open_fds',
   filesLimit: 'process_max_fds',
   needsMajority: 'cairn_consensus_needs_majority',
+  hasLeader: 'etcd_server_has_leader',
   watchers: 'etcd_debugging_mvcc_watcher_total',
   compactRevision: 'etcd_debugging_mvcc_compact_revision',
   archives: 'cairn_archive_active',
@@ -20,22 +21,23 @@ const SYNCS = 'etcd_disk_wal_fsync_duration_seconds';
 const EXCHANGES = 'cairn_journal_exchange_duration_seconds';
 const CERTIFICATES = 'cairn_tls_certificate_days_left';
 const PEERS = 'etcd_network_active_peers';
+const ABSENCES = 'cairn_peer_disconnected_seconds';
 const READS = ['Range', 'ReadonlyTxn'];
 const HISTOGRAMS = ['reads', 'writes', 'syncs', 'exchanges'];
 const LOG_HISTOGRAMS = {[SYNCS]: 'syncs', [EXCHANGES]: 'exchanges'};
 
-const NAMES = [...Object.values(GAUGES), REQUESTS, SYNCS, EXCHANGES, CERTIFICATES, PEERS];
+const NAMES = [...Object.values(GAUGES), REQUESTS, SYNCS, EXCHANGES, CERTIFICATES, PEERS, ABSENCES];
 const SAMPLE = new RegExp(`^(${NAMES.join('|')})(_bucket|_sum)?(?:\\{(.*)\\})? (\\S+)$`, 'gm');
 
 /**
  * Scrapes a member.
  * @returns the gauges; the `HISTOGRAMS`; the days left of `certificates` by role; and whether
- *     each of the `peers` is connected, by hexadecimal ID
+ *     each of the `peers` is connected, and the seconds of their `absences`, by hexadecimal ID
  */
 export async function scrape(options) {
   const text = await metrics(options);
   const histograms = Object.fromEntries(HISTOGRAMS.map((kind) => [kind, empty()]));
-  const found = {at: performance.now(), ...histograms, certificates: new Map(), peers: new Map()};
+  const found = {at: performance.now(), ...histograms, certificates: new Map(), peers: new Map(), absences: new Map()};
   for (const [, name, suffix, labels = '', written] of text.matchAll(SAMPLE)) {
     const label = (wanted) => labels.match(`(?:^|,)${wanted}="([^"]*)"`)?.[1];
     const value = Number(written);
@@ -43,6 +45,8 @@ export async function scrape(options) {
       found.certificates.set(label('role'), value);
     } else if (name === PEERS) {
       found.peers.set(label('Remote'), value > 0);
+    } else if (name === ABSENCES) {
+      found.absences.set(label('Remote'), value);
     } else if (suffix) {
       const histogram = found[LOG_HISTOGRAMS[name] ?? (READS.includes(label('type')) ? 'reads' : 'writes')];
       if (suffix === '_sum') {

@@ -12,6 +12,9 @@ const TIMEOUT_MILLIS = 2000;
 export const HISTORY_MILLIS = 10 * 60000;
 const HISTORY = 'cairn-history';
 
+/** Listing the members needs a login, and a login needs a majority. So a new tab uses the names that an earlier one has seen. */
+const NAMES = 'cairn-member-names';
+
 /** Older scrapes are discarded, because they would average the rates over the time in which the tab was hidden. */
 const SCRAPE_AGE_MILLIS_MAX = 15000;
 
@@ -35,6 +38,18 @@ export function latest() {
 /** The load of the cluster, oldest first. */
 export function history() {
   return samples;
+}
+
+/** The members that the serving member cannot reach, if it has no leader; otherwise null. This needs no login. */
+export async function outage() {
+  const {hasLeader, peers, absences} = await scrape({signal: AbortSignal.timeout(TIMEOUT_MILLIS)});
+  const names = new Map(JSON.parse(localStorage.getItem(NAMES) ?? '[]'));
+  return hasLeader === 0 ? [...peers].filter(([, connected]) => !connected)
+    .map(([id]) => ({name: names.get(id) ?? `member ${id}`, absentSeconds: absences.get(id) ?? 0})) : null;
+}
+
+export function forgetNames() {
+  localStorage.removeItem(NAMES);
 }
 
 /** Polls at once, and then periodically. */
@@ -61,13 +76,15 @@ async function poll() {
   ]);
   const members = await Promise.all(list.members.map((member) => examine(member, own)));
   members.sort((one, other) => one.name.localeCompare(other.name, 'en', {numeric: true}));
-  const peers = members.find(({self}) => self)?.metrics?.peers;
+  const {peers, absences} = members.find(({self}) => self)?.metrics ?? {};
   for (const member of members) {
     member.connected = peers?.get(hexId(member.id));
+    member.absentSeconds = absences?.get(hexId(member.id)) ?? 0;
     // The browser may be unable to reach a healthy member, for example if it connects through a
     // port forward.
     member.down = !member.responds && (!member.connected || reachedAt.has(member.id));
   }
+  localStorage.setItem(NAMES, JSON.stringify(members.map(({id, name}) => [hexId(id), name])));
   record(members, own);
   return {own, members};
 }

@@ -16,8 +16,9 @@ export function overviewPage(_, signal) {
   const tiles = el('section', {class: 'tiles', 'aria-label': 'Summary'});
   const charts = el('section', {class: 'charts', 'aria-label': 'Load'});
   const members = el('section', {'aria-label': 'Members'});
-  const about = el('section', {class: 'columns', 'aria-label': 'This member'});
-  const details = el('div', {}, tiles, charts, members, about);
+  const about = el('section', {'aria-label': 'This member'});
+  const plugins = el('div');
+  const details = el('div', {}, tiles, charts, members, about, el('details', {}, el('summary', {}, 'Plugins'), plugins));
   let keys = null;
   const render = () => {
     const state = latest();
@@ -33,6 +34,7 @@ export function overviewPage(_, signal) {
       update(charts, load(history()));
       update(members, el('h2', {}, 'Members'), memberTable(state));
       update(about, aboutView(state));
+      update(plugins, pluginTable(state));
     }
   };
   let counting = false;
@@ -185,21 +187,26 @@ function archive(members) {
   return archiveRevision > 0 ? `restores up to revision ${number(archiveRevision)}, ${behind} behind; ${verified}` : 'not restorable yet';
 }
 
+function pluginTable({members}) {
+  const parts = members.find(({self}) => self)?.about?.parts ?? [];
+  return table(['Plugin', 'Kind', 'Version', 'Description'], parts.map((part) =>
+    [el('strong', {}, part.name), part.kind, part.version, el('span', {class: 'quiet'}, part.summary)]));
+}
+
 function aboutView({own, members}) {
-  const {name, about, metrics} = members.find(({self}) => self) ?? {};
+  const {about, metrics} = members.find(({self}) => self) ?? {};
   const checks = Object.entries(about?.checks ?? {}).map(([check, problems]) =>
     badge(`${check}: ${problems.length ? counted(problems.length, 'problem') : 'ok'}`, toneOf(problems)));
   const compacted = metrics?.compactRevision;
   return [
-    about && el('div', {}, el('h2', {}, `Parts of ${name}`), table(['Part', 'Kind', 'Version', 'Description'], about.parts.map((part) =>
-      [el('strong', {}, part.name), part.kind, part.version, el('span', {class: 'quiet'}, part.summary)]))),
-    el('div', {}, el('h2', {}, 'Details'), el('div', {class: 'panel'}, facts([
+    el('h2', {}, 'Details'),
+    el('div', {class: 'panel'}, facts([
       ['Cluster ID', el('code', {}, hexId(own.header.cluster_id))],
       ['Term', own.raftTerm],
       ['History', compacted > 0 ? `from revision ${number(compacted)}` : 'never compacted'],
       ['Archive', archive(members)],
       ...(about ? [['Cairn', about.version], ['Java', about.java]] : []),
       ...(checks.length ? [['Health checks', el('div', {class: 'line'}, checks)]] : []),
-    ]))),
+    ])),
   ];
 }

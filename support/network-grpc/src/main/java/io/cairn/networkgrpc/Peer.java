@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Represents another member, and holds the outgoing links and incoming streams for that member.
  *
- * <p>This class is confined to the network's event loop, except for {@link #send}, {@link #request}
- * and {@link #connectedNanos}, which any thread may call.
+ * <p>This class is confined to the network's event loop, except for the methods that say otherwise.
  */
 @OnLane("peer-network")
 final class Peer {
@@ -55,6 +54,10 @@ final class Peer {
   // writes this field, and any thread may read it. It need not be consistent with other fields.
   private volatile @Nullable Long connectedSince;
 
+  // The time at which the connection was lost, or this object was created. The event loop writes
+  // this field before it clears connectedSince, and any thread may read it.
+  private volatile long disconnectedSince;
+
   /**
    * Creates a peer that is not connected yet.
    *
@@ -64,6 +67,7 @@ final class Peer {
   Peer(long id, PeerEnvironment environment, Consumer<Peer> whenUnheard) {
     this.id = id;
     this.environment = environment;
+    this.disconnectedSince = environment.time().nanos();
     this.whenUnheard = whenUnheard;
     this.pendingRequests = new PendingRequests(environment);
     for (Channel channel : Channel.values()) {
@@ -113,6 +117,11 @@ final class Peer {
     environment
         .loop()
         .execute(() -> pendingRequests.ask(link(Channel.KERNEL), request, timeoutNanos, response));
+  }
+
+  /** How long there has been no connection; 0 if there is one. Any thread may call this. */
+  long disconnectedNanos() {
+    return connectedSince == null ? environment.time().nanos() - disconnectedSince : 0;
   }
 
   /** How long the connection has been up. Any thread may call this. */
@@ -303,6 +312,7 @@ final class Peer {
     if (channel == Channel.CONSENSUS) {
       if (connectedSince != null) {
         metrics.disconnections.increment();
+        disconnectedSince = environment.time().nanos();
       }
       connectedSince = null;
       if (!hasLoggedInactive) {

@@ -44,6 +44,8 @@ final class PeerMetrics {
         sink.counter(
             "etcd_network_disconnected_peers_total",
             "Times that the connection to each peer was lost.");
+    MetricSink.Values absence =
+        sink.gauge("cairn_peer_disconnected_seconds", "Time without a connection to each peer.");
     String local = Long.toHexString(self);
     known.add(1, "Local", local, "Remote", local);
     for (Peer peer : peers) {
@@ -56,6 +58,7 @@ final class PeerMetrics {
       roundTrips.add(metrics.roundTrips, "To", remote);
       active.add(peer.connectedNanos() < 0 ? 0 : 1, "Local", local, "Remote", remote);
       known.add(1, "Local", local, "Remote", remote);
+      absence.add(peer.disconnectedNanos() / 1e9, "Remote", remote);
       disconnected.add(metrics.disconnections.sum(), "Local", local, "Remote", remote);
     }
   }

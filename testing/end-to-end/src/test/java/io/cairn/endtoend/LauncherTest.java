@@ -212,7 +212,7 @@ final class LauncherTest {
     String script =
         """
         mkfifo exit && exec 3<>exit
-        sh ./cluster data | { read -r line; echo "$line"; printf '\\n\\n\\n' >&3; cat; }
+        sh ./cluster data 2>&1 | { read -r line; echo "$line"; printf '\\n\\n\\n' >&3; cat; }
         """;
 
     var ended =
@@ -220,6 +220,7 @@ final class LauncherTest {
             scratch, Map.of("PATH", "/usr/bin:/bin"), List.of("/bin/sh", "-c", script));
 
     assertThat(ended.lines().getFirst()).startsWith("three members serve clients");
+    assertThat(ended.lines()).anyMatch(line -> line.matches("m2 has exited.*data/m2.log.*"));
   }
 
   /** The stand-in members only log their flags, so no port is opened. */

@@ -14,6 +14,7 @@ import io.cairn.spi.plugin.HealthCheck.Problem;
 import io.cairn.spi.plugin.HealthCheck.Severity;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
@@ -46,6 +47,13 @@ final class ConsoleHealthIT {
       const real = window.fetch;
       window.fetch = async (url, options) => url !== '/metrics' ? real(url, options) : new Response(
         (await (await real(url, options)).text()).replace(/^(cairn_consensus_needs_majority) 1$/m, '$1 0'));
+      """;
+
+  private static final String AN_HOUR_LATER =
+      """
+      const real = window.fetch;
+      window.fetch = async (url, options) => url !== '/metrics' ? real(url, options) : new Response(
+        (await (await real(url, options)).text()).replace(/^(cairn_peer_disconnected_seconds.*) .*/gm, '$1 3600'));
       """;
 
   /** Adds one transaction of two seconds to each scrape. */
@@ -93,7 +101,13 @@ final class ConsoleHealthIT {
           .startsWith("M");
 
       cluster.members().get(2).close();
-      assertNamed("m2 is down", "one more failure will stop it", "etcdctl member remove");
+      assertNamed(
+          "m2 is down", "one more failure will stop it", "--endpoints '" + first.clientUrl());
+      browser.awaitText("down for under a minute");
+      assertThat(health()).doesNotContain("member remove");
+      var _ = browser.run(AN_HOUR_LATER);
+      browser.awaitText("down for 1 h");
+      assertThat(health()).contains("etcdctl member remove");
       assertThat(browser.text()).contains("2 of 3 up", "Down");
 
       cluster.members().get(1).close();
@@ -111,6 +125,29 @@ final class ConsoleHealthIT {
 
       first.close();
       assertNamed("m0, which serves this console, cannot be queried", "the same console");
+    }
+  }
+
+  @Test
+  void loginPageNamesTheMembersThatAreDown(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = TestCluster.start(directory)) {
+      EmbeddedServer first = cluster.members().getFirst();
+      browser.open(first.clientUrl() + "/console/");
+      browser.awaitText("All 3 members are running");
+      for (AuthRequest request :
+          List.of(
+              new AuthRequest.UserAdd("root", "", true),
+              new AuthRequest.UserGrantRole("root", "root"),
+              new AuthRequest.Enable())) {
+        var _ = first.store().auth().execute(Caller.LOCAL, request).toCompletableFuture().join();
+      }
+      cluster.members().get(2).close();
+      cluster.members().get(1).close();
+
+      browser.open(first.clientUrl() + "/console/?again");
+
+      browser.awaitText("It cannot reach m1");
+      assertThat(browser.text()).contains("Log in", "It cannot reach m2");
     }
   }
 
@@ -194,6 +231,8 @@ final class ConsoleHealthIT {
     try (HttpServer server = HttpServer.start(new StandardDistribution().with(volume), directory)) {
       browser.open(server.console(""));
       browser.awaitText("volume: ok");
+      assertThat(browser.text()).doesNotContain("watches the volume");
+      browser.click("summary", "Plugins");
       assertThat(browser.text()).contains(HEALTHY, "watches the volume", "memory", "raft");
 
       var _ = browser.run(SLOW_DATABASE);
