@@ -126,6 +126,51 @@
           <include>src/**</include>
         </includes>
       </resource>
+      <resource>
+        <directory>../../examples/sqlfile-archive</directory>
+        <targetPath>io/cairn/cli/templates/archive</targetPath>
+        <filtering>true</filtering>
+        <includes>
+          <include>pom.xml</include>
+          <include>src/**</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../../examples/deflate-decorator</directory>
+        <targetPath>io/cairn/cli/templates/decorator</targetPath>
+        <filtering>true</filtering>
+        <includes>
+          <include>pom.xml</include>
+          <include>src/**</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../../examples/space-extension</directory>
+        <targetPath>io/cairn/cli/templates/extension</targetPath>
+        <filtering>true</filtering>
+        <includes>
+          <include>pom.xml</include>
+          <include>src/**</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../../examples/json-policy</directory>
+        <targetPath>io/cairn/cli/templates/interceptor</targetPath>
+        <filtering>true</filtering>
+        <includes>
+          <include>pom.xml</include>
+          <include>src/**</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../../examples/count-route</directory>
+        <targetPath>io/cairn/cli/templates/route</targetPath>
+        <filtering>true</filtering>
+        <includes>
+          <include>pom.xml</include>
+          <include>src/**</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

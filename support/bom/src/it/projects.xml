@@ -8,10 +8,21 @@
   <version>1.0</version>
   <packaging>pom</packaging>
   <modules>
+    <module>my-archive</module>
+    <module>my-auth</module>
     <module>my-backend</module>
     <module>my-consensus</module>
+    <module>my-decorator</module>
+    <module>my-extension</module>
+    <module>my-interceptor</module>
     <module>my-login</module>
+    <module>my-network</module>
+    <module>my-route</module>
+    <module>my-tls</module>
     <module>my-transport</module>
+    <module>jdk-module</module>
+    <module>new-guava</module>
+    <module>old-guava</module>
     <module>small</module>
     <module>foreign</module>
   </modules>

@@ -34,7 +34,7 @@ final class PluginsCommand implements Command {
       terminal
           .out()
           .printf(
-              "%-10s %-20s %s%n",
+              "%-11s %-20s %s%n",
               descriptor.kind().name().toLowerCase(Locale.ROOT),
               descriptor.name() + (plugin.isDefault() ? " (default)" : ""),
               descriptor.summary());
@@ -53,7 +53,7 @@ final class PluginsCommand implements Command {
       terminal
           .out()
           .printf(
-              "%11s%-8s %s%n",
+              "%12s%-8s %s%n",
               "",
               i == 0 ? label : "",
               String.join(" ", values.subList(i, Math.min(values.size(), i + perLine))));

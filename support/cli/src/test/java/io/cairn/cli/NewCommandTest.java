@@ -21,7 +21,8 @@ final class NewCommandTest {
 
   @Test
   void distributionDependsOnTheChosenPluginsOnly() throws IOException {
-    ToolRun run = create("distribution small --with sqlite,tls --with rbac,org.acme:ldap:2.1");
+    ToolRun run =
+        create("distribution small --with sqlite,tls,grpc-java --with rbac,org.acme:ldap:2.1");
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     String pom = Files.readString(project().resolve("pom.xml"));
@@ -40,7 +41,20 @@ final class NewCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"backend, Toy", "consensus, Solo", "login, Htpasswd", "transport, Redis"})
+  @CsvSource({
+    "archive, SqlFile",
+    "auth, Strict",
+    "backend, Toy",
+    "decorator, Deflate",
+    "extension, Space",
+    "interceptor, Json(?!Mapper)",
+    "network, Pinned",
+    "route, Count",
+    "tls, San",
+    "consensus, Solo",
+    "login, Htpasswd",
+    "transport, Redis"
+  })
   void pluginIsItsExampleUnderAnotherName(String kind, String example) throws IOException {
     ToolRun run = create(kind + " my-2nd");
 
@@ -52,7 +66,7 @@ final class NewCommandTest {
     assertThat(files("src/main/java"))
         .anySatisfy(file -> assertThat(file).content().contains("\"my-2nd\""));
     assertThat(files("src/test"))
-        .anySatisfy(file -> assertThat(file).content().contains("Conformance"));
+        .anySatisfy(file -> assertThat(file).content().containsAnyOf("Conformance", "@Test"));
     for (Path file : files("")) {
       assertThat(file).content().doesNotContainPattern(example + "[A-Z]");
     }
@@ -65,6 +79,11 @@ final class NewCommandTest {
     "backend 2nd, invalid name '2nd'",
     "backend storage, create the class Storage",
     "transport transport, create the class TransportPlugin",
+    "backend rocksdb, already has the backend 'rocksdb'",
+    "archive file, already has the archive 'file'",
+    "login x --package org.new.x, --package",
+    "login x --package ../x, --package",
+    "login x --package io.cairn.spi.x, --package",
     "backend x --with tls, only to a distribution",
     "distribution x, needs a storage backend",
     "distribution x --with sqllite, no plugin 'sqllite'",
@@ -76,6 +95,21 @@ final class NewCommandTest {
     assertThat(run.exitCode()).isEqualTo(ToolException.ARGUMENTS);
     assertThat(run.err()).contains(message);
     assertThat(scratch).isEmptyDirectory();
+  }
+
+  @Test
+  void packageIsAlsoTheMavenGroup() throws IOException {
+    ToolRun run = create("archive postgres --package org.acme.backup");
+
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(project().resolve("src/main/java/org/acme/backup/PostgresStore.java"))
+        .content()
+        .startsWith("package org.acme.backup;");
+    assertThat(project().resolve("pom.xml"))
+        .content()
+        .contains("<groupId>org.acme.backup</groupId>", "<goal>drop-in</goal>");
+    assertThat(files(""))
+        .allSatisfy(file -> assertThat(file).content().doesNotContain("com.example"));
   }
 
   @Test

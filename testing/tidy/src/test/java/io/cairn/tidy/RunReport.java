@@ -138,6 +138,7 @@ final class RunReport {
     String name = tree.name(file);
     String source = SourceTree.read(file);
     return name.contains("src/test/java/")
+        && !name.contains("/templates/") // These run in the projects that are made from them.
         && CONCRETE_CLASS.matcher(source).find()
         && (TEST_NAME.matcher(name).find() || TEST_METHOD.matcher(source).find())
         && (soak

@@ -6,13 +6,17 @@ import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.environment.FileFailure;
+import io.cairn.spi.plugin.PluginDescriptor.Kind;
 import java.io.IOException;
+import java.lang.module.ModuleDescriptor;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -22,7 +26,10 @@ import picocli.CommandLine.ParseResult;
 public final class NewCommand implements Command {
   private static final String DISTRIBUTION = "distribution";
   private static final List<String> KINDS =
-      List.of("backend", "consensus", DISTRIBUTION, "login", "transport");
+      Stream.concat(Stream.of(DISTRIBUTION), Stream.of(Kind.values()).map(PluginProject::wordFor))
+          .sorted()
+          .toList();
+  private static final String PACKAGE = "--package";
   private static final String WITH = "--with";
   private static final String DIR = "--dir";
 
@@ -60,9 +67,14 @@ public final class NewCommand implements Command {
                 .paramLabel("PLUGIN")
                 .description(
                     "The plugins of a distribution: GROUP:ARTIFACT:VERSION, or one of "
-                        + String.join(", ", DistributionProject.PLUGINS.keySet())
+                        + String.join(", ", StandardPlugin.names())
                         + ".")
                 .build())
+        .addOption(
+            SharedOptions.text(
+                PACKAGE,
+                "PACKAGE",
+                "The Java package and the Maven group; below com.example if not given."))
         .addOption(SharedOptions.text(DIR, "DIR", "The directory to create; NAME if not given."));
   }
 
@@ -81,16 +93,27 @@ public final class NewCommand implements Command {
                   + " begin with a letter")
               .formatted(name));
     }
-    boolean isDistribution = kind.equals(DISTRIBUTION);
-    if (!isDistribution && !plugins.isEmpty()) {
+    String group = arguments.matchedOptionValue(PACKAGE, "com.example");
+    if (!isPackage(group)) {
+      throw invalid(
+          "invalid %s '%s'; use a Java package of your own, such as org.acme.store"
+              .formatted(PACKAGE, group));
+    }
+    String javaPackage =
+        arguments.matchedOptionValue(PACKAGE, group + "." + name.replace("-", "") + kind);
+    Optional<Kind> plugin =
+        Stream.of(Kind.values())
+            .filter(each -> PluginProject.wordFor(each).equals(kind))
+            .findFirst();
+    if (plugin.isPresent() && !plugins.isEmpty()) {
       throw invalid(WITH + " applies only to a distribution");
     }
     try {
       write(
           directory,
-          isDistribution
-              ? DistributionProject.files(name, plugins)
-              : PluginProject.files(kind, name));
+          plugin.isEmpty()
+              ? DistributionProject.files(group, name, plugins)
+              : new PluginProject(plugin.get(), name, javaPackage).files(group));
     } catch (FileAlreadyExistsException e) {
       throw new ToolException(
           "'%s' already exists; choose another name or %s".formatted(e.getFile(), DIR), e);
@@ -101,10 +124,25 @@ public final class NewCommand implements Command {
     terminal
         .out()
         .println(
-            isDistribution
+            plugin.isEmpty()
                 ? "it builds target/cairn/bin/cairn and an archive"
-                : "it tests the plugin with its conformance kit and builds target/%s-1.0.jar"
+                : "it tests the plugin and builds target/plugins/%s, which is ready to drop in"
                     .formatted(name));
+    if (plugin.isEmpty() && !plugins.contains("http")) {
+      terminal
+          .out()
+          .println("without '--with http', it has no HTTP health checks, metrics or console");
+    }
+  }
+
+  private static boolean isPackage(String name) {
+    try {
+      // This rejects Java's keywords. SourceVersion would need the module java.compiler.
+      var _ = ModuleDescriptor.newModule(name);
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+    return name.matches("(?!(java|io\\.cairn)\\b)[\\w.]+");
   }
 
   static ToolException invalid(String message) {

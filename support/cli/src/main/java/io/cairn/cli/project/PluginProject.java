@@ -2,78 +2,110 @@
 package io.cairn.cli.project;
 
 import io.cairn.cli.command.ToolException;
+import io.cairn.spi.plugin.PluginDescriptor.Kind;
 import java.io.IOException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
  * Generates the project files for a new plugin by copying and renaming an example. The build copies
  * the examples into the templates, so users start from tested code.
  */
-final class PluginProject {
+record PluginProject(Kind kind, String name, String javaPackage) {
   /** An example project, described by its class name prefix and its plugin name. */
   private record Example(String classPrefix, String name) {}
 
-  private static final Map<String, Example> EXAMPLES =
-      Map.of(
-          "backend", new Example("Toy", "toy"),
-          "consensus", new Example("Solo", "solo"),
-          "login", new Example("Htpasswd", "htpasswd"),
-          "transport", new Example("Redis", "resp"));
-
   private static final Pattern DEPENDENCIES =
-      Pattern.compile("(?s)(?<=<dependencies>\n).*(?=  </dependencies>)");
+      Pattern.compile("(?sm)(?<=^  <dependencies>\n).*?(?=^  </dependencies>)");
+
   private static final String PROPERTIES =
       "    <argLine>--enable-native-access=ALL-UNNAMED</argLine>\n";
 
-  private PluginProject() {}
+  /** The word for a kind on the command line, which also names its template. */
+  static String wordFor(Kind kind) {
+    return kind == Kind.STORAGE ? "backend" : kind.name().toLowerCase(Locale.ROOT);
+  }
 
   /** Returns the project's files as a map from path to content. */
-  static Map<String, String> files(String kind, String name) throws IOException, ToolException {
-    Map<String, String> files = new TreeMap<>();
-    StringBuilder original = new StringBuilder();
-    for (String path : Templates.list(kind + "/src")) {
-      String text = Templates.read(kind + "/src/" + path).replaceFirst("^// SPDX.*\n", "");
-      files.put("src/" + rename(path, kind, name), rename(text, kind, name));
-      original.append(rename(text, kind, "_"));
+  Map<String, String> files(String group) throws IOException, ToolException {
+    String template = wordFor(kind);
+    if (StandardPlugin.find(name).filter(taken -> taken.kind() == kind).isPresent()
+        || (kind == Kind.ARCHIVE && name.equals("file"))) {
+      throw NewCommand.invalid(
+          "Cairn already has the %s '%s'; choose another name".formatted(template, name));
     }
-    for (String path : files.keySet()) {
-      String type = path.replaceAll(".*/|\\.java$", "");
-      if (type.startsWith(capitalized(name))
-          && Pattern.compile("\\b" + type + "\\b").matcher(original).find()) {
+    List<String> paths = Templates.list(template + "/src");
+    List<String> suffixes =
+        paths.stream()
+            .map(path -> path.replaceAll(".*/|\\.java$", ""))
+            .filter(type -> type.startsWith(example().classPrefix()))
+            .map(type -> type.substring(example().classPrefix().length()))
+            .toList();
+    String types = "(?=(%s)\\b)".formatted(String.join("|", suffixes));
+    Map<String, String> files = new TreeMap<>();
+    for (String path : paths) {
+      String text = Templates.read(template + "/src/" + path).replaceFirst("^// SPDX.*\n", "");
+      Matcher clash = Pattern.compile("\\b" + classPrefix() + types + "\\w+").matcher(text);
+      if (!classPrefix().equals(example().classPrefix()) && clash.find()) {
         throw NewCommand.invalid(
             "the name '%s' would create the class %s, which already exists; choose another name"
-                .formatted(name, type));
+                .formatted(name, clash.group()));
       }
+      files.put("src/" + rename(path, types), rename(text, types));
     }
     MatchResult dependencies =
-        DEPENDENCIES.matcher(Templates.read(kind + "/pom.xml")).results().findFirst().orElseThrow();
-    files.put("pom.xml", Templates.pom(name, PROPERTIES, dependencies.group(), ""));
+        DEPENDENCIES
+            .matcher(Templates.read(template + "/pom.xml"))
+            .results()
+            .findFirst()
+            .orElseThrow();
+    files.put("pom.xml", Templates.pom(group, name, PROPERTIES, dependencies.group(), "drop-in"));
     return files;
   }
 
-  /**
-   * Replaces the example's name with {@code name}. The name occurs in the package name, in class
-   * names, at the start of strings, and in command-line options within comments.
-   */
-  private static String rename(String text, String kind, String name) {
-    Example old = Objects.requireNonNull(EXAMPLES.get(kind));
-    String pattern =
-        "(?<package>(?<=com[./]example[./])\\w+)|(?<type>\\b%s(?=[A-Z]))|(?<=\"|--|--%s )%s\\b"
-            .formatted(old.classPrefix(), kind, old.name());
-    return Pattern.compile(pattern)
-        .matcher(text)
-        .replaceAll(match ->
-            match.group("package") != null
-                ? name.replace("-", "") + kind
-                : match.group("type") != null ? capitalized(name) : name);
+  private Example example() {
+    return switch (kind) {
+      case ARCHIVE -> new Example("SqlFile", "sqlfile");
+      case AUTH -> new Example("Strict", "strict");
+      case CONSENSUS -> new Example("Solo", "solo");
+      case DECORATOR -> new Example("Deflate", "deflate");
+      case EXTENSION -> new Example("Space", "space");
+      case INTERCEPTOR -> new Example("Json", "json");
+      case LOGIN -> new Example("Htpasswd", "htpasswd");
+      case NETWORK -> new Example("Pinned", "pinned");
+      case ROUTE -> new Example("Count", "count");
+      case STORAGE -> new Example("Toy", "toy");
+      case TLS -> new Example("San", "san");
+      case TRANSPORT -> new Example("Redis", "resp");
+    };
   }
 
-  private static String capitalized(String name) {
+  /**
+   * Replaces the example's package, the prefix of its classes, and its name. The name occurs at the
+   * start of strings, and in options and paths within comments.
+   *
+   * @param types a lookahead for the rest of the example's class names
+   */
+  private String rename(String text, String types) {
+    String pattern =
+        "com(?<separator>[./])example[./]\\w+|(?<type>\\b%s%s)|(?<=\"|--|--%s |/plugins/)%s\\b"
+            .formatted(example().classPrefix(), types, wordFor(kind), example().name());
+    return Pattern.compile(pattern)
+        .matcher(text)
+        .replaceAll(match -> {
+          String separator = match.group("separator");
+          return separator != null
+              ? javaPackage.replace(".", separator)
+              : match.group("type") != null ? classPrefix() : name;
+        });
+  }
+
+  private String classPrefix() {
     return Pattern.compile("(?:^|-)(.)")
         .matcher(name)
         .replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));

@@ -21,15 +21,16 @@ final class Templates {
 
   private Templates() {}
 
-  /** Returns a project's POM. All arguments but the name are lines of XML. */
-  static String pom(String name, String properties, String dependencies, String plugins)
+  /** Returns a project's POM. The properties and dependencies are lines of XML. */
+  static String pom(String group, String name, String properties, String dependencies, String goal)
       throws IOException {
     return read("project.xml")
+        .replace("{{group}}", group)
         .replace("{{name}}", name)
         .replace("{{version}}", "${cairn.version}")
         .replace("{{properties}}\n", properties)
         .replace("{{dependencies}}\n", dependencies)
-        .replace("{{plugins}}\n", plugins);
+        .replace("{{goal}}", goal);
   }
 
   static String read(String name) throws IOException {

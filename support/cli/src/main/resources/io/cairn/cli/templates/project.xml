@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
 
-  <groupId>com.example</groupId>
+  <groupId>{{group}}</groupId>
   <artifactId>{{name}}</artifactId>
   <version>1.0</version>
 
@@ -32,7 +32,18 @@
 
   <build>
     <plugins>
-{{plugins}}
+      <plugin>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-maven-plugin</artifactId>
+        <version>{{version}}</version>
+        <executions>
+          <execution>
+            <goals>
+              <goal>{{goal}}</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
       <!-- This finds an installed JDK 25 if Maven itself runs on another one. -->
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
