@@ -143,6 +143,22 @@ final class DropInsTest {
     assertThat(assembler().read(List.of(), Map.of()).plugins().all()).hasSize(2);
   }
 
+  @Test
+  void optionOfAnAbsentPluginNamesThatPlugin() throws IOException {
+    Path file = Files.writeString(temporary.resolve("cairn.yml"), "listen-metrics-urls: ''");
+
+    assertThatThrownBy(() -> assembler().read(List.of("--listen-metrics-urls="), Map.of()))
+        .hasMessageContaining("plugin 'http'");
+    assertThat(
+            assembler()
+                .read(List.of(), Map.of("ETCD_LISTEN_METRICS_URLS", "x"))
+                .notices()
+                .toString())
+        .contains("plugin 'http'");
+    assertThat(assembler().read(List.of("--config-file=" + file), Map.of()).notices().toString())
+        .contains("plugin 'http'");
+  }
+
   private void assertRefused(String reason) {
     assertThatThrownBy(this::read)
         .isInstanceOf(PluginException.class)

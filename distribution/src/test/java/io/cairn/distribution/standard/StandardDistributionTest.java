@@ -3,6 +3,7 @@ package io.cairn.distribution.standard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.cli.project.StandardPlugin;
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.plugins.Plugins;
 import io.cairn.spi.plugin.Plugin;
@@ -19,6 +20,27 @@ final class StandardDistributionTest {
     assertThat(installed).isInstanceOf(StandardDistribution.class);
     assertThat(classNames(installed.plugins()))
         .isEqualTo(classNames(Plugins.find(getClass().getClassLoader())));
+  }
+
+  /** Other distributions use the catalogue to name the plugin that an unknown option needs. */
+  @Test
+  void catalogueKnowsEveryPluginAndOption() {
+    Collection<Plugin> plugins = Distribution.installed().plugins();
+
+    assertThat(StandardPlugin.ALL)
+        .map(each -> each.kind() + " " + each.name())
+        .hasSameElementsAs(
+            plugins.stream()
+                .map(Plugin::descriptor)
+                .map(each -> each.kind() + " " + each.name())
+                .toList());
+    for (Plugin plugin : plugins) {
+      assertThat(plugin.options())
+          .allSatisfy(option ->
+              assertThat(StandardPlugin.findOwner(option.name()))
+                  .map(StandardPlugin::name)
+                  .contains(plugin.descriptor().name()));
+    }
   }
 
   private static List<String> classNames(Collection<Plugin> plugins) {

@@ -266,7 +266,8 @@ final class ConfigFile {
     if (near != null && (SECURITY.containsKey(near) || SecurityOptions.contains(near))) {
       throw wrong("unknown key '" + TypedText.name(key) + "'" + meant(key, known));
     }
-    ignored(key, UNKNOWN + meant(key, known));
+    String missing = table.missingPlugin(key);
+    ignored(key, UNKNOWN + (missing.isEmpty() ? meant(key, known) : missing));
   }
 
   private void ignored(String key, String why) {

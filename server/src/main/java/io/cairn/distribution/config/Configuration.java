@@ -222,10 +222,12 @@ public final class Configuration implements Settings {
         errors.check(() -> new Protection(table, values).checkVariable(variable));
       }
       if (variable.startsWith("ETCD_")) {
+        String option =
+            variable.substring("ETCD_".length()).toLowerCase(Locale.ROOT).replace('_', '-');
         notices.add(
             new Notice(
                 true,
-                "unrecognized environment variable",
+                "unrecognized environment variable" + table.missingPlugin(option),
                 "environment-variable",
                 TypedText.name(variable)));
       }

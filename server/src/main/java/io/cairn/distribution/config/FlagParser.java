@@ -164,12 +164,13 @@ final class FlagParser {
 
   private static ConfigException unknown(String name, String argument, OptionTable table) {
     String near = NearestName.of(name, table.all().stream().map(Option::name).toList());
+    String missing = table.missingPlugin(name);
     // Any other argument may be a password that begins with a dash.
     boolean isName = near != null || name.contains("-") || argument.matches("--[a-z]+(=.*)?");
     return ConfigException.syntax(
         "flag provided but not defined: -"
             + (isName ? TypedText.name(name) : TypedText.value(name))
-            + (near == null ? "" : " (did you mean --" + near + "?)"));
+            + (near == null || !missing.isEmpty() ? missing : " (did you mean --" + near + "?)"));
   }
 
   /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.config;
 
+import io.cairn.cli.project.StandardPlugin;
 import io.cairn.distribution.audit.AuditOptions;
 import io.cairn.distribution.discovery.DiscoveryOptions;
 import io.cairn.distribution.option.OptionSection;
@@ -143,6 +144,16 @@ final class OptionTable {
   /** Returns the option with the given name, or null if there is none. */
   @Nullable Option find(String name) {
     return byName.get(name);
+  }
+
+  /** Returns a clause that names the missing plugin of an unknown option, or an empty string. */
+  String missingPlugin(String option) {
+    return StandardPlugin.findOwner(option)
+        .filter(owner -> !plugins.has(owner.kind(), owner.name()))
+        .map(owner ->
+            "; it needs the plugin '%s' (io.cairn:%s), which this distribution lacks"
+                .formatted(owner.name(), owner.artifact()))
+        .orElse("");
   }
 
   /** Whether the server or one of this project's plugins declares the option. */
