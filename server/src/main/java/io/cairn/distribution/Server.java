@@ -6,6 +6,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.metrics.ServerMetrics;
+import io.cairn.distribution.plugins.PluginException;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.ProcessLimits;
 import io.cairn.environment.ThreadLanes;
@@ -135,6 +136,8 @@ public final class Server {
       result = new StartResult.Refused(e);
     } catch (IOException e) {
       result = new StartResult.Refused(FileFailure.describe(e), List.of(), e);
+    } catch (NoClassDefFoundError e) {
+      result = new StartResult.Refused(new PluginException(e));
     } catch (RuntimeException | Error e) {
       var _ = started.stop();
       throw e;

@@ -21,13 +21,18 @@ public final class PluginException extends IllegalStateException {
     super(message + ": " + describe(cause), cause);
   }
 
+  /** Reports a class that was missed during the start, with the remedy. */
+  public PluginException(NoClassDefFoundError missing) {
+    super(MissingClass.explain(missing, "a plugin").getMessage(), missing);
+  }
+
   static String describe(Throwable failure) {
     // A library often reports a missing class as the cause of an exception of its own.
     return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
         .limit(CAUSES_MAX)
         .flatMap(cause -> MissingClass.describe(cause).stream())
         .findFirst()
-        .map(missing -> "it " + missing)
+        .map(missing -> (failure instanceof Error ? "it " : inOneLine(failure) + "; it ") + missing)
         .orElseGet(() -> inOneLine(failure));
   }
 

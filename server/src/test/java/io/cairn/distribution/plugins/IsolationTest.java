@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.apigrpc.GrpcPlugin;
-import io.cairn.apihttp.HttpPlugin;
 import io.cairn.authrbac.RbacPlugin;
 import io.cairn.backendmemory.MemoryBackend;
 import io.cairn.consensusraft.runtime.RaftPlugin;
@@ -29,7 +28,6 @@ import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Caller;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,6 +39,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which classes a drop-in sees, and which context loader its code runs with. */
 final class IsolationTest {
@@ -142,29 +142,35 @@ final class IsolationTest {
     assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(before);
   }
 
-  @Test
-  void routeIsServedWithItsLoader() throws Exception {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "public p()",
+        "public void check(Settings s)",
+        "public void start(StoreService s)"
+      })
+  void missingClassStopsTheStart(String method) throws Exception {
+    Path library = jars.write("library.jar", library("absent"));
     jars.write(
         "p/p.jar",
         TestJars.plugin(
             "p",
-            Kind.ROUTE,
-            "RoutePlugin",
+            Kind.EXTENSION,
+            "ExtensionPlugin, Extension",
             """
-            public Optional<Routes> create(PluginContext context) {
-              return Optional.of(Routes.of(new Route.Http("GET", "/loader", (_, _) ->
-                  RouteResponse.text(Thread.currentThread().getContextClassLoader().getName()))));
-            }
-            """));
+            public Optional<Extension> create(PluginContext context) { return Optional.of(this); }
+            %s { Library.version(); }
+            """
+                .formatted(method)));
+    Files.delete(library);
 
-    try (EmbeddedServer server = start(new HttpPlugin());
-        InputStream body = server.clientUrl().resolve("/plugins/p/loader").toURL().openStream()) {
-      assertThat(body).hasContent("plugin p");
-    }
+    assertThatThrownBy(this::start)
+        .isInstanceOf(StartException.class)
+        .hasMessageContainingAll("p.jar", "class Library");
   }
 
   @Test
-  void missingClassIsNamedInEveryCall() throws Exception {
+  void missingClassIsNamedAfterTheStart() throws Exception {
     Path library = jars.write("library.jar", library("absent"));
     jars.write(
         "p/p.jar",

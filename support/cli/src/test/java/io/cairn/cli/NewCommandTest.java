@@ -53,7 +53,7 @@ final class NewCommandTest {
     "tls, San",
     "consensus, Solo",
     "login, Htpasswd",
-    "transport, Redis"
+    "transport, Redis(?!Client)"
   })
   void pluginIsItsExampleUnderAnotherName(String kind, String example) throws IOException {
     ToolRun run = create(kind + " my-2nd");
