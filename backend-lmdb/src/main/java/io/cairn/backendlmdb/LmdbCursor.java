@@ -62,7 +62,7 @@ final class LmdbCursor implements Cursor {
 
   @Override
   public boolean next() {
-    view.requireOpen();
+    view.lifecycle().requireOpen();
     if (position == Position.AFTER || position == Position.CLOSED) {
       return false;
     }
@@ -123,7 +123,7 @@ final class LmdbCursor implements Cursor {
   }
 
   private void requireEntry() {
-    view.requireOpen();
+    view.lifecycle().requireOpen();
     InvariantViolation.check(position == Position.ON_ENTRY, "the cursor is positioned on an entry");
   }
 
@@ -132,7 +132,7 @@ final class LmdbCursor implements Cursor {
     if (position != Position.CLOSED) {
       position = Position.CLOSED;
       cursor.close();
-      view.unpin();
+      view.lifecycle().unpin();
     }
   }
 }

@@ -2,10 +2,10 @@
 package io.cairn.backendlmdb;
 
 import io.cairn.spi.storage.Cursor;
-import io.cairn.spi.storage.Pins;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
+import io.cairn.spi.storage.ViewLifecycle;
 import io.cairn.spi.store.Bytes;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -26,7 +26,7 @@ import org.lmdbjava.TxnFlags;
 final class LmdbView implements StorageView {
   private final LmdbEngine engine;
   private final Txn<MemorySegment> txn;
-  private final Pins pins = new Pins(this::free);
+  private final ViewLifecycle lifecycle = new ViewLifecycle(this::free);
 
   /** Held while a cursor is being opened. It is never held together with another lock. */
   private final Object opening = new Object();
@@ -39,7 +39,7 @@ final class LmdbView implements StorageView {
 
   @Override
   public void get(Table table, List<Bytes> keys, Found found) {
-    pin();
+    lifecycle.pin();
     try (var cursor = openCursor(table)) {
       int position = 0;
       for (Bytes key : keys) {
@@ -52,7 +52,7 @@ final class LmdbView implements StorageView {
     } catch (LmdbNativeException e) {
       throw failure(e, table);
     } finally {
-      unpin();
+      lifecycle.unpin();
     }
   }
 
@@ -67,13 +67,8 @@ final class LmdbView implements StorageView {
   }
 
   private Cursor cursor(Table table, Bytes from, Bytes to, boolean reverse) {
-    pin();
-    try {
-      return new LmdbCursor(this, openCursor(table), table, from, to, reverse);
-    } catch (RuntimeException | Error e) {
-      unpin();
-      throw e;
-    }
+    return lifecycle.cursor(
+        () -> new LmdbCursor(this, openCursor(table), table, from, to, reverse));
   }
 
   private org.lmdbjava.Cursor<MemorySegment> openCursor(Table table) {
@@ -92,23 +87,11 @@ final class LmdbView implements StorageView {
 
   @Override
   public void close() {
-    pins.close();
+    lifecycle.close();
   }
 
-  void requireOpen() {
-    if (pins.isClosed()) {
-      throw new StorageException.Refused("the view is closed");
-    }
-  }
-
-  void unpin() {
-    pins.unpin();
-  }
-
-  private void pin() {
-    if (!pins.pin()) {
-      throw new StorageException.Refused("the view is closed");
-    }
+  ViewLifecycle lifecycle() {
+    return lifecycle;
   }
 
   /** Runs once, after the view has been closed and its last read has finished. */

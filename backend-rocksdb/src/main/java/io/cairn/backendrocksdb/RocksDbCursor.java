@@ -64,7 +64,7 @@ final class RocksDbCursor implements Cursor {
 
   @Override
   public boolean next() {
-    view.requireOpen();
+    view.lifecycle().requireOpen();
     switch (position) {
       case BEFORE -> start();
       case ON_ENTRY -> advance();
@@ -114,7 +114,7 @@ final class RocksDbCursor implements Cursor {
   }
 
   private void requireEntry() {
-    view.requireOpen();
+    view.lifecycle().requireOpen();
     InvariantViolation.check(position == Position.ON_ENTRY, "the cursor is positioned on an entry");
   }
 
@@ -130,7 +130,7 @@ final class RocksDbCursor implements Cursor {
       if (to != null) {
         to.close();
       }
-      view.unpin();
+      view.lifecycle().unpin();
     }
   }
 }

@@ -2,10 +2,9 @@
 package io.cairn.backendrocksdb;
 
 import io.cairn.spi.storage.Cursor;
-import io.cairn.spi.storage.Pins;
-import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
+import io.cairn.spi.storage.ViewLifecycle;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
 import org.rocksdb.ReadOptions;
@@ -22,7 +21,7 @@ final class RocksDbView implements StorageView {
   private final RocksDB database;
   private final Snapshot snapshot;
   private final ReadOptions reads;
-  private final Pins pins = new Pins(this::free);
+  private final ViewLifecycle lifecycle = new ViewLifecycle(this::free);
 
   /** Creates a view, which takes ownership of one pin (counted reference) on the engine. */
   RocksDbView(RocksDbEngine engine, RocksDB database) {
@@ -34,13 +33,13 @@ final class RocksDbView implements StorageView {
 
   @Override
   public void get(Table table, List<Bytes> keys, Found found) {
-    pin();
+    lifecycle.pin();
     try {
       new RocksDbLookup(database, engine.family(table), reads).get(keys, found);
     } catch (RocksDBException e) {
       throw RocksDbFailures.of("read table '" + table.name() + "'", engine.directory(), e);
     } finally {
-      unpin();
+      lifecycle.unpin();
     }
   }
 
@@ -55,18 +54,13 @@ final class RocksDbView implements StorageView {
   }
 
   private Cursor cursor(Table table, Bytes from, Bytes to, boolean reverse) {
-    pin();
-    try {
-      return new RocksDbCursor(this, engine.family(table), table, from, to, reverse);
-    } catch (RuntimeException | Error e) {
-      unpin();
-      throw e;
-    }
+    return lifecycle.cursor(
+        () -> new RocksDbCursor(this, engine.family(table), table, from, to, reverse));
   }
 
   @Override
   public void close() {
-    pins.close();
+    lifecycle.close();
   }
 
   RocksDbEngine engine() {
@@ -81,20 +75,8 @@ final class RocksDbView implements StorageView {
     return snapshot;
   }
 
-  void requireOpen() {
-    if (pins.isClosed()) {
-      throw new StorageException.Refused("the view is closed");
-    }
-  }
-
-  void unpin() {
-    pins.unpin();
-  }
-
-  private void pin() {
-    if (!pins.pin()) {
-      throw new StorageException.Refused("the view is closed");
-    }
+  ViewLifecycle lifecycle() {
+    return lifecycle;
   }
 
   /** Runs once, after the view has been closed and its last read has finished. */

@@ -46,7 +46,7 @@ final class SqliteCursor implements Cursor {
 
   @Override
   public boolean next() {
-    view.requireOpen();
+    view.lifecycle().requireOpen();
     if (position == Position.AFTER || position == Position.CLOSED) {
       return false;
     }
@@ -85,7 +85,7 @@ final class SqliteCursor implements Cursor {
   }
 
   private Bytes column(int number) {
-    view.requireOpen();
+    view.lifecycle().requireOpen();
     ResultSet present = rows;
     if (position != Position.ON_ENTRY || present == null) {
       throw new InvariantViolation("the cursor is not positioned on an entry");
@@ -124,7 +124,7 @@ final class SqliteCursor implements Cursor {
     } catch (SQLException e) {
       throw view.failure(table, e);
     } finally {
-      view.unpin();
+      view.lifecycle().unpin();
     }
   }
 }

@@ -2,10 +2,10 @@
 package io.cairn.backendsqlite;
 
 import io.cairn.spi.storage.Cursor;
-import io.cairn.spi.storage.Pins;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
+import io.cairn.spi.storage.ViewLifecycle;
 import io.cairn.spi.store.Bytes;
 import java.sql.SQLException;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.List;
 final class SqliteView implements StorageView {
   private final SqliteEngine engine;
   private final Session session;
-  private final Pins pins = new Pins(this::release);
+  private final ViewLifecycle lifecycle = new ViewLifecycle(this::release);
 
   /** Creates a view, which takes ownership of one pin (counted reference) on the engine. */
   SqliteView(SqliteEngine engine) throws SQLException {
@@ -27,14 +27,14 @@ final class SqliteView implements StorageView {
 
   @Override
   public void get(Table table, List<Bytes> keys, Found found) {
-    pin();
+    lifecycle.pin();
     try {
       engine.requireKnown(table);
       new SqliteLookup(session, table).get(keys, found);
     } catch (SQLException e) {
       throw failure(table, e);
     } finally {
-      unpin();
+      lifecycle.unpin();
     }
   }
 
@@ -49,14 +49,8 @@ final class SqliteView implements StorageView {
   }
 
   private Cursor cursor(Table table, Bytes from, Bytes to, boolean reverse) {
-    pin();
-    try {
-      engine.requireKnown(table);
-      return new SqliteCursor(this, table, from, to, reverse);
-    } catch (RuntimeException | Error e) {
-      unpin();
-      throw e;
-    }
+    engine.requireKnown(table);
+    return lifecycle.cursor(() -> new SqliteCursor(this, table, from, to, reverse));
   }
 
   Session session() {
@@ -69,23 +63,11 @@ final class SqliteView implements StorageView {
 
   @Override
   public void close() {
-    pins.close();
+    lifecycle.close();
   }
 
-  void requireOpen() {
-    if (pins.isClosed()) {
-      throw new StorageException.Refused("the view is closed");
-    }
-  }
-
-  void unpin() {
-    pins.unpin();
-  }
-
-  private void pin() {
-    if (!pins.pin()) {
-      throw new StorageException.Refused("the view is closed");
-    }
+  ViewLifecycle lifecycle() {
+    return lifecycle;
   }
 
   /** Runs once, after the view has been closed and its last read has finished. */
