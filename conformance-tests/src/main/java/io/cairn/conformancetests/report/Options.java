@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.report;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The options of a command, written as {@code --name value} or {@code --name=value}. Any option may
  * be repeated.
  *
- * <p>This class is part of the kits' published API. The kits do not use picocli or the server's
- * parser, because every plugin's tests would inherit that dependency.
+ * <p>This class is part of the kits' published API. It keeps picocli out of their signatures.
  */
 public final class Options {
   private final Map<String, List<String>> values = new LinkedHashMap<>();
@@ -37,22 +38,28 @@ public final class Options {
    */
   public static Options parse(List<String> arguments, Set<String> switches)
       throws CannotRunException {
-    Options options = new Options();
-    for (int i = 0; i < arguments.size(); i++) {
-      String argument = arguments.get(i) + (switches.contains(arguments.get(i)) ? "=true" : "");
-      if (!argument.startsWith("--")) {
-        throw new CannotRunException(
-            "'" + argument + "' is not an option; options begin with '--'");
-      }
-      int equals = argument.indexOf('=');
-      String name = equals < 0 ? argument : argument.substring(0, equals);
-      if (equals < 0 && i + 1 == arguments.size()) {
-        throw new CannotRunException("option '" + name + "' needs a value");
-      }
-      String value = equals < 0 ? arguments.get(++i) : argument.substring(equals + 1);
-      options.values.computeIfAbsent(name, any -> new ArrayList<>()).add(value);
+    CommandSpec command = CommandSpec.create();
+    // A value may be a password, so it may begin with '@' or '-'.
+    command.parser().expandAtFiles(false).allowOptionsAsOptionParameters(true);
+    arguments.stream()
+        .filter(argument -> argument.matches("(?s)--\\w.*"))
+        .map(argument -> argument.split("=", 2)[0])
+        .distinct()
+        .map(name -> OptionSpec.builder(name).type(String[].class).paramLabel("VALUE").build())
+        .forEach(command::addOption);
+    try {
+      Options options = new Options();
+      new CommandLine(command)
+          .parseArgs(
+              arguments.stream()
+                  .map(word -> switches.contains(word) ? word + "=true" : word)
+                  .toArray(String[]::new))
+          .matchedOptions()
+          .forEach(option -> options.values.put(option.longestName(), option.stringValues()));
+      return options;
+    } catch (CommandLine.ParameterException e) {
+      throw new CannotRunException(String.valueOf(e.getMessage()), e);
     }
-    return options;
   }
 
   /** Throws if any option is not among {@code names}. */
