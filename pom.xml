@@ -74,7 +74,9 @@
       Options for every test JVM. RocksDB and Netty load native libraries. Netty and protobuf
       still use sun.misc.Unsafe, about which the JVM would otherwise warn once per run.
     -->
-    <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${coverage.agent}</argLine>
+    <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dcairn.effort=${cairn.effort} ${coverage.agent}</argLine>
+    <!-- The storage kit explores this percentage of its default. .ci/soak raises it. -->
+    <cairn.effort>6</cairn.effort>
     <!-- "./build coverage" sets this. -->
     <coverage.agent/>
     <!-- Unit tests are short. They use up to half as much CPU without the optimizing compiler. -->
@@ -162,6 +164,8 @@
     <install-plugin.version>3.2.0</install-plugin.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
+    <pitest-junit-plugin.version>1.2.3</pitest-junit-plugin.version>
+    <pitest-plugin.version>1.30.2</pitest-plugin.version>
     <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
     <resources-plugin.version>3.5.0</resources-plugin.version>
     <site-plugin.version>3.22.0</site-plugin.version>
@@ -693,6 +697,28 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>flatten-maven-plugin</artifactId>
           <version>${flatten-plugin.version}</version>
+        </plugin>
+        <!-- Only "./build mutate" runs this plugin. -->
+        <plugin>
+          <groupId>org.pitest</groupId>
+          <artifactId>pitest-maven</artifactId>
+          <version>${pitest-plugin.version}</version>
+          <dependencies>
+            <dependency>
+              <groupId>org.pitest</groupId>
+              <artifactId>pitest-junit5-plugin</artifactId>
+              <version>${pitest-junit-plugin.version}</version>
+            </dependency>
+          </dependencies>
+          <configuration>
+            <argLine>${argLine} ${short.jvm.options} -Dcairn.run=mutate -Dcairn.seeds=1 -Dcairn.shrink.seconds=0</argLine>
+            <failWhenNoMutations>false</failWhenNoMutations>
+            <outputFormats>HTML,CSV</outputFormats>
+            <parseSurefireArgLine>false</parseSurefireArgLine>
+            <parseSurefireConfig>false</parseSurefireConfig>
+            <!-- A timeout counts as a kill, so a busy machine must not cause one. -->
+            <timeoutConstant>20000</timeoutConstant>
+          </configuration>
         </plugin>
       </plugins>
     </pluginManagement>

@@ -203,23 +203,6 @@ final class LmdbEngineTest {
   }
 
   @Test
-  void openViewKeepsClosedEngineAlive() throws IOException {
-    Path directory = stored();
-    StorageEngine engine = open(directory);
-    StorageView view = engine.view();
-    Cursor cursor = view.scan(TABLE, Bytes.EMPTY, Bytes.EMPTY);
-
-    engine.close();
-
-    assertThat(cursor.next()).isTrue();
-    assertThatThrownBy(() -> open(directory)).isInstanceOf(StorageException.InUse.class);
-    view.close();
-    assertThatThrownBy(cursor::next).isInstanceOf(StorageException.Refused.class);
-    cursor.close();
-    open(directory).close(); // the last one has freed the directory
-  }
-
-  @Test
   void viewsAreBoundedAndTheirSlotsAreUsedAgain() throws IOException {
     Path directory = stored();
     try (StorageEngine engine = open(directory)) {

@@ -19,7 +19,7 @@ public final class RocksDbBackend implements StorageBackend {
           PluginDescriptor.Kind.STORAGE,
           PluginDescriptor.SPI_VERSION,
           "compressed log-structured files; best for write-heavy loads and small memory",
-          List.of(DURABLE));
+          List.of(DURABLE, CHECKSUMS));
 
   /** Creates the backend. The constructor has no side effects. */
   @Inject

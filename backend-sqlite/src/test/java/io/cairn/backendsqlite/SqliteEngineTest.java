@@ -253,24 +253,6 @@ final class SqliteEngineTest {
   }
 
   @Test
-  void openViewKeepsClosedEngineAlive() throws IOException {
-    Path directory = stored();
-    StorageEngine engine = open(directory);
-    StorageView view = engine.view();
-    Cursor cursor = view.scan(TABLE, Bytes.EMPTY, Bytes.EMPTY);
-    assertThat(cursor.next()).isTrue();
-
-    engine.close();
-
-    assertThat(cursor.next()).isTrue();
-    assertThatThrownBy(() -> open(directory)).isInstanceOf(StorageException.InUse.class);
-    view.close();
-    assertThatThrownBy(cursor::next).isInstanceOf(StorageException.Refused.class);
-    cursor.close();
-    open(directory).close(); // the last one has freed the directory
-  }
-
-  @Test
   void viewsAreBounded() throws IOException {
     Path directory = stored();
     try (StorageEngine engine = open(directory)) {

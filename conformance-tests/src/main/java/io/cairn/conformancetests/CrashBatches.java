@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests;
 
+import io.cairn.conformancetests.explore.Contents;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
@@ -82,10 +83,10 @@ final class CrashBatches {
   }
 
   /** Returns the content that an engine should have after it commits batches 1 to {@code last}. */
-  StoredTables after(long last) {
-    StoredTables state = new StoredTables(TABLES);
+  Contents after(long last) {
+    Contents state = Contents.EMPTY;
     for (long number = 1; number <= last; number++) {
-      state.apply(batch(number));
+      state = state.after(batch(number));
     }
     return state;
   }

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
-import io.cairn.conformancetests.report.Level;
+import io.cairn.conformancetests.explore.Edit;
+import io.cairn.conformancetests.explore.Explorer;
+import io.cairn.conformancetests.explore.Steps;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.plugin.PluginDescriptor;
@@ -14,6 +16,7 @@ import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.storage.Table.KeyOrder;
@@ -22,34 +25,34 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.ServiceLoader;
+import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests each rule of the {@code io.cairn.spi.storage} contract.
  *
  * <p>A backend's test extends this class and names the backend; see {@link StorageFixture}. The
- * superclass has the rules on contents (S1, S2, S3, S5, S6). This class has the rules on crashes,
- * failures, files and lifecycle.
+ * command line runs this same class, so both give the same verdict. The tests that need other
+ * processes have the tag {@code slow}.
  */
-public abstract class StorageConformance extends StorageContentRules {
-  private static final int LOOKS = 100;
-  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
-  private static final long RUNNING_NANOS_MAX = 10_000_000_000L;
-
+public abstract class StorageConformance extends StorageResourceRules {
   @Nested
   @TestsRule(StorageRules.S4)
   @DisplayName(
@@ -186,6 +189,15 @@ public abstract class StorageConformance extends StorageContentRules {
   @TestsRule(StorageRules.S8)
   @DisplayName("S8 corruption is reported as corruption, with its location")
   class Damage {
+    @ParameterizedTest
+    @EnumSource
+    void damagedValuesAreNotServed(DamageProbe.Harm harm, TestReporter reporter)
+        throws IOException {
+      if (durable(reporter)) {
+        new DamageProbe(backend(), directory()).examine(harm, reporter);
+      }
+    }
+
     @Test
     void filesOfNoiseAreDamaged(TestReporter reporter) throws IOException {
       StorageEngine engine = open();
@@ -264,202 +276,23 @@ public abstract class StorageConformance extends StorageContentRules {
     }
 
     @Test
+    void pathMayBeRelativeAndContainPunctuation(TestReporter reporter) {
+      Path odd = Path.of("").toAbsolutePath().relativize(subdirectory("a b%41#'[c]"));
+      StorageEngine engine = open(odd, TABLES);
+      commit(engine, put(ANY, "a", "1"));
+      engine.barrier();
+      close(engine);
+
+      assertThat(temporary.toFile().list()).hasSize(1);
+      assertThat(content(open(odd.toAbsolutePath(), TABLES), ANY))
+          .hasSize(durable(reporter) ? 1 : 0);
+    }
+
+    @Test
     void aClosedDirectoryCanBeOpenedAgain() {
       close(open());
 
       assertThatCode(() -> open()).doesNotThrowAnyException();
-    }
-  }
-
-  @Nested
-  @TestsRule(StorageRules.S10)
-  @DisplayName("S10 freed space is reused, and reclaiming does not block other work")
-  class Space {
-    @Test
-    void turnoverDoesNotMakeTheEngineGrow() {
-      StorageEngine engine = open();
-      byte[] noise = new byte[4096];
-      long[] allocated = new long[8];
-      for (int round = 0; round < allocated.length; round++) {
-        // Each round writes 4 MiB, which the next round deletes.
-        for (int part = 0; part < 4; part++) {
-          List<Mutation> batch = new ArrayList<>();
-          for (int i = 0; i < 256; i++) {
-            int number = (round * 4 + part) * 256 + i;
-            new SplittableRandom(number).nextBytes(noise);
-            batch.add(new Mutation.Put(ASCENDING, numbered(number), Bytes.of(noise.clone())));
-          }
-          engine.commit(batch);
-        }
-        engine.barrier();
-        commit(
-            engine, new Mutation.DeleteRange(ASCENDING, Bytes.EMPTY, numbered((round + 1) * 1024)));
-        engine.barrier();
-        engine.reclaim();
-        allocated[round] = engine.size().allocatedBytes();
-      }
-
-      // The test wrote 32 MiB in total. An engine that reuses space stays well below 12 MiB, which
-      // is three rounds' worth of data.
-      assertThat(allocated[allocated.length - 1]).isLessThan(12L << 20);
-      assertThat(engine.size().inUseBytes()).isLessThanOrEqualTo(engine.size().allocatedBytes());
-    }
-
-    @Test
-    void sizeGrowsWithContent() {
-      StorageEngine engine = open();
-      byte[] noise = new byte[1 << 20];
-      for (int i = 0; i < 4; i++) {
-        new SplittableRandom(i).nextBytes(noise);
-        commit(engine, new Mutation.Put(ASCENDING, numbered(i), Bytes.of(noise.clone())));
-      }
-      engine.barrier();
-
-      assertThat(engine.size().inUseBytes()).isBetween(4L << 20, 8L << 20);
-      assertThat(engine.size().allocatedBytes()).isGreaterThanOrEqualTo(4L << 20);
-    }
-
-    @Test
-    void reclaimingDoesNotBlockCommitsOrReads() throws Exception {
-      new ReclaimProbe(open()).requireThatWorkContinues();
-    }
-
-    @Test
-    void reclaimingGoesOnBesideCommitsAndViews() throws Exception {
-      StorageEngine engine = open();
-      for (int i = 0; i < 2000; i++) {
-        commit(engine, new Mutation.Put(ASCENDING, numbered(i), text("v" + i)));
-      }
-      // End the range between two stored keys, so that it does not matter whether the end is
-      // inclusive. Another rule tests that.
-      commit(engine, new Mutation.DeleteRange(ASCENDING, Bytes.EMPTY, text("00000999x")));
-      engine.barrier();
-
-      try (StorageView view = engine.view()) {
-        assertThat(content(view, ASCENDING)).hasSize(1000);
-        FutureTask<Void> reclaiming =
-            new FutureTask<>(
-                () -> {
-                  for (int i = 0; i < 5; i++) {
-                    engine.reclaim();
-                  }
-                },
-                null);
-        Thread.ofPlatform().start(reclaiming);
-        int committed = 0;
-        do {
-          commit(engine, new Mutation.Put(ASCENDING, numbered(2000 + committed++), text("v")));
-          if (committed % 50 == 0) {
-            engine.barrier();
-          }
-        } while (!reclaiming.isDone() && committed < 100_000);
-        reclaiming.get(); // This rethrows a failure of the reclaim.
-
-        assertThat(content(view, ASCENDING)).hasSize(1000);
-        assertThat(content(engine, ASCENDING)).hasSize(1000 + committed);
-      }
-    }
-  }
-
-  @Nested
-  @TestsRule(StorageRules.S11)
-  @DisplayName("S11 close waits for running work, is idempotent, and releases all resources")
-  class Closing {
-    @Test
-    void closingTwiceIsHarmless() {
-      StorageEngine engine = open();
-      close(engine);
-
-      assertThatCode(engine::close).doesNotThrowAnyException();
-    }
-
-    @Test
-    void aClosedEngineRefuses() {
-      StorageEngine engine = open();
-      commit(engine, put(ANY, "a", "1"));
-      close(engine);
-
-      assertThatThrownBy(engine::view).isInstanceOf(StorageException.Refused.class);
-      assertThatThrownBy(engine::barrier).isInstanceOf(StorageException.Refused.class);
-      assertThatThrownBy(engine::size).isInstanceOf(StorageException.Refused.class);
-      assertThatThrownBy(engine::reclaim).isInstanceOf(StorageException.Refused.class);
-      assertThatThrownBy(() -> commit(engine, put(ANY, "a", "2")))
-          .isInstanceOf(StorageException.Refused.class);
-    }
-
-    @Test
-    void aClosedViewRefusesAndMayBeClosedAgain() {
-      StorageEngine engine = open();
-      commit(engine, put(ANY, "a", "1"));
-      StorageView view = engine.view();
-      view.close();
-
-      assertThatThrownBy(() -> get(view, ANY, text("a")))
-          .isInstanceOf(StorageException.Refused.class);
-      assertThatThrownBy(() -> content(view, ANY)).isInstanceOf(StorageException.Refused.class);
-      assertThatCode(view::close).doesNotThrowAnyException();
-    }
-
-    @Test
-    void closeWaitsForARunningCommit() throws Exception {
-      StorageEngine engine = open();
-      AtomicBoolean closedDuringCommit = new AtomicBoolean();
-      Thread closer = Thread.ofPlatform().unstarted(() -> close(engine));
-      List<Mutation> batch =
-          BreakingBatch.thatRuns(
-              () -> {
-                closer.start();
-                closedDuringCommit.set(ends(closer));
-              },
-              put(ANY, "a", "1"),
-              put(ANY, "b", "1"));
-
-      boolean committed = true;
-      try {
-        engine.commit(batch);
-      } catch (StorageException.Refused e) {
-        // The test calls close() while the engine is reading the batch. An engine may read the
-        // batch before it begins the commit. In that case close() can win the race, and the engine
-        // correctly refuses the commit.
-        committed = false;
-      }
-      closer.join();
-
-      // If the commit succeeded, close must have waited for it.
-      assertThat(closedDuringCommit.get() && committed).isFalse();
-    }
-
-    /**
-     * Closes the engine while it is reclaiming space. Reclaiming takes a long time, so it may still
-     * be in progress when a server is stopped.
-     */
-    @Test
-    void reclaimingIsRefusedOnceTheEngineCloses() throws Exception {
-      StorageEngine engine = open();
-      for (int i = 0; i < 100; i++) {
-        commit(engine, new Mutation.Put(ASCENDING, numbered(i), text("v")));
-      }
-      engine.barrier();
-      CountDownLatch begun = new CountDownLatch(1);
-      AtomicBoolean closed = new AtomicBoolean();
-      FutureTask<Void> reclaiming =
-          new FutureTask<>(
-              () -> {
-                for (boolean last = false; !last; begun.countDown()) {
-                  last = closed.get();
-                  engine.reclaim();
-                }
-              },
-              null);
-      Thread reclaimer = Thread.ofPlatform().start(reclaiming);
-      while (begun.getCount() > 0 && reclaimer.isAlive()) {
-        Thread.onSpinWait();
-      }
-
-      close(engine);
-      closed.set(true);
-
-      assertThatThrownBy(reclaiming::get).hasCauseInstanceOf(StorageException.Refused.class);
     }
   }
 
@@ -481,6 +314,63 @@ public abstract class StorageConformance extends StorageContentRules {
 
       assertThat(content(again, added)).containsExactly(entry("b", "2"));
       assertThat(content(again, OTHER)).isEmpty();
+    }
+
+    @Test
+    void addedTablesOfAnyNameKeepTheirOwnEntries(TestReporter reporter) {
+      List<Table> all =
+          Stream.of(
+                  "keys",
+                  "key",
+                  "default",
+                  "order",
+                  "meta",
+                  "lock",
+                  "data",
+                  "main",
+                  "z",
+                  "z".repeat(40))
+              .map(name -> new Table(name, KeyOrder.ANY))
+              .toList();
+      int stored = 0;
+      for (int count : List.of(1, 4, all.size(), all.size())) {
+        StorageEngine engine = open(directory(), all.subList(0, count));
+        for (int i = 0; i < count; i++) {
+          Table table = all.get(i);
+          assertThat(content(engine, table))
+              .as(table.name())
+              .isEqualTo(i < stored ? Map.of("s", table.name()) : Map.of());
+          if (i >= stored) {
+            commit(engine, put(table, "s", table.name()));
+          }
+        }
+        engine.barrier();
+        close(engine);
+        stored = durable(reporter) ? count : 0;
+      }
+    }
+
+    @Test
+    void aSimilarNameDoesNotStandForAStoredTable(TestReporter reporter) {
+      StorageEngine engine = open();
+      TABLES.forEach(table -> commit(engine, put(table, "k", "v")));
+      engine.barrier();
+      engine.reclaim();
+      close(engine);
+      if (!durable(reporter)) {
+        return;
+      }
+
+      for (Table table : TABLES) {
+        for (String name : List.of(table.name() + "s", table.name().substring(0, 2))) {
+          List<Table> renamed = new ArrayList<>(TABLES);
+          renamed.set(TABLES.indexOf(table), new Table(name, table.keys()));
+          assertThatThrownBy(() -> open(directory(), renamed), "opening %s", renamed)
+              .isInstanceOf(StorageException.Damaged.class);
+        }
+      }
+      StorageEngine again = open();
+      assertThat(TABLES).allSatisfy(table -> assertThat(content(again, table)).hasSize(1));
     }
 
     @Test
@@ -549,7 +439,8 @@ public abstract class StorageConformance extends StorageContentRules {
     @Test
     @TestsRule(StorageRules.P3)
     void capabilitiesAreThoseOfTheContract() {
-      assertThat(descriptor().capabilities()).isSubsetOf(StorageBackend.DURABLE);
+      assertThat(descriptor().capabilities())
+          .isSubsetOf(StorageBackend.DURABLE, StorageBackend.CHECKSUMS);
     }
 
     @Test
@@ -560,12 +451,12 @@ public abstract class StorageConformance extends StorageContentRules {
 
     @Test
     @TestsRule(StorageRules.P5)
-    void theBackendIsListedAsAService() {
-      Stream<Class<? extends StorageBackend>> listed =
-          ServiceLoader.load(StorageBackend.class, backend().getClass().getClassLoader()).stream()
-              .map(ServiceLoader.Provider::type);
-
-      assertThat(listed).contains(backend().getClass());
+    void theBackendIsListedAsAService(TestReporter reporter) {
+      if (backend().getClass().isAnonymousClass()) {
+        Remark.NOT_APPLICABLE.publish(reporter, "the fixture composes the backend");
+        return;
+      }
+      assertThat(isListed()).as("%s is listed", backend().getClass()).isTrue();
     }
   }
 
@@ -575,39 +466,79 @@ public abstract class StorageConformance extends StorageContentRules {
   class RandomHistories {
     @ParameterizedTest(name = "-Dcairn.seed={0}")
     @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
+    @Timeout(value = 1, unit = TimeUnit.DAYS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void theEngineAgreesWithTheModel(long seed, TestReporter reporter) {
-      boolean durable = durable(reporter);
+      explorer().explore(seed, Effort.scale(80));
 
-      new RandomHistory(
-              seed, durable, () -> backend().open(options(directory(), RandomWork.TABLES)))
-          .run(Level.ofThisRun().pick(400, 1500));
-    }
-  }
-
-  /**
-   * Waits for {@code thread}, and returns true if it terminates. Returns false if the thread
-   * appears to be blocked by the test, that is, if 100 consecutive polls find it waiting. Shorter
-   * waits, such as for class loading, are ignored.
-   */
-  private static boolean ends(Thread thread) {
-    try {
-      return watchUntilItEndsOrWaits(thread);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while waiting for a thread", e);
-    }
-  }
-
-  private static boolean watchUntilItEndsOrWaits(Thread thread) throws InterruptedException {
-    long deadline = System.nanoTime() + RUNNING_NANOS_MAX;
-    int waiting = 0;
-    while (waiting < LOOKS && System.nanoTime() < deadline) {
-      if (thread.join(BETWEEN_LOOKS)) {
-        return true;
+      if (Effort.percent() < 100) {
+        Remark.CAVEAT.publish(reporter, "the effort was only " + Effort.percent() + " %");
       }
-      waiting = thread.getState() == Thread.State.RUNNABLE ? 0 : waiting + 1;
     }
-    return false;
+
+    @Test
+    void enginesOfOneBackendShareNothing() throws Exception {
+      Explorer explorer = explorer();
+      long seed = Seeds.ofThisRun().findFirst().orElseThrow();
+
+      try (ExecutorService other = Executors.newSingleThreadExecutor()) {
+        Future<?> second =
+            other.submit(() -> explorer.explore(seed + 1, Math.min(5, Effort.scale(5))));
+        explorer.explore(seed + 2, Math.min(5, Effort.scale(5)));
+        second.get();
+      }
+    }
+
+    /** Includes the lengths that a header of up to 32 bytes fills up to a power of two. */
+    @Test
+    void keysAndValuesOfEveryLengthSurvive() {
+      IntStream nearPowers =
+          IntStream.rangeClosed(11, 16)
+              .flatMap(bits -> IntStream.rangeClosed((1 << bits) - 32, (1 << bits) + 1));
+      Stream<Edit> values =
+          IntStream.concat(IntStream.range(0, 1100), nearPowers)
+              .mapToObj(length ->
+                  Steps.put(Steps.LOG, "%06x".formatted(length), Steps.noise(length, length)));
+      Stream<Edit> keys =
+          IntStream.rangeClosed(1, StorageOptions.KEY_BYTES_MAX)
+              .mapToObj(length -> Steps.put(Steps.A, "ff*" + length, Steps.noise(2, length)));
+
+      explorer()
+          .replay(
+              Steps.commit(Stream.concat(keys, values).toArray(Edit[]::new)),
+              Steps.barrier(),
+              Steps.reopen(16),
+              Steps.reclaim());
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  @DisplayName("S4 and S9 hold across processes")
+  class Processes extends StorageCrashConformance {
+    @Override
+    protected StorageFixture fixture() {
+      return StorageConformance.this.fixture();
+    }
+
+    @Override
+    List<Path> jars() {
+      return StorageConformance.this.jars();
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  @DisplayName("S4, S7 and S8 hold under power cuts and disk faults")
+  class Disks extends StoragePowerCutConformance {
+    @Override
+    protected StorageFixture fixture() {
+      return StorageConformance.this.fixture();
+    }
+
+    @Override
+    int powerCuts() {
+      return StorageConformance.this.powerCuts();
+    }
   }
 
   private static void copyFiles(Path from, Path to) throws IOException {

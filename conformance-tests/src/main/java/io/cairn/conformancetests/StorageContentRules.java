@@ -2,9 +2,12 @@
 package io.cairn.conformancetests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import io.cairn.conformancetests.explore.Step;
+import io.cairn.conformancetests.explore.Steps;
 import io.cairn.conformancetests.report.Level;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.storage.Cursor;
@@ -209,25 +212,22 @@ abstract class StorageContentRules extends StorageSuite {
     }
 
     @Test
-    void aCursorKeepsItsViewWhileCommitsGoOn() {
-      StorageEngine engine = open();
-      for (int i = 0; i < 500; i++) {
-        commit(engine, new Mutation.Put(ASCENDING, numbered(i), text("v")));
+    void aViewAndItsCursorOutliveManyCommits() {
+      List<Step> steps =
+          new ArrayList<>(
+              List.of(
+                  Steps.commit(Steps.putMany(Steps.A, "61", 300, Steps.noise(9, 0))),
+                  Steps.openView(1),
+                  Steps.scan(1, Steps.A, "", "", 1)));
+      for (int i = 1; i <= Math.min(1100, Effort.scale(1100)); i++) {
+        steps.add(
+            Steps.commit(
+                Steps.put(Steps.A, "61", Steps.noise(9, i)),
+                Steps.delete(Steps.A, "61%06x".formatted(i))));
       }
+      steps.addAll(List.of(Steps.barrier(), Steps.reclaim()));
 
-      int visited = 0;
-      try (StorageView view = engine.view();
-          Cursor cursor = view.scan(ASCENDING, Bytes.EMPTY, Bytes.EMPTY)) {
-        while (cursor.next()) {
-          assertThat(cursor.key()).isEqualTo(numbered(visited++));
-          commit(
-              engine,
-              new Mutation.DeleteRange(ASCENDING, Bytes.EMPTY, numbered(visited + 5)),
-              new Mutation.Put(ASCENDING, numbered(1000 + visited), text("v")));
-        }
-      }
-
-      assertThat(visited).isEqualTo(500);
+      explorer().replay(steps.toArray(Step[]::new));
     }
   }
 
@@ -485,6 +485,31 @@ abstract class StorageContentRules extends StorageSuite {
           assertThat(values.get(i).equals(get(view, ASCENDING, numbered(i + 1)))).isTrue();
         }
       }
+    }
+
+    @Test
+    void callbackOfALookUpMayReadAndThrow() {
+      StorageEngine engine = open();
+      commit(engine, put(ANY, "a", "b"), put(ANY, "b", "a"));
+      List<Bytes> keys = List.of(text("a"), text("b"));
+      List<Bytes> found = new ArrayList<>();
+
+      try (StorageView view = engine.view()) {
+        assertThatThrownBy(() ->
+                view.get(
+                    ANY,
+                    keys,
+                    (_, _) -> {
+                      throw new BreakingBatch.Broken();
+                    }))
+            .isInstanceOf(RuntimeException.class);
+        view.get(
+            ANY, keys, (_, link) -> view.get(ANY, List.of(link), (_, value) -> found.add(value)));
+      }
+      close(engine);
+
+      assertThat(found).isEqualTo(keys);
+      assertThatCode(() -> open()).as("the directory is free").doesNotThrowAnyException();
     }
 
     @Test

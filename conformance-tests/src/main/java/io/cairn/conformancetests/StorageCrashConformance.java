@@ -4,7 +4,9 @@ package io.cairn.conformancetests;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.conformancetests.explore.Contents;
 import io.cairn.conformancetests.report.ChildJvm;
+import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
@@ -18,12 +20,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests the storage rules that can be checked only with child processes. The tests kill most of
- * these processes. The rules apply to backends with the capability {@code durable}.
+ * The part of {@link StorageConformance} that needs child processes. Extend this class only to run
+ * that part alone. The tests kill most of these processes. The rules apply to backends with the
+ * capability {@code durable}.
  *
  * <p>The child finds the backend by name through {@link java.util.ServiceLoader}, so the backend
  * must be registered as a service provider.
@@ -31,11 +35,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 public abstract class StorageCrashConformance extends StorageSuite {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final int KILLS = 3;
-
-  /** The jars of the backend; empty if the backend is on the class path. */
-  List<Path> jars() {
-    return List.of();
-  }
 
   @Nested
   @TestsRule(StorageRules.S4)
@@ -45,7 +44,10 @@ public abstract class StorageCrashConformance extends StorageSuite {
   class Kills {
     @ParameterizedTest(name = "-Dcairn.seed={0}")
     @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
-    void aKilledProcessLeavesAPrefix(long seed) throws Exception {
+    void aKilledProcessLeavesAPrefix(long seed, TestReporter reporter) throws Exception {
+      if (!canStartChild(reporter)) {
+        return;
+      }
       SplittableRandom random = new SplittableRandom(seed);
       Path report = temporary.resolve("report");
       Files.createFile(report);
@@ -61,8 +63,10 @@ public abstract class StorageCrashConformance extends StorageSuite {
         StorageEngine engine = open(directory(), CrashBatches.TABLES);
         long last = CrashBatches.last(engine);
         assertThat(last).isGreaterThanOrEqualTo(lastReported(report));
-        assertThat(StoredTables.of(engine, CrashBatches.TABLES))
-            .isEqualTo(new CrashBatches(seed).after(last));
+        assertThat(
+                Contents.of(engine, CrashBatches.TABLES)
+                    .findDifference(new CrashBatches(seed).after(last)))
+            .isEmpty();
         engine.barrier();
         close(engine);
       }
@@ -78,8 +82,15 @@ public abstract class StorageCrashConformance extends StorageSuite {
      * test checks that a failed second open in the same process does not release the lock.
      */
     @Test
-    void anotherProcessIsRefusedAlsoAfterThisOneWas() throws Exception {
+    void anotherProcessIsRefusedAlsoAfterThisOneWas(TestReporter reporter) throws Exception {
+      if (!canStartChild(reporter)) {
+        return;
+      }
       StorageEngine engine = open(directory(), CrashBatches.TABLES);
+      engine.commit(new CrashBatches(1).batch(1));
+      engine.barrier();
+      engine.reclaim();
+      var _ = engine.size();
       assertThatThrownBy(() -> open(directory(), CrashBatches.TABLES))
           .isInstanceOf(StorageException.InUse.class);
 
@@ -87,10 +98,22 @@ public abstract class StorageCrashConformance extends StorageSuite {
           .as(StorageCrashConformance.this::output)
           .isEqualTo(CommittingProcess.IN_USE);
 
-      engine.commit(new CrashBatches(1).batch(1));
+      engine.commit(new CrashBatches(1).batch(2));
       engine.barrier();
-      assertThat(CrashBatches.last(engine)).isEqualTo(1);
+      assertThat(CrashBatches.last(engine)).isEqualTo(2);
     }
+  }
+
+  private boolean canStartChild(TestReporter reporter) {
+    if (!durable(reporter)) {
+      return false;
+    }
+    boolean listed = isListed();
+    if (!listed) {
+      Remark.NOT_TRIED.publish(
+          reporter, "child processes (the backend is not listed as a service)");
+    }
+    return listed;
   }
 
   /** Runs a process that exits right after a barrier. */

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import io.cairn.conformancetests.explore.Explorer;
 import io.cairn.spi.storage.StorageBackend;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,16 +15,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the same random work on several backends, and compares each with a naive model at every
- * step. The work includes batches, scans and look-ups in views of any age, failed commits,
- * barriers, reclaims, reopening without a barrier, and copying one engine into another.
- *
- * <p>{@code StorageConformance} compares one backend with the model. The model leaves some results
- * undefined, such as which kind of error is thrown. For those results, this suite compares the
- * backends with each other.
+ * Runs the same random histories on several backends, and compares each with the model of {@link
+ * Explorer}. {@link StorageConformance} does that and more for one backend.
  */
 public abstract class StorageDifferential {
-  private static final int STEPS = 150;
+  private static final int HISTORIES = 3;
 
   /** How long to keep trying fresh seeds, as in {@code -Dcairn.differential.seconds=3600}. */
   private static final Duration TIME_LIMIT =
@@ -35,21 +33,31 @@ public abstract class StorageDifferential {
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
   void backendsAgreeOnRandomWork(long seed) {
-    new SideBySide(seed, backends(), temporary).run(STEPS);
+    explore(seed);
   }
 
   @Test
   void backendsAgreeUntilTheTimeLimit() {
     long end = System.nanoTime() + TIME_LIMIT.toNanos();
     SplittableRandom seeds = new SplittableRandom();
-    int round = 0;
+
     do {
       long seed = seeds.nextLong(Long.MAX_VALUE);
       try {
-        new SideBySide(seed, backends(), temporary.resolve("round-" + round++)).run(STEPS);
+        explore(seed);
       } catch (AssertionError | RuntimeException e) {
         throw new AssertionError("repeat with -Dcairn.seed=" + seed, e);
       }
     } while (System.nanoTime() < end);
+  }
+
+  private void explore(long seed) {
+    for (StorageBackend backend : backends()) {
+      assertThatCode(() ->
+              new Explorer(backend, temporary, NativeLibraries.directory())
+                  .explore(seed, HISTORIES))
+          .as(backend.descriptor().name())
+          .doesNotThrowAnyException();
+    }
   }
 }

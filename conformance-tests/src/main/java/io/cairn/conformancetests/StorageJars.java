@@ -3,6 +3,7 @@ package io.cairn.conformancetests;
 
 import io.cairn.conformancetests.report.CannotRunException;
 import io.cairn.conformancetests.report.SubjectJars;
+import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.StorageBackend;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
 public final class StorageJars {
 
   private final List<Path> jars;
-  private final NavigableMap<String, ServiceLoader.Provider<StorageBackend>> backends =
+  private final NavigableMap<String, ServiceLoader.Provider<? extends Plugin>> backends =
       new TreeMap<>();
 
   private StorageJars(List<Path> jars) {
@@ -43,8 +44,7 @@ public final class StorageJars {
     // The loader stays open until the process exits, because engines keep loading classes from it.
     ClassLoader classes = new SubjectJars(jars).pluginLoader();
     try {
-      for (ServiceLoader.Provider<StorageBackend> provider :
-          ServiceLoader.load(StorageBackend.class, classes).stream().toList()) {
+      for (ServiceLoader.Provider<? extends Plugin> provider : SubjectJars.backendsOf(classes)) {
         String name = checked(provider).name();
         if (backends.put(name, provider) != null) {
           throw new CannotRunException("two backends have the name '" + name + "'");
@@ -55,13 +55,13 @@ public final class StorageJars {
     }
     if (backends.isEmpty()) {
       throw new CannotRunException(
-          "no storage backend in %s: the jars do not contain 'META-INF/services/%s'"
-              .formatted(jars, StorageBackend.class.getName()));
+          "no storage backend in %s: the jars list none in 'META-INF/services/%s'"
+              .formatted(jars, Plugin.class.getName()));
     }
   }
 
   /** Validates a plugin as the server does, and returns its descriptor. */
-  private static PluginDescriptor checked(ServiceLoader.Provider<StorageBackend> provider)
+  private static PluginDescriptor checked(ServiceLoader.Provider<? extends Plugin> provider)
       throws CannotRunException {
     String type = provider.type().getName();
     PluginDescriptor descriptor;
@@ -114,10 +114,10 @@ public final class StorageJars {
 
   /** A new instance of the backend that has this name. */
   public StorageBackend backend(String name) {
-    ServiceLoader.Provider<StorageBackend> provider = backends.get(name);
+    ServiceLoader.Provider<? extends Plugin> provider = backends.get(name);
     if (provider == null) {
       throw new IllegalArgumentException("no storage backend '" + name + "'");
     }
-    return provider.get();
+    return (StorageBackend) provider.get();
   }
 }

@@ -12,7 +12,6 @@ import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.StorageBackend;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +36,9 @@ public final class StorageKit implements KitCommand {
     return List.of(
         SubjectJars.OPTION_LINE,
         "--backend NAME   which backend, if the jars hold several",
-        "--power-cuts N   how many power cuts to simulate (50; 300 at level full); needs strace");
+        "--effort PERCENT how much to explore, compared with the default of the level",
+        "--power-cuts N   how many power cuts to simulate (1000; 4000 at level full); needs"
+            + " strace");
   }
 
   @Override
@@ -48,35 +49,39 @@ public final class StorageKit implements KitCommand {
     }
     StorageJars jars = StorageJars.open(places);
     String backend = jars.choose(options.find("--backend"));
-    int images = images(options);
+    Optional<Integer> powerCuts = number(options, "--power-cuts");
+    number(options, "--effort")
+        .ifPresent(percent -> System.setProperty(Effort.PROPERTY, percent.toString()));
     SubjectJars examined = new SubjectJars(jars.jars());
     Map<String, String> checksums = examined.checksums();
-    requireLibraries(jars.backend(backend));
+    var choice =
+        new GivenStorageConformance.Choice(() -> jars.backend(backend), jars.jars(), powerCuts);
+    Thread thread = Thread.currentThread();
+    ClassLoader own = thread.getContextClassLoader();
+    try {
+      SubjectJars.enter(jars.backend(backend).getClass().getClassLoader());
+      requireLibraries(jars.backend(backend));
+    } finally {
+      thread.setContextClassLoader(own);
+    }
     progress.println("examining the backend '" + backend + "'");
     PluginDescriptor descriptor = jars.backend(backend).descriptor();
-    List<Class<?>> suites = new ArrayList<>(List.of(GivenStorageConformance.class));
-    if (descriptor.offers(StorageBackend.DURABLE)) {
-      suites.add(GivenStorageCrashConformance.class);
-      suites.add(GivenStoragePowerCutConformance.class);
-    }
     return new Examination(StorageRules.CATALOGUE, "backend '" + backend + "'")
-        .given(StorageFixture.class, () -> jars.backend(backend))
-        .given(StorageJars.class, jars)
-        .given(Integer.class, images)
+        .given(GivenStorageConformance.Choice.class, choice)
         .capabilities(descriptor.capabilities())
         .telling(progress::println)
         .tellingSteps(progress::println)
-        .run(suites)
+        .run(GivenStorageConformance.class)
         .withParameters(checksums);
   }
 
-  private static int images(Options options) throws CannotRunException {
-    Optional<String> asked = options.find("--power-cuts");
+  private static Optional<Integer> number(Options options, String name) throws CannotRunException {
+    Optional<String> asked = options.find(name);
     if (asked.isPresent() && !asked.get().matches("[0-9]{1,6}")) {
       throw new CannotRunException(
-          "option '--power-cuts' must be a number from 0 to 999999, not '" + asked.get() + "'");
+          "option '" + name + "' must be a number from 0 to 999999, not '" + asked.get() + "'");
     }
-    return asked.map(Integer::valueOf).orElseGet(StoragePowerCutConformance::defaultImages);
+    return asked.map(Integer::valueOf);
   }
 
   /**

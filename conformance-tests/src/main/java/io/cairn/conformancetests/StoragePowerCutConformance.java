@@ -1,88 +1,91 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests;
 
-import io.cairn.conformancetests.powercut.PowerCuts;
+import io.cairn.conformancetests.disk.Fault;
+import io.cairn.conformancetests.disk.Trace;
+import io.cairn.conformancetests.disk.UntraceableException;
+import io.cairn.conformancetests.explore.Explorer;
 import io.cairn.conformancetests.report.Level;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.TestsRule;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Tests durability (rule S4) under simulated power cuts, which lose unsynced writes and directory
- * entries.
+ * The part of {@link StorageConformance} that simulates power cuts and disk faults. Extend this
+ * class only to run that part alone.
  *
- * <p>The backend must be registered with {@link java.util.ServiceLoader}. The test needs Linux and
- * {@code strace}; without them it is skipped. See {@link io.cairn.conformancetests.powercut} for
- * the model of the disk.
+ * <p>The tests need Linux and {@code strace}; without them they are skipped. See {@link
+ * io.cairn.conformancetests.disk} for the model of the disk.
  */
+@Isolated
+@Timeout(value = 1, unit = TimeUnit.DAYS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 public abstract class StoragePowerCutConformance extends StorageSuite {
-  static int defaultImages() {
-    return Level.ofThisRun().pick(50, 300);
-  }
-
-  /** Recording system calls is expensive, so a run uses only one seed. */
   static Stream<Long> firstSeed() {
     return Seeds.ofThisRun().limit(1);
   }
 
-  /** The number of power cuts to simulate. */
-  int images() {
-    return defaultImages();
-  }
-
-  /** The jars of the backend; empty if the backend is on the class path. */
-  List<Path> jars() {
-    return List.of();
+  static Stream<Arguments> faults() {
+    return firstSeed()
+        .flatMap(seed -> Stream.of(Fault.values()).map(fault -> Arguments.of(fault, seed)));
   }
 
   @TestsRule(StorageRules.S4)
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("firstSeed")
-  final void aPowerCutLeavesAPrefix(long seed, TestReporter reporter) throws IOException {
+  final void aPowerCutLeavesAPrefix(long seed, TestReporter reporter) {
     if (!durable(reporter)) {
       return;
     }
-    if (images() == 0) {
-      throw notTried("turned off");
-    }
-    if (!PowerCuts.areAvailable()) {
-      throw notTried("strace is not installed or lacks permission to trace");
-    }
-    int commits = Level.ofThisRun().pick(150, 400);
-    PowerCuts.Report report;
-    try {
-      report =
-          new PowerCuts(
-                  backend(),
-                  jars(),
-                  NativeLibraries.directory(),
-                  subdirectory("cuts"),
-                  seed,
-                  commits)
-              .run(images());
-    } catch (PowerCuts.UnsupportedAccess e) {
-      throw notTried(e.getMessage() + ", which the recording cannot follow");
-    }
+    Explorer.Summary tried = traced(() -> explorer().explorePowerCuts(seed, powerCuts()));
 
-    if (report.failures().size() > report.refusedZeros().size()) {
-      throw new AssertionError(report.toString());
-    }
-    Remark.EXAMINED.publish(reporter, report.toString());
-    if (!report.refusedZeros().isEmpty()) {
+    Remark.EXAMINED.publish(
+        reporter,
+        "%d power cuts in %d histories; %d lost commits in flight"
+            .formatted(tried.images(), tried.histories(), tried.lossy()));
+    if (!tried.refusedZeros().isEmpty()) {
       Remark.CAVEAT.publish(
           reporter,
           "the engine refuses to open if a power cut replaces an unsynced append with zeros");
     }
   }
 
+  @TestsRule(StorageRules.S8)
+  @ParameterizedTest(name = "{0} -Dcairn.seed={1}")
+  @MethodSource("faults")
+  final void aDiskFaultIsReportedOrHarmless(Fault fault, long seed, TestReporter reporter) {
+    if (!durable(reporter)) {
+      return;
+    }
+    // Engines sync in more places than they rename or read, and each swallowed error loses data.
+    int runs = Effort.scale(Level.ofThisRun().pick(18, 72) * (fault == Fault.FAILED_SYNC ? 2 : 1));
+    Explorer.Summary tried = traced(() -> explorer().exploreFault(fault, seed, runs));
+
+    Remark.EXAMINED.publish(reporter, tried.faults() + " runs with " + fault);
+  }
+
+  private Explorer.Summary traced(Supplier<Explorer.Summary> exploration) {
+    Optional<String> obstacle = powerCuts() == 0 ? Optional.of("turned off") : Trace.findObstacle();
+    if (obstacle.isPresent()) {
+      throw notTried(obstacle.get());
+    }
+    try {
+      return exploration.get();
+    } catch (UntraceableException e) {
+      throw notTried(String.valueOf(e.getMessage()));
+    }
+  }
+
   private static TestAbortedException notTried(String reason) {
-    return Remark.NOT_TRIED.abort("power cuts (" + reason + ")");
+    return Remark.NOT_TRIED.abort("disk faults and power cuts (" + reason + ")");
   }
 }

@@ -42,7 +42,7 @@ final class StorageRules {
                       "a table is an ordered map from keys of 1 to 255 bytes to values, ordered"
                           + " as unsigned bytes (a prefix sorts first)")
                   .withUntested(
-                      "values above 8 MiB, because the limit of 1 GiB is too large for a test")
+                      "values above 18 MiB, because the limit of 1 GiB is too large for a test")
                   .withMistake(
                       "keys are compared as signed bytes or as text; the order is that of"
                           + " Bytes.compareTo"),
@@ -62,17 +62,17 @@ final class StorageRules {
                           + " every commit before the last barrier")
                   .withUntested("disks that acknowledge a sync before the data is written")
                   .withMistake(
-                      "the barrier returns before the file is synced, the directory is not synced"
-                          + " after a file was created or renamed, or a crash can separate the"
-                          + " writes of one commit"),
+                      "a file is not synced before a barrier returns or before it replaces another,"
+                          + " the directory is not synced after a file was created or renamed, an"
+                          + " error is swallowed, or a crash can separate the writes of one"
+                          + " commit"),
               Rule.must(S5, "a cursor visits the keys of its range once each, in order or reverse")
                   .withMistake(
                       "the end of the range is included, or the cursor reads what was committed"
                           + " after its view"),
               Rule.must(S6, "a read returns what was written, or throws")
                   .withUntested(
-                      "partial corruption of a file, which requires knowledge of the backend's"
-                          + " format")
+                      "damage to the structure of a file, which requires knowledge of its format")
                   .withMistake(
                       "the engine kept an array that the caller has since reused; copy "
                           + "keys and values"),
@@ -80,7 +80,6 @@ final class StorageRules {
                       S7,
                       "after a failed commit or barrier the engine refuses all further work, and"
                           + " earlier views remain usable")
-                  .withUntested("a barrier that fails")
                   .withMistake(
                       "the engine forgets the failure, or invalidates the views that were "
                           + "open"),
@@ -88,7 +87,6 @@ final class StorageRules {
                       S8,
                       "a full disk and corruption are each reported with their own exception and"
                           + " their location")
-                  .withUntested("full disks, and partial corruption of a file")
                   .withMistake(
                       "a library's exception is propagated; throw a StorageException that "
                           + "names the file"),
@@ -134,12 +132,9 @@ final class StorageRules {
                   .withMistake("the name has capital letters, dots or underscores"),
               Rule.must(P5, "the backend is listed in META-INF/services of its jar")
                   .withMistake(
-                      "the file META-INF/services/io.cairn.spi.storage.StorageBackend is missing or"
+                      "the file META-INF/services/io.cairn.spi.plugin.Plugin is missing or"
                           + " names another class"),
-              new Rule(ALL, Demand.MUST, "all rules together hold over random histories", "")
-                  .withMistake(
-                      "another rule has failed too; if none has, replay the history with its"
-                          + " seed")));
+              new Rule(ALL, Demand.MUST, "all rules together hold over random histories", "")));
 
   private StorageRules() {}
 }

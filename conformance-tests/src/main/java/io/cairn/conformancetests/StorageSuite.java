@@ -3,8 +3,11 @@ package io.cairn.conformancetests;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.cairn.conformancetests.explore.Explorer;
+import io.cairn.conformancetests.report.Level;
 import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
+import io.cairn.conformancetests.report.SubjectJars;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
@@ -15,6 +18,7 @@ import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.storage.Table.KeyOrder;
 import io.cairn.spi.store.Bytes;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,9 +27,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,11 +42,18 @@ import org.junit.jupiter.api.io.TempDir;
  * The common base of the storage suites: it closes engines after each test, and has short helper
  * methods.
  */
+@Timeout(
+    value = StorageSuite.MINUTES_MAX,
+    unit = TimeUnit.MINUTES,
+    threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 abstract class StorageSuite {
   static final Table ANY = new Table("any", KeyOrder.ANY);
   static final Table OTHER = new Table("other", KeyOrder.ANY);
   static final Table ASCENDING = new Table("ascending", KeyOrder.ASCENDING);
   static final List<Table> TABLES = List.of(ANY, OTHER, ASCENDING);
+
+  /** Turns a deadlock into a failure. Explorations have a limit for each history instead. */
+  static final int MINUTES_MAX = 5;
 
   private static final long MEMORY_BYTES_MAX = 16 << 20;
 
@@ -51,7 +67,33 @@ abstract class StorageSuite {
   /** Provides the backend to test. */
   protected abstract StorageFixture fixture();
 
+  /** Returns an explorer of the backend, which replays the histories that failures print. */
+  protected final Explorer explorer() {
+    return new Explorer(backend(), temporary, NativeLibraries.directory());
+  }
+
+  /** The jars of the backend; empty if the backend is on the class path. */
+  List<Path> jars() {
+    return List.of();
+  }
+
+  /** The number of power cuts to simulate. With 0, the disk faults are left out too. */
+  int powerCuts() {
+    return Effort.scale(Level.ofThisRun().pick(1000, 4000));
+  }
+
+  /** Whether a server, or a child process of the kit, would find the backend (P5). */
+  final boolean isListed() {
+    Class<?> type = backend().getClass();
+    return SubjectJars.backendsOf(type.getClassLoader()).stream()
+        .anyMatch(listed -> listed.type() == type);
+  }
+
   @AfterEach
+  @Timeout(
+      value = MINUTES_MAX,
+      unit = TimeUnit.MINUTES,
+      threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
   final void closeEngines() {
     // Close the engines in reverse order. Do not use this class's close(), which modifies the list.
     for (StorageEngine engine : open.reversed()) {
@@ -134,6 +176,22 @@ abstract class StorageSuite {
       array[i] = (byte) values[i];
     }
     return Bytes.of(array);
+  }
+
+  /** The size of each file below a directory. An engine may change the files meanwhile. */
+  static Map<Path, Long> fileSizes(Path directory) {
+    Map<Path, Long> sizes = new TreeMap<>();
+    for (File file : Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0])) {
+      sizes.putAll(
+          file.isDirectory() ? fileSizes(file.toPath()) : Map.of(file.toPath(), file.length()));
+    }
+    return sizes;
+  }
+
+  static Bytes noise(int length, long seed) {
+    byte[] noise = new byte[length];
+    new SplittableRandom(seed).nextBytes(noise);
+    return Bytes.of(noise);
   }
 
   static Bytes text(String text) {

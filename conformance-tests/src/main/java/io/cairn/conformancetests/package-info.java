@@ -9,13 +9,11 @@
  *
  * <h2>Storage</h2>
  *
- * <p>{@link io.cairn.conformancetests.StorageConformance} tests S1 to S13, compares random
- * histories with a naive model, and checks the descriptor. {@link
- * io.cairn.conformancetests.StorageCrashConformance} tests recovery after a process is killed; the
- * tests of a durable backend extend this suite too. {@link
- * io.cairn.conformancetests.StorageDifferential} runs the same work on several backends and
- * compares them. If a backend declines a capability, the suite tests the behaviour that the
- * contract defines for that case, and publishes a test report entry {@code declined}.
+ * <p>{@link io.cairn.conformancetests.StorageConformance} is the whole kit. It tests S1 to S13 and
+ * the descriptor, kills child processes, and runs the random histories of {@link
+ * io.cairn.conformancetests.explore}, also under power cuts and disk faults. If a backend declines
+ * a capability, the suite tests the behaviour that the contract defines for that case, and
+ * publishes a test report entry {@code declined}.
  *
  * <p>{@code StorageRules} lists the rules. It also records which parts of a rule a black-box test
  * cannot cover, and every report lists these gaps. {@link io.cairn.conformancetests.StorageKit}

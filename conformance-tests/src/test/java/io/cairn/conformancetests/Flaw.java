@@ -27,8 +27,7 @@ enum Flaw {
   S4_A_BARRIER_MISSES_THE_LAST_COMMIT,
   S4_A_BARRIER_RETURNS_BEFORE_IT_WRITES,
   S4_DELETIONS_DO_NOT_SURVIVE,
-  /** Only a power cut shows this flaw. */
-  S4_THE_DIRECTORY_IS_NOT_SYNCED,
+
   S4_TABLES_SURVIVE_APART,
   S5_THE_END_IS_VISITED,
   S5_REVERSE_SKIPS_THE_START,
@@ -63,7 +62,19 @@ enum Flaw {
   S13_KEEPS_DATA_UNDECLARED,
   P1_THE_DESCRIPTOR_CHANGES,
   P2_MADE_FOR_ANOTHER_VERSION,
-  P3_CLAIMS_WHAT_NOBODY_KNOWS;
+  P3_CLAIMS_WHAT_NOBODY_KNOWS,
+
+  // Only an exploration shows the remaining flaws. ExplorerTest tries them.
+  S3_LARGE_BATCHES_SHOW_IN_PARTS,
+  S4_THE_DIRECTORY_IS_NOT_SYNCED,
+  S4_RECLAIM_DOES_NOT_SYNC,
+  S4_A_BARRIER_SWALLOWS_ITS_ERROR,
+  S4_A_FAILED_SYNC_IS_REPEATED,
+  S4_A_LEFTOVER_FILE_IS_NOT_TRUNCATED,
+  S4_A_SHORT_WRITE_IS_IGNORED,
+  S7_WORK_GOES_ON_AFTER_A_FAILED_BARRIER,
+  S8_A_FULL_DISK_IS_A_FAILED_MEDIUM,
+  S10_RECLAIM_UNDOES_A_CONCURRENT_COMMIT;
 
   private static final int TRIED_IN_A_BUILD = 5;
 
@@ -74,6 +85,6 @@ enum Flaw {
   /** The flaws that this run tries. */
   static Stream<Flaw> ofThisRun() {
     return PlantedFlaws.ofThisRun(Flaw.class, TRIED_IN_A_BUILD)
-        .filter(flaw -> flaw != S4_THE_DIRECTORY_IS_NOT_SYNCED);
+        .filter(flaw -> flaw.compareTo(S3_LARGE_BATCHES_SHOW_IN_PARTS) < 0);
   }
 }

@@ -2,7 +2,7 @@
 package io.cairn.conformancetests;
 
 import io.cairn.conformancetests.forwarding.ForwardingEngine;
-import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.plugin.Plugin;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URISyntaxException;
@@ -34,7 +34,7 @@ public final class JarOfBackend {
   public static Path write(Path jar, @Nullable String flaw, String listed) throws IOException {
     try (OutputStream file = Files.newOutputStream(jar);
         JarOutputStream out = new JarOutputStream(file)) {
-      add(out, "META-INF/services/" + StorageBackend.class.getName(), listed);
+      add(out, "META-INF/services/" + Plugin.class.getName(), listed);
       if (flaw != null) {
         add(out, directory(ChosenBackend.class) + "/flaw", flaw);
       }

@@ -72,8 +72,13 @@ final class ModelEngine implements StorageEngine {
     Map<Table, NavigableMap<Bytes, Bytes>> before = published;
     Map<Table, NavigableMap<Bytes, Bytes>> next = new LinkedHashMap<>(before);
     Set<Table> copied = new HashSet<>();
+    int applied = 0;
     try {
       for (Mutation mutation : batch) {
+        if (has(Flaw.S3_LARGE_BATCHES_SHOW_IN_PARTS) && ++applied % 1000 == 0) {
+          published = new LinkedHashMap<>(next);
+          copied.clear();
+        }
         // Copy a table only at its first mutation, unless partial commits must be visible.
         if (copied.add(mutation.table()) || partsShow(mutation)) {
           next.compute(mutation.table(), (table, entries) -> copy(entries));
@@ -128,7 +133,14 @@ final class ModelEngine implements StorageEngine {
   public synchronized void barrier() {
     requireUsable();
     atLastBarrier = has(Flaw.S4_A_BARRIER_MISSES_THE_LAST_COMMIT) ? beforeLastCommit : published;
-    file.write(atLastBarrier);
+    try {
+      file.write(atLastBarrier);
+    } catch (StorageException e) {
+      if (!has(Flaw.S4_A_BARRIER_SWALLOWS_ITS_ERROR)) {
+        failed = !has(Flaw.S7_WORK_GOES_ON_AFTER_A_FAILED_BARRIER);
+        throw e;
+      }
+    }
   }
 
   @Override
@@ -144,8 +156,22 @@ final class ModelEngine implements StorageEngine {
   }
 
   @Override
-  public synchronized void reclaim() {
+  public void reclaim() {
+    Map<Table, NavigableMap<Bytes, Bytes>> before = published;
+    reclaimUnderLock();
+    if (has(Flaw.S10_RECLAIM_UNDOES_A_CONCURRENT_COMMIT)) {
+      synchronized (this) {
+        file.write(before);
+      }
+      published = before;
+    }
+  }
+
+  private synchronized void reclaimUnderLock() {
     requireUsable();
+    if (has(Flaw.S4_RECLAIM_DOES_NOT_SYNC)) {
+      file.write(atLastBarrier, false);
+    }
     if (has(Flaw.S10_RECLAIMING_BLOCKS_COMMITS)) {
       // Simulate a rewrite of all data at 20 MB/s while holding the commit lock.
       long end = System.nanoTime() + size().inUseBytes() * 50;

@@ -86,6 +86,10 @@ final class ModelFile implements AutoCloseable {
   }
 
   void write(Map<Table, NavigableMap<Bytes, Bytes>> present) {
+    write(present, true);
+  }
+
+  void write(Map<Table, NavigableMap<Bytes, Bytes>> present, boolean syncs) {
     Map<Table, NavigableMap<Bytes, Bytes>> state =
         flaw == Flaw.S4_DELETIONS_DO_NOT_SURVIVE ? withWhatWasThere(present) : present;
     try {
@@ -106,13 +110,17 @@ final class ModelFile implements AutoCloseable {
           FileChannel.open(
               fresh,
               StandardOpenOption.CREATE,
-              StandardOpenOption.TRUNCATE_EXISTING,
+              flaw == Flaw.S4_A_LEFTOVER_FILE_IS_NOT_TRUNCATED
+                  ? StandardOpenOption.WRITE
+                  : StandardOpenOption.TRUNCATE_EXISTING,
               StandardOpenOption.WRITE)) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes.toByteArray());
-        while (buffer.hasRemaining()) {
+        do {
           channel.write(buffer);
+        } while (buffer.hasRemaining() && flaw != Flaw.S4_A_SHORT_WRITE_IS_IGNORED);
+        if (syncs) {
+          sync(channel);
         }
-        channel.force(true);
       }
       Files.move(fresh, directory.resolve("state"), StandardCopyOption.ATOMIC_MOVE);
       if (flaw != Flaw.S4_THE_DIRECTORY_IS_NOT_SYNCED) {
@@ -121,7 +129,21 @@ final class ModelFile implements AutoCloseable {
         }
       }
     } catch (IOException e) {
-      throw new StorageException.Failed("cannot write to '" + directory + "'", e);
+      throw directory.toFile().getUsableSpace() == 0
+              && flaw != Flaw.S8_A_FULL_DISK_IS_A_FAILED_MEDIUM
+          ? new StorageException.Full("no space in '" + directory + "'", e)
+          : new StorageException.Failed("cannot write to '" + directory + "'", e);
+    }
+  }
+
+  private void sync(FileChannel channel) throws IOException {
+    try {
+      channel.force(true);
+    } catch (IOException e) {
+      if (flaw != Flaw.S4_A_FAILED_SYNC_IS_REPEATED) {
+        throw e;
+      }
+      channel.force(true);
     }
   }
 

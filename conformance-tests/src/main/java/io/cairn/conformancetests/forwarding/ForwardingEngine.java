@@ -38,6 +38,11 @@ public interface ForwardingEngine extends StorageEngine {
   }
 
   @Override
+  default void stopReclaiming() {
+    delegate().stopReclaiming();
+  }
+
+  @Override
   default void close() {
     delegate().close();
   }

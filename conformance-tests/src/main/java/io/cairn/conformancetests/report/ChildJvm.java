@@ -6,7 +6,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.ServiceLoader;
 
 /** Starts a JVM that opens the backend under test. Only the kits use this class. */
 public final class ChildJvm {
@@ -34,8 +33,9 @@ public final class ChildJvm {
   public static StorageBackend backend(String name, List<String> jars) throws CannotRunException {
     ClassLoader classes =
         jars.isEmpty() ? ChildJvm.class.getClassLoader() : SubjectJars.of(jars).pluginLoader();
-    return ServiceLoader.load(StorageBackend.class, classes).stream()
-        .map(ServiceLoader.Provider::get)
+    SubjectJars.enter(classes);
+    return SubjectJars.backendsOf(classes).stream()
+        .map(listed -> (StorageBackend) listed.get())
         .filter(backend -> backend.descriptor().name().equals(name))
         .findAny()
         .orElseThrow(() -> new IllegalArgumentException("no storage backend '" + name + "'"));

@@ -41,6 +41,7 @@ public final class FixtureJars {
             SubjectJars.of(options.list(JAR)).urls(),
             FixtureJars.class.getClassLoader());
     try {
+      SubjectJars.enter(classes);
       return type.cast(Class.forName(name, true, classes).getDeclaredConstructor().newInstance());
     } catch (ClassNotFoundException e) {
       throw new CannotRunException("no class '%s' in %s".formatted(name, options.list(JAR)), e);

@@ -26,7 +26,10 @@ public final class RuleExplainer implements TestExecutionExceptionHandler {
   @Override
   public void handleTestExecutionException(ExtensionContext test, Throwable thrown)
       throws Throwable {
-    List<Rule> broken = rules(test);
+    List<Rule> broken =
+        thrown instanceof BrokenRule own
+            ? catalogue.findRule(own.rule()).stream().toList()
+            : rules(test);
     boolean isVerdict = thrown instanceof AssertionError || thrown instanceof Exception;
     if (broken.isEmpty() || !isVerdict || thrown instanceof TestAbortedException) {
       throw thrown;
@@ -38,7 +41,13 @@ public final class RuleExplainer implements TestExecutionExceptionHandler {
         message.append("likely cause: ").append(rule.mistake()).append('\n');
       }
     }
+    if (String.valueOf(thrown.getMessage()).startsWith(message.toString())) {
+      throw thrown; // A suite that is nested in another has two explainers.
+    }
     message.append(thrown instanceof AssertionError ? thrown.getMessage() : thrown.toString());
+    if (thrown instanceof BrokenRule own) {
+      throw new BrokenRule(own.rule(), message.toString(), own.getCause());
+    }
     throw thrown instanceof AssertionFailedError failed && failed.isExpectedDefined()
         ? new AssertionFailedError(
             message.toString(), failed.getExpected(), failed.getActual(), thrown)

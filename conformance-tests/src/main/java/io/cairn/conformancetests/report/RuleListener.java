@@ -146,7 +146,10 @@ final class RuleListener implements TestExecutionListener {
             thrown.map(RuleListener::message).orElse("the test failed without an exception"),
             thrown.map(RuleListener::trace).orElse(""));
     progress.accept("failed: " + failure.test());
-    List<Tally> concerned = tallies(test);
+    List<Tally> concerned =
+        thrown.orElse(null) instanceof BrokenRule own
+            ? Optional.ofNullable(tallies.get(own.rule())).stream().toList()
+            : tallies(test);
     for (Tally tally : concerned) {
       tally.tests++;
       tally.failures.add(failure);
@@ -216,6 +219,9 @@ final class RuleListener implements TestExecutionListener {
   }
 
   private static String message(Throwable thrown) {
+    if (thrown instanceof BrokenRule) {
+      return shortened(String.valueOf(thrown.getMessage()), TRACE_CHARACTERS_MAX);
+    }
     return thrown
         .toString()
         .lines()

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests.report;
 
+import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.storage.StorageBackend;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -14,12 +16,14 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.sql.Driver;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
@@ -62,6 +66,29 @@ public record SubjectJars(List<Path> paths) {
    */
   public ClassLoader pluginLoader() throws CannotRunException {
     return new PluginClasses(urls());
+  }
+
+  /**
+   * Finds the backends that a loader lists, as plugins or as storage backends, as the server does.
+   */
+  public static List<ServiceLoader.Provider<? extends Plugin>> backendsOf(ClassLoader loader) {
+    Map<Class<?>, ServiceLoader.Provider<? extends Plugin>> found = new LinkedHashMap<>();
+    for (Class<? extends Plugin> service : List.of(StorageBackend.class, Plugin.class)) {
+      ServiceLoader.load(service, loader).stream()
+          .filter(listed -> StorageBackend.class.isAssignableFrom(listed.type()))
+          .forEach(listed -> found.putIfAbsent(listed.type(), listed));
+    }
+    return List.copyOf(found.values());
+  }
+
+  /**
+   * Makes a plugin's loader the context loader of this thread and registers its JDBC drivers, as
+   * the server does.
+   */
+  public static void enter(ClassLoader loader) {
+    Thread.currentThread().setContextClassLoader(loader);
+    // A driver registers itself when its class is initialized.
+    ServiceLoader.load(Driver.class, loader).forEach(_ -> {});
   }
 
   URL[] urls() throws CannotRunException {

@@ -150,7 +150,7 @@ final class Runner {
   }
 
   private String usage() {
-    StringBuilder text = new StringBuilder("usage: cairn-conformance KIT [OPTION VALUE]...\n");
+    StringBuilder text = new StringBuilder("usage: cairnutl kit KIT [OPTION VALUE]...\n");
     for (KitCommand command : commands) {
       text.append('\n').append(command.name()).append(": ").append(command.summary()).append('\n');
       command.optionLines().forEach(line -> text.append("  ").append(line).append('\n'));

@@ -16,7 +16,7 @@ public final class ToyBackend implements StorageBackend {
         PluginDescriptor.Kind.STORAGE,
         PluginDescriptor.SPI_VERSION,
         "a sorted map in memory, written out by every barrier",
-        List.of(DURABLE));
+        List.of(DURABLE, CHECKSUMS));
   }
 
   @Override

@@ -47,9 +47,10 @@ record ToyFile(Path directory, Path content, DirectoryLock lock) {
   NavigableMap<Place, Bytes> read(List<Table> asked) {
     List<String> names = asked.stream().map(Table::name).toList();
     NavigableMap<Place, Bytes> entries = new TreeMap<>();
-    try (InputStream file = new GZIPInputStream(Files.newInputStream(content))) {
+    try (InputStream file = Files.newInputStream(content);
+        InputStream zip = new GZIPInputStream(file, 64 << 10)) {
       // Read the whole file first, because the checksum is at the end.
-      DataInputStream in = new DataInputStream(new ByteArrayInputStream(file.readAllBytes()));
+      DataInputStream in = new DataInputStream(new ByteArrayInputStream(zip.readAllBytes()));
       while (in.available() > 0) {
         String table = in.readUTF();
         if (!names.contains(table)) { // S12

@@ -19,6 +19,12 @@ public interface StorageBackend extends Plugin {
   /** The capability that a backend declares if it keeps data across a restart (S13). */
   String DURABLE = "durable";
 
+  /**
+   * The capability that a backend declares if it verifies every value that it reads from a file
+   * (S6).
+   */
+  String CHECKSUMS = "checksums";
+
   /** Describes this backend; its kind is STORAGE (P1). */
   @Override
   PluginDescriptor descriptor();

@@ -22,7 +22,9 @@
  *       prefix contains every commit that returned before the last barrier that returned.
  *   <li>S5 A cursor visits the keys of its range that its view holds, each once, in order (or in
  *       reverse).
- *   <li>S6 A read returns exactly what was written, or throws.
+ *   <li>S6 A read returns exactly what was written, or throws. With the capability {@link
+ *       io.cairn.spi.storage.StorageBackend#CHECKSUMS}, this holds even if a stored value is
+ *       damaged.
  *   <li>S7 After a failed commit or barrier the engine refuses all further work with {@link
  *       io.cairn.spi.storage.StorageException.Refused}; views taken before may remain usable.
  *   <li>S8 An engine that lacks space throws {@link io.cairn.spi.storage.StorageException.Full};
@@ -47,6 +49,6 @@
  * <p>The suite {@code StorageConformance} of {@code cairn-conformance-tests} has a test per rule.
  * Backends with files can use {@code io.cairn.spi.storage.files} for S9; backends with native
  * objects can use {@link io.cairn.spi.storage.EngineLifecycle} and {@link
- * io.cairn.spi.storage.Pins} for S7 and S11.
+ * io.cairn.spi.storage.ViewLifecycle} for S7 and S11.
  */
 package io.cairn.spi.storage;

@@ -44,8 +44,8 @@ final class StorageKitIT {
     Path json = folder.resolve("report.json");
     List<String> command = kit();
     command.addAll(List.of("storage", "--backend", backend, "--json", json.toString()));
-    // The backends' modules try more seeds, and PowerCutIT tries more power cuts.
-    command.addAll(List.of("--seed", Long.toString(Seeds.baseOfThisRun()), "--power-cuts=10"));
+    // The backends' modules explore more.
+    command.addAll(List.of("--seed", Long.toString(Seeds.baseOfThisRun()), "--effort=3"));
     for (Path jar : jarsOf(backend)) {
       command.addAll(List.of("--jar", jar.toString()));
     }

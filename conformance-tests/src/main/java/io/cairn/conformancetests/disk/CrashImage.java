@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.conformancetests.powercut;
+package io.cairn.conformancetests.disk;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,30 +34,31 @@ final class CrashImage {
 
   private final SplittableRandom random;
   private final long moment;
+  private final Cut.Loss loss;
   private final boolean endsAtGap;
 
-  CrashImage(SplittableRandom random, long moment) {
-    this(random, moment, false);
-  }
-
   /**
-   * Creates the image for a crash at {@code moment}. A lost append can leave a gap in a file. If
-   * {@code endsAtGap} is set, the file is truncated at the first such gap.
+   * Creates the image for a power cut. A lost append can leave a gap in a file. If {@code
+   * endsAtGap} is set, the file is truncated at the first such gap.
    */
-  CrashImage(SplittableRandom random, long moment, boolean endsAtGap) {
+  CrashImage(SplittableRandom random, Cut cut, boolean endsAtGap) {
     this.endsAtGap = endsAtGap;
     this.random = random;
-    this.moment = moment;
+    this.moment = cut.moment();
+    this.loss = cut.loss();
   }
 
   /** Writes the image into {@code directory}, which is empty. */
-  void write(Recording recording, Path directory) throws IOException {
-    Map<String, Recording.RecordedFile> names = names(recording.namings());
-    // If only part of a rename survives the crash, the file can have both its old and its new name.
-    // Both names must show the same content.
-    Map<Recording.RecordedFile, byte[]> contents = new LinkedHashMap<>();
-    for (Map.Entry<String, Recording.RecordedFile> entry : names.entrySet()) {
-      Recording.RecordedFile file = entry.getValue();
+  void write(List<Change.Naming> namings, Path directory) throws IOException {
+    Map<String, Inode> names = names(namings);
+    // All hard links to a file must show the same content.
+    Map<Inode, byte[]> contents = new LinkedHashMap<>();
+    for (Map.Entry<String, Inode> entry : names.entrySet()) {
+      Inode file = entry.getValue();
+      if (file.isDirectory) {
+        Files.createDirectories(directory.resolve(entry.getKey()));
+        continue;
+      }
       if (file.mapped && random.nextBoolean()) {
         continue;
       }
@@ -74,45 +75,54 @@ final class CrashImage {
    * Returns the file names that survive the crash. Directory changes reach the disk in order. So
    * all synced changes survive, and so do the first n unsynced changes, for a random n.
    */
-  private Map<String, Recording.RecordedFile> names(List<Recording.Naming> namings) {
-    List<Recording.Naming> begun =
-        namings.stream().filter(naming -> naming.begun < moment).toList();
+  private Map<String, Inode> names(List<Change.Naming> namings) {
+    List<Change.Naming> begun = namings.stream().filter(naming -> naming.begun <= moment).toList();
     int durable = 0;
     for (int i = 0; i < begun.size(); i++) {
       if (begun.get(i).durable <= moment) {
         durable = i + 1;
       }
     }
-    int kept = durable + random.nextInt(begun.size() - durable + 1);
-    Map<String, Recording.RecordedFile> names = new TreeMap<>();
-    for (Recording.Naming naming : begun.subList(0, kept)) {
+    int kept =
+        switch (loss) {
+          case NOTHING, CONTENT -> begun.size();
+          case EVERYTHING -> durable;
+          case SOMETHING -> random.nextInt(durable, begun.size() + 1);
+        };
+    Map<String, Inode> names = new TreeMap<>();
+    for (Change.Naming naming : begun.subList(0, kept)) {
       if (naming.removed != null) {
         names.remove(naming.removed);
       }
-      if (naming.name != null && naming.file != null) {
+      if (naming.name != null) {
         names.put(naming.name, naming.file);
       }
     }
     return names;
   }
 
-  private byte[] garbage(Recording.RecordedFile file) {
+  private byte[] garbage(Inode file) {
     byte[] garbage = new byte[(int) file.size];
     random.nextBytes(garbage);
     return garbage;
   }
 
-  private byte[] content(List<Recording.Change> changes) {
-    Fate fate = Fate.values()[random.nextInt(Fate.values().length)];
-    List<Recording.Change> pending =
+  private byte[] content(List<Change> changes) {
+    Fate fate =
+        switch (loss) {
+          case NOTHING -> Fate.KEPT;
+          case CONTENT, EVERYTHING -> Fate.LOST;
+          case SOMETHING -> random.nextBoolean() ? Fate.KEPT_IN_ORDER : Fate.AT_RANDOM;
+        };
+    List<Change> pending =
         changes.stream()
-            .filter(change -> change.begun < moment && change.durable > moment)
+            .filter(change -> change.begun <= moment && change.durable > moment)
             .toList();
     int inOrder = random.nextInt(pending.size() + 1);
     Contents contents = new Contents();
     int seen = 0;
-    for (Recording.Change change : changes) {
-      if (change.begun >= moment) {
+    for (Change change : changes) {
+      if (change.begun > moment) {
         break;
       }
       if (change.durable <= moment) {
@@ -151,10 +161,10 @@ final class CrashImage {
     private int size;
     private final BitSet written = new BitSet();
 
-    void take(Recording.Change change) {
+    void take(Change change) {
       switch (change) {
-        case Recording.Write write -> put(write.at, write.data, 0, write.data.length);
-        case Recording.Resize resize -> {
+        case Change.Write write -> put(write.at, write.data, 0, write.data.length);
+        case Change.Resize resize -> {
           int to = (int) (resize.mayShrink ? resize.size : Math.max(size, resize.size));
           grow(to);
           if (to < size) {
@@ -163,7 +173,7 @@ final class CrashImage {
           written.set(Math.min(size, to), to);
           size = to;
         }
-        case Recording.Naming _ ->
+        case Change.Naming _ ->
             throw new IllegalStateException("expected a file change, but found a directory change");
       }
     }
@@ -172,8 +182,8 @@ final class CrashImage {
      * Applies a torn write: only a random subset of its sectors is written. The file may grow even
      * if no sector is written. Changes other than writes are ignored.
      */
-    void takeTorn(Recording.Change change, SplittableRandom random) {
-      if (!(change instanceof Recording.Write write)) {
+    void takeTorn(Change change, SplittableRandom random) {
+      if (!(change instanceof Change.Write write)) {
         return;
       }
       if (random.nextBoolean()) {

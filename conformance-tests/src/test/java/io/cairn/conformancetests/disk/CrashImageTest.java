@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.conformancetests.powercut;
+package io.cairn.conformancetests.disk;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -125,20 +125,29 @@ final class CrashImageTest {
   }
 
   @Test
-  void marksGiveBegunAndCoveredCommits() throws IOException {
+  void repeatedSyncDoesNotSaveTheWritesOfAFailedOne() throws IOException {
     record(
-        "1 openat(AT_FDCWD, 'M', O_WRONLY|O_CREAT, 0600) = 9",
-        "1 write(9, 'commit 1\n', 9) = 9",
-        "1 write(9, 'barrier 1\n', 10) = 10",
-        "1 write(9, 'commit 2\n', 9) = 9",
-        "1 write(9, 'commit 1\n', 9) = 9");
-    Recording recording = recording();
+        "1 openat(AT_FDCWD, 'D/a', O_RDWR|O_CREAT, 0600) = 7",
+        "1 openat(AT_FDCWD, 'D', O_RDONLY) = 8",
+        "1 fsync(8) = 0",
+        "1 write(7, 'x', 1) = 1",
+        "1 fsync(7) = -1 EIO (Input/output error) (INJECTED)",
+        "1 write(7, 'y', 1) = 1",
+        "1 fsync(7) = 0");
 
-    assertThat(recording.begunCommits(2)).isZero();
-    assertThat(recording.begunCommits(3)).isEqualTo(1);
-    assertThat(recording.coveredCommits(3)).isZero();
-    assertThat(recording.coveredCommits(4)).isEqualTo(1);
-    assertThat(recording.begunCommits(9)).isEqualTo(2);
+    assertThat(images(8)).containsExactlyInAnyOrder("a=xy", "a=\0y");
+    assertThat(recording().findFault()).contains(new Fault.Site("fsync", 2, "a", -1));
+  }
+
+  @Test
+  void readMovesThePositionOfTheNextWrite() throws IOException {
+    Files.writeString(Files.createDirectory(scratch.resolve("D")).resolve("a"), "old");
+    record(
+        "1 openat(AT_FDCWD, 'D/a', O_RDWR) = 7",
+        "1 read(0x7, 0x7f00, 0x2) = 0x2",
+        "1 write(7, 'x', 1) = 1");
+
+    assertThat(images(4)).containsExactlyInAnyOrder("a=old", "a=olx");
   }
 
   @Test
@@ -161,7 +170,8 @@ final class CrashImageTest {
     Set<String> images = new LinkedHashSet<>();
     for (int i = 0; i < DRAWS; i++) {
       Path directory = Files.createDirectory(scratch.resolve("image-" + i));
-      new CrashImage(random.split(), moment).write(recording, directory);
+      recording.writeImage(
+          new Cut(moment, 0, "", Cut.Loss.SOMETHING), random.nextLong(), false, directory);
       TreeMap<String, String> files = new TreeMap<>();
       try (Stream<Path> written = Files.list(directory)) {
         for (Path file : written.toList()) {
@@ -178,7 +188,7 @@ final class CrashImageTest {
 
   private Recording recording() throws IOException {
     Path directory = scratch.resolve("D");
-    Path marks = scratch.resolve("M");
+
     List<String> text = new ArrayList<>();
     for (String line : lines) {
       StringBuilder shown = new StringBuilder();
@@ -188,10 +198,7 @@ final class CrashImageTest {
           shown.append(parts[i]);
           continue;
         }
-        String quoted =
-            parts[i].equals("M")
-                ? marks.toString()
-                : parts[i].matches("D(/.*)?") ? directory + parts[i].substring(1) : parts[i];
+        String quoted = parts[i].matches("D(/.*)?") ? directory + parts[i].substring(1) : parts[i];
         shown.append('"');
         quoted.chars().forEach(c -> shown.append("\\x%02x".formatted(c)));
         shown.append('"');
@@ -200,6 +207,9 @@ final class CrashImageTest {
     }
     Path record = scratch.resolve("record");
     Files.write(record, text);
-    return Recording.read(record, directory, marks);
+    Recording recording =
+        new Recording(Files.createDirectories(directory), scratch.resolve("marks"));
+    recording.read(record);
+    return recording;
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.conformancetests.powercut;
+package io.cairn.conformancetests.disk;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +26,17 @@ import java.util.function.Consumer;
  * @param plain the arguments other than quoted strings
  * @param quoted the quoted strings
  * @param result the return value; negative if the call failed
+ * @param injected whether strace made up the result, and did not execute the call
  */
 record SystemCall(
-    String name, List<String> plain, List<byte[]> quoted, long result, long begun, long ended) {
+    String thread,
+    String name,
+    List<String> plain,
+    List<byte[]> quoted,
+    long result,
+    boolean injected,
+    long begun,
+    long ended) {
   private static final String UNFINISHED = " <unfinished ...>";
   private static final String RESUMED = " resumed>";
   private static final String CLOSE = "close(";
@@ -35,10 +44,10 @@ record SystemCall(
   private record Begun(String text, long line) {}
 
   /**
-   * Reads a recording and returns its number of lines. Calls are reported in the order of their
-   * completion, except that a close is reported when it begins.
+   * Reads a recording. Calls are reported in the order of their completion, except that a close is
+   * reported when it begins.
    */
-  static long readAll(Path record, Consumer<SystemCall> calls) throws IOException {
+  static void readAll(Path record, Consumer<SystemCall> calls) throws IOException {
     Map<String, Begun> unfinished = new LinkedHashMap<>();
     long number = 0;
     try (BufferedReader lines = Files.newBufferedReader(record, ISO_8859_1)) {
@@ -66,21 +75,22 @@ record SystemCall(
             // Report a close() call as soon as it begins, because another thread may reuse the
             // descriptor before close() returns.
             calls.accept(
-                parse(text + ") = 0", CLOSE.length() - 1, text.length() + 1, begun, number));
+                parse(
+                    thread, text + ") = 0", CLOSE.length() - 1, text.length() + 1, begun, number));
           }
           continue;
         }
         int open = text.indexOf('(');
         int end = text.lastIndexOf(" = ");
         if (open > 0 && end > open && text.charAt(0) >= 'a' && text.charAt(0) <= 'z') {
-          calls.accept(parse(text, open, end, begun, number));
+          calls.accept(parse(thread, text, open, end, begun, number));
         }
       }
     }
-    return number;
   }
 
-  private static SystemCall parse(String text, int open, int end, long begun, long ended) {
+  private static SystemCall parse(
+      String thread, String text, int open, int end, long begun, long ended) {
     StringBuilder plain = new StringBuilder();
     List<byte[]> quoted = new ArrayList<>();
     int at = open + 1;
@@ -98,10 +108,12 @@ record SystemCall(
     }
     String result = text.substring(end + 3).split(" ", 2)[0];
     return new SystemCall(
+        thread,
         text.substring(0, open),
         Arrays.stream(plain.toString().split(",", -1)).map(String::strip).toList(),
         quoted,
-        result.startsWith("0x") ? 0 : result.equals("?") ? -1 : Long.parseLong(result),
+        result.equals("?") ? -1 : Long.decode(result),
+        text.endsWith("(INJECTED)"),
         begun,
         ended);
   }
@@ -110,12 +122,15 @@ record SystemCall(
    * Decodes a string in the strace output, where every byte is a hex escape such as {@code \x41}.
    */
   private static byte[] bytes(String text, int from, int to) {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream((to - from) / 4);
-    for (int i = from; i < to; i += 4) {
-      bytes.write(
-          Character.digit(text.charAt(i + 2), 16) << 4 | Character.digit(text.charAt(i + 3), 16));
+    byte[] bytes = new byte[(to - from) / 4];
+    for (int i = 0; i < bytes.length; i++) {
+      int at = from + 4 * i;
+      bytes[i] =
+          (byte)
+              (HexFormat.fromHexDigit(text.charAt(at + 2)) << 4
+                  | HexFormat.fromHexDigit(text.charAt(at + 3)));
     }
-    return bytes.toByteArray();
+    return bytes;
   }
 
   /** Parses the unquoted argument at {@code position} as a number. */

@@ -1,0 +1,392 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.cairn.conformancetests.report.TestsRule;
+import io.cairn.spi.storage.Cursor;
+import io.cairn.spi.storage.Mutation;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.storage.Table;
+import io.cairn.spi.store.Bytes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The rules for space (S10) and for closing (S11). */
+abstract class StorageResourceRules extends StorageContentRules {
+  private static final int LOOKS = 100;
+  private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
+  private static final long RUNNING_NANOS_MAX = 10_000_000_000L;
+
+  /** The ways in which entries become garbage. */
+  enum Turnover {
+    RANGE_DELETIONS,
+    DELETIONS,
+    OVERWRITES
+  }
+
+  @Nested
+  @TestsRule(StorageRules.S10)
+  @DisplayName("S10 freed space is reused, and reclaiming does not block other work")
+  class Space {
+    @ParameterizedTest
+    @EnumSource
+    void turnoverDoesNotMakeTheEngineGrow(Turnover turnover) {
+      StorageEngine engine = open();
+      Table table = turnover == Turnover.RANGE_DELETIONS ? ASCENDING : ANY;
+
+      // The rounds write 20 MiB in total, of which at most 2 MiB are live at a time.
+      for (int round = 0; round < 10; round++) {
+        int first = turnover == Turnover.OVERWRITES ? 0 : round * 128;
+        List<Mutation> puts = new ArrayList<>();
+        List<Mutation> deletions = new ArrayList<>();
+        for (int i = first; i < first + 128; i++) {
+          puts.add(new Mutation.Put(table, numbered(i), noise(16_000, i + 1000L * round)));
+          deletions.add(new Mutation.Delete(table, numbered(i)));
+        }
+        engine.commit(puts);
+        engine.barrier();
+        engine.view().close();
+        engine.commit(
+            switch (turnover) {
+              case RANGE_DELETIONS -> List.of(deleteRange(table, "", "9"));
+              case DELETIONS -> deletions;
+              case OVERWRITES -> List.of();
+            });
+        engine.barrier();
+        engine.reclaim();
+      }
+
+      assertThat(engine.size().allocatedBytes()).as("allocated bytes").isLessThan(12L << 20);
+      close(engine);
+      assertThat(fileSizes(directory()).values().stream().mapToLong(size -> size).sum())
+          .as("the bytes in %s", fileSizes(directory()))
+          .isLessThan(16L << 20);
+    }
+
+    @Test
+    void sizeFollowsTheContentAcrossAReopen(TestReporter reporter) {
+      StorageEngine engine = open();
+      TABLES.stream()
+          .map(table ->
+              List.<Mutation>of(
+                  new Mutation.Put(table, text("k"), noise(1 << 20, table.name().length()))))
+          .forEach(engine::commit);
+      engine.barrier();
+      if (durable(reporter)) {
+        close(engine);
+        engine = open();
+      }
+      assertThat(engine.size().inUseBytes()).as("bytes in use").isGreaterThanOrEqualTo(3L << 20);
+
+      commit(engine, delete(ANY, "k"), deleteRange(OTHER, "", ""), delete(ASCENDING, "k"));
+      engine.barrier();
+      engine.reclaim();
+
+      assertThat(engine.size().inUseBytes())
+          .as("bytes in use without entries")
+          .isLessThan(1L << 20);
+    }
+
+    @Test
+    void stopReclaimingDoesNotWaitForACommit() throws Exception {
+      StorageEngine engine = open();
+      FutureTask<Void> stopping = new FutureTask<>(engine::stopReclaiming, null);
+      AtomicBoolean returned = new AtomicBoolean();
+
+      engine.commit(
+          BreakingBatch.thatRuns(
+              () -> {
+                Uninterruptibles.joinUninterruptibly(
+                    Thread.ofPlatform().start(stopping), Duration.ofNanos(RUNNING_NANOS_MAX));
+                returned.set(stopping.isDone());
+              },
+              put(ANY, "a", "1")));
+
+      stopping.get();
+      assertThat(returned).as("stopReclaiming returned during the commit").isTrue();
+    }
+
+    @Test
+    void sizeGrowsWithContent() {
+      StorageEngine engine = open();
+      byte[] noise = new byte[1 << 20];
+      for (int i = 0; i < 4; i++) {
+        new SplittableRandom(i).nextBytes(noise);
+        commit(engine, new Mutation.Put(ASCENDING, numbered(i), Bytes.of(noise.clone())));
+      }
+      engine.barrier();
+
+      assertThat(engine.size().inUseBytes()).isBetween(4L << 20, 8L << 20);
+      assertThat(engine.size().allocatedBytes()).isGreaterThanOrEqualTo(4L << 20);
+    }
+
+    @Test
+    void reclaimingDoesNotBlockCommitsOrReads() throws Exception {
+      new ReclaimProbe(open()).requireThatWorkContinues();
+    }
+  }
+
+  @Nested
+  @TestsRule(StorageRules.S11)
+  @DisplayName("S11 close waits for running work, is idempotent, and releases all resources")
+  class Closing {
+    @Test
+    void closingTwiceIsHarmless() {
+      StorageEngine engine = open();
+      close(engine);
+
+      assertThatCode(engine::close).doesNotThrowAnyException();
+    }
+
+    @Test
+    void aClosedEngineRefuses() {
+      StorageEngine engine = open();
+      commit(engine, put(ANY, "a", "1"));
+      engine.barrier();
+      close(engine);
+
+      assertThatThrownBy(() -> commit(engine)).isInstanceOf(StorageException.Refused.class);
+      assertThatThrownBy(engine::view).isInstanceOf(StorageException.Refused.class);
+      assertThatThrownBy(engine::barrier).isInstanceOf(StorageException.Refused.class);
+      assertThatThrownBy(engine::size).isInstanceOf(StorageException.Refused.class);
+      assertThatThrownBy(engine::reclaim).isInstanceOf(StorageException.Refused.class);
+      assertThatThrownBy(() -> commit(engine, put(ANY, "a", "2")))
+          .isInstanceOf(StorageException.Refused.class);
+    }
+
+    @Test
+    void aClosedViewRefusesAndMayBeClosedAgain() {
+      StorageEngine engine = open();
+      commit(engine, put(ANY, "a", "1"));
+      StorageView view = engine.view();
+      view.close();
+
+      assertThatThrownBy(() -> get(view, ANY, text("a")))
+          .isInstanceOf(StorageException.Refused.class);
+      assertThatThrownBy(() -> content(view, ANY)).isInstanceOf(StorageException.Refused.class);
+      assertThatThrownBy(() -> drain(view.scanReverse(ANY, Bytes.EMPTY, Bytes.EMPTY)))
+          .isInstanceOf(StorageException.Refused.class);
+      assertThatThrownBy(() -> content(view, OTHER)).isInstanceOf(StorageException.Refused.class);
+      assertThatCode(view::close).doesNotThrowAnyException();
+    }
+
+    /** The caller breaks S11 here, but a native engine must not crash the process for that. */
+    @Test
+    void viewThatOutlivesItsEngineWorksOrFails() {
+      StorageEngine engine = open();
+      commit(engine, put(ANY, "a", "1"));
+
+      try (StorageView view = engine.view();
+          Cursor cursor = view.scan(ANY, Bytes.EMPTY, Bytes.EMPTY)) {
+        close(engine);
+        assertThat(drain(cursor)).containsOnlyKeys("a");
+      } catch (StorageException e) {
+        assertThat(e).isNotInstanceOf(StorageException.Damaged.class);
+      }
+
+      assertThatCode(() -> open()).as("the directory is free").doesNotThrowAnyException();
+    }
+
+    @Test
+    void closedEnginesLeaveNoThreads() throws Exception {
+      int engines = 8;
+      close(open()); // A backend may start threads that all its engines share.
+      ThreadGroup group = new ThreadGroup("engines");
+      FutureTask<Void> using =
+          new FutureTask<>(
+              () -> {
+                for (int i = 0; i < engines; i++) {
+                  StorageEngine engine = open();
+                  commit(engine, put(ANY, "a", "1"));
+                  engine.barrier();
+                  engine.reclaim();
+                  close(engine);
+                }
+              },
+              null);
+
+      Thread.ofPlatform().group(group).start(using).join();
+      using.get();
+
+      Thread[] left = new Thread[engines];
+      if (group.enumerate(left) == engines) {
+        assertThat(left[0].join(Duration.ofNanos(RUNNING_NANOS_MAX)))
+            .as("%s ends", left[0])
+            .isTrue();
+      }
+    }
+
+    @Test
+    void closeWaitsForARunningBarrier() throws Exception {
+      for (int round = 0; round < Math.min(5, Effort.scale(5)); round++) {
+        StorageEngine engine = open();
+        commit(engine, new Mutation.Put(ANY, text("large"), noise(4 << 20, round)));
+        Future<Void> barrier = startWriting(engine::barrier);
+
+        close(engine);
+        Map<Path, Long> atClose = fileSizes(directory());
+
+        awaitUnlessRefused(barrier);
+        assertThat(fileSizes(directory()))
+            .as("the files after close has returned")
+            .isEqualTo(atClose);
+      }
+    }
+
+    @Test
+    void reclaimOfAClosedEngineDoesNotHarmTheNextEngine(TestReporter reporter) throws Exception {
+      StorageEngine engine = open();
+      commit(engine, put(ANY, "a", "1"));
+      engine.barrier();
+      commit(engine, delete(ANY, "a"), new Mutation.Put(OTHER, text("large"), noise(4 << 20, 0)));
+      Future<Void> reclaim = startWriting(engine::reclaim);
+
+      close(engine);
+      StorageEngine next;
+      try {
+        next = open();
+      } catch (StorageException.InUse _) {
+        awaitUnlessRefused(reclaim); // The reclaim may keep the directory until it returns.
+        next = open();
+      }
+      commit(next, delete(OTHER, "large"), put(ANY, "a", "2"));
+      next.barrier();
+      awaitUnlessRefused(reclaim);
+      close(next);
+
+      assertThat(get(open(), ANY, text("a"))).isEqualTo(durable(reporter) ? text("2") : null);
+    }
+
+    /** Starts work on another thread, and returns when it has changed a file or is done. */
+    private Future<Void> startWriting(Runnable work) {
+      Path directory = directory();
+      Map<Path, Long> before = fileSizes(directory);
+      FutureTask<Void> task = new FutureTask<>(work, null);
+      Thread.ofPlatform().start(task);
+      while (!task.isDone() && fileSizes(directory).equals(before)) {
+        Thread.onSpinWait();
+      }
+      return task;
+    }
+
+    private static void awaitUnlessRefused(Future<Void> work) throws InterruptedException {
+      try {
+        work.get();
+      } catch (ExecutionException e) {
+        assertThat(e).cause().isInstanceOf(StorageException.Refused.class);
+      }
+    }
+
+    @Test
+    void closeWaitsForARunningCommit() throws Exception {
+      StorageEngine engine = open();
+      AtomicBoolean closedDuringCommit = new AtomicBoolean();
+      Thread closer = Thread.ofPlatform().unstarted(() -> close(engine));
+      List<Mutation> batch =
+          BreakingBatch.thatRuns(
+              () -> {
+                // An engine may read its batch more than once.
+                if (closer.getState() == Thread.State.NEW) {
+                  closer.start();
+                  closedDuringCommit.set(ends(closer));
+                }
+              },
+              put(ANY, "a", "1"),
+              put(ANY, "b", "1"));
+
+      boolean committed = true;
+      try {
+        engine.commit(batch);
+      } catch (StorageException.Refused e) {
+        // The test calls close() while the engine is reading the batch. An engine may read the
+        // batch before it begins the commit. In that case close() can win the race, and the engine
+        // correctly refuses the commit.
+        committed = false;
+      }
+      closer.join();
+
+      // If the commit succeeded, close must have waited for it.
+      assertThat(closedDuringCommit.get() && committed).isFalse();
+    }
+
+    /**
+     * Closes the engine while it is reclaiming space. Reclaiming takes a long time, so it may still
+     * be in progress when a server is stopped.
+     */
+    @Test
+    void reclaimingIsRefusedOnceTheEngineCloses() throws Exception {
+      StorageEngine engine = open();
+      for (int i = 0; i < 100; i++) {
+        commit(engine, new Mutation.Put(ASCENDING, numbered(i), text("v")));
+      }
+      engine.barrier();
+      CountDownLatch begun = new CountDownLatch(1);
+      AtomicBoolean closed = new AtomicBoolean();
+      FutureTask<Void> reclaiming =
+          new FutureTask<>(
+              () -> {
+                for (boolean last = false; !last; begun.countDown()) {
+                  last = closed.get();
+                  engine.reclaim();
+                }
+              },
+              null);
+      Thread reclaimer = Thread.ofPlatform().start(reclaiming);
+      while (begun.getCount() > 0 && reclaimer.isAlive()) {
+        Thread.onSpinWait();
+      }
+
+      close(engine);
+      closed.set(true);
+
+      assertThatThrownBy(reclaiming::get).hasCauseInstanceOf(StorageException.Refused.class);
+    }
+  }
+
+  /**
+   * Waits for {@code thread}, and returns true if it terminates. Returns false if the thread
+   * appears to be blocked by the test, that is, if 100 consecutive polls find it waiting. Shorter
+   * waits, such as for class loading, are ignored.
+   */
+  private static boolean ends(Thread thread) {
+    try {
+      return watchUntilItEndsOrWaits(thread);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while waiting for a thread", e);
+    }
+  }
+
+  private static boolean watchUntilItEndsOrWaits(Thread thread) throws InterruptedException {
+    long deadline = System.nanoTime() + RUNNING_NANOS_MAX;
+    int waiting = 0;
+    while (waiting < LOOKS && System.nanoTime() < deadline) {
+      if (thread.join(BETWEEN_LOOKS)) {
+        return true;
+      }
+      waiting = thread.getState() == Thread.State.RUNNABLE ? 0 : waiting + 1;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.disk;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
+
+/**
+ * Records what this process does to a directory. A process can have only one trace at a time. No
+ * other test may run meanwhile, because a fault of syncs or renames applies to every thread.
+ */
+public final class Trace implements AutoCloseable {
+  private static final int PR_SET_PTRACER = 0x59616d61;
+  private static final String READS = "read,readv,pread64,preadv";
+  private static final String COPIES = "sendfile,copy_file_range";
+
+  /** A question mark precedes the calls that some architectures lack. */
+  private static final String CALLS =
+      "?open,openat,?creat,close,dup,?dup2,dup3,write,writev,pwrite64,pwritev,pwritev2,lseek,fsync,"
+          + "fdatasync,truncate,ftruncate,fallocate,?rename,?renameat,renameat2,?unlink,unlinkat,"
+          + "?mkdir,mkdirat,?rmdir,?link,linkat,?symlink,symlinkat,mmap,statfs";
+
+  /**
+   * Overwrites the start of {@code struct statfs}: ext4, 2^24 blocks of 4 KiB, none of them free.
+   */
+  private static final String NO_FREE_SPACE =
+      "--inject=statfs:poke_exit=@arg2=53ef00000000000000100000000000000000000100000000"
+          + "00".repeat(16);
+
+  private final Path directory;
+  private final Path output;
+  private final Recording recording;
+  private final Process strace;
+
+  /** A mark is a seek in this file, because no fault makes a seek fail. */
+  private final FileChannel marks;
+
+  /** If this list is not empty, only the calls on these files are recorded. */
+  private final List<Path> files;
+
+  private Trace(Path directory, List<String> faults, List<Path> files) throws IOException {
+    this.directory = directory;
+    this.files = files;
+    output = directory.resolveSibling(directory.getFileName() + ".trace");
+    recording = new Recording(directory, output);
+    List<String> options = new ArrayList<>(faults);
+    options.add("--output=" + output);
+    if (!files.isEmpty()) {
+      files.forEach(file -> options.add("--trace-path=" + file));
+      options.add("--trace-path=" + output);
+    }
+    strace = attach(options);
+    try {
+      marks = FileChannel.open(output);
+    } catch (IOException e) {
+      detach(strace);
+      throw e;
+    }
+  }
+
+  /** Returns the reason why this process cannot be traced, if there is one. */
+  public static Optional<String> findObstacle() {
+    try {
+      detach(attach(List.of("--output=/dev/null", "--trace-path=/dev/null", NO_FREE_SPACE)));
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of(
+          "strace 5.11 or later must be installed and allowed to trace: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Starts to record, into a temporary file next to the directory. The directory must be given as a
+   * real path. Its present files count as durable, and must not be open.
+   */
+  public static Trace start(Path directory) throws IOException {
+    return new Trace(directory, List.of(), List.of());
+  }
+
+  /** Starts to record a repetition of the work in {@code rehearsal}, with a fault at one site. */
+  public static Trace start(Path directory, Recording rehearsal, Fault fault, Fault.Site site)
+      throws IOException {
+    return new Trace(
+        directory,
+        fault == Fault.FULL_DISK
+            ? List.of(fault.option(site), NO_FREE_SPACE)
+            : List.of(fault.option(site)),
+        fault.needsFileNames() ? rehearsal.allNames().map(directory::resolve).toList() : List.of());
+  }
+
+  /**
+   * Marks this moment. Marks are numbered from 0; the first must precede all use of the directory.
+   */
+  public void mark() {
+    try {
+      lookForOtherFiles(directory.toFile());
+      marks.position(0);
+      lookForOtherFiles(directory.toFile());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Ends the trace, and returns what it has recorded.
+   *
+   * @throws UntraceableException if the recording cannot follow a system call
+   */
+  public Recording finish() throws IOException {
+    detach(strace);
+    try {
+      recording.read(output);
+    } catch (UntraceableException e) {
+      if (files.isEmpty()) {
+        throw e;
+      }
+      // The rehearsal was traceable, so this is a rename of a file that the rehearsal did not have.
+      recording.markIncomplete();
+    }
+    return recording;
+  }
+
+  @Override
+  public void close() throws IOException {
+    detach(strace);
+    marks.close();
+    Files.deleteIfExists(output);
+  }
+
+  private void lookForOtherFiles(File parent) {
+    File[] children = files.isEmpty() ? null : parent.listFiles();
+    if (children != null) {
+      for (File child : children) {
+        if (!files.contains(child.toPath())) {
+          recording.markIncomplete();
+        }
+        lookForOtherFiles(child);
+      }
+    }
+  }
+
+  private static Process attach(List<String> options) throws IOException {
+    if (Files.exists(Path.of("/proc/sys/kernel/yama"))) {
+      letChildrenTrace();
+    }
+    List<String> command =
+        new ArrayList<>(List.of("strace", "-f", "-xx", "-s", "67108864", "--signal=none"));
+    command.add("--attach=" + ProcessHandle.current().pid());
+    command.add("--trace=" + String.join(",", CALLS, READS, COPIES));
+    command.add("--raw=" + READS);
+    // A copy inside the kernel would hide the data. After this error, callers read and write
+    // instead.
+    command.add("--inject=" + COPIES + ":error=EINVAL");
+    command.addAll(options);
+    Process strace = new ProcessBuilder(command).redirectErrorStream(true).start();
+    BufferedReader messages = strace.inputReader();
+    List<String> complaints = new ArrayList<>();
+    for (String line = messages.readLine(); line != null; line = messages.readLine()) {
+      if (line.matches(".*Process \\d+ attached.*")) {
+        // strace reports every new thread, and would stop the JVM if the pipe were full.
+        Thread.ofPlatform()
+            .daemon()
+            .start(new FutureTask<>(() -> messages.transferTo(Writer.nullWriter())));
+        return strace;
+      }
+      complaints.add(line);
+    }
+    throw new IOException(String.join(" ", complaints));
+  }
+
+  private static void detach(Process strace) {
+    // Process.destroy would also close the pipe to which strace still writes.
+    var _ = strace.toHandle().destroy();
+    var _ = strace.onExit().join();
+  }
+
+  /**
+   * Under Yama, which Ubuntu enables, a process must name those that may trace it. This process
+   * names itself, which includes its descendants. If the call is refused, strace reports the
+   * consequence.
+   */
+  @SuppressWarnings("restricted") // The JDK has no API for prctl.
+  static void letChildrenTrace() throws IOException {
+    Linker linker = Linker.nativeLinker();
+    try {
+      linker
+          .downcallHandle(
+              linker.defaultLookup().findOrThrow("prctl"),
+              FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT, ValueLayout.JAVA_LONG),
+              Linker.Option.firstVariadicArg(1))
+          .invokeExact(PR_SET_PTRACER, ProcessHandle.current().pid());
+    } catch (Throwable e) {
+      throw new IOException("cannot call prctl: " + e, e);
+    }
+  }
+}

@@ -1,0 +1,283 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.explore;
+
+import io.cairn.conformancetests.disk.Cut;
+import io.cairn.conformancetests.disk.Fault;
+import io.cairn.conformancetests.disk.Recording;
+import io.cairn.conformancetests.disk.Trace;
+import io.cairn.conformancetests.explore.Execution.Mark;
+import io.cairn.conformancetests.explore.Execution.Phase;
+import io.cairn.conformancetests.report.BrokenRule;
+import io.cairn.spi.storage.StorageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Runs histories under a trace, with power cuts or with disk faults. */
+final class DiskTrials {
+  /**
+   * A recovered engine must accept work. The state shrinks, to expose the remains of longer files.
+   */
+  private static final List<Step> AFTER_RECOVERY =
+      List.of(
+          Steps.commit(
+              Steps.deleteRange(Steps.A, "", ""), Steps.put(Steps.AB, "7265", Steps.noise(3, 0))),
+          Steps.barrier());
+
+  private static final int SECOND_CUTS = 4;
+  private static final int CUTS_AFTER_A_FAULT = 4;
+
+  private record Run(Recording recording, List<Mark> marks) {
+    Mark at(Cut cut) {
+      return marks.get(cut.mark());
+    }
+
+    String kindOf(Cut cut) {
+      return at(cut).phase() + cut.call() + cut.loss();
+    }
+
+    String kindOf(Fault.Site site) {
+      return marks.get(site.mark()).phase() + site.call() + site.file().replaceAll("[0-9]", "");
+    }
+  }
+
+  private final Subject subject;
+  private final Sampler sampler;
+  private final Set<String> mappedFiles = new TreeSet<>();
+  private final List<String> refusedZeros = new ArrayList<>();
+  private final Set<List<Long>> moments = new HashSet<>();
+  private final Set<List<Integer>> contents = new HashSet<>();
+  private int histories;
+  private int images;
+  private int lossy;
+  private int faults;
+
+  /** After a failure, only this kind of cut or fault is tried, which makes shrinking fast. */
+  private @Nullable String failedKind;
+
+  DiskTrials(Subject subject, long seed) {
+    this.subject = subject;
+    sampler = new Sampler(seed);
+  }
+
+  Explorer.Summary summary() {
+    return new Explorer.Summary(
+        histories,
+        faults,
+        images,
+        moments.size(),
+        contents.size(),
+        lossy,
+        List.copyOf(mappedFiles),
+        List.copyOf(refusedZeros));
+  }
+
+  /** Runs a history, and recovers from up to {@code count} power cuts during it. */
+  void cutPower(List<Step> steps, int count) {
+    Run run = rehearse(steps);
+    List<Cut> all = worthTrying(run.recording().cuts(), run::kindOf);
+    // An engine may skip a sync only after certain batches, so many cuts follow barriers.
+    Map<Boolean, List<Cut>> followsBarrier =
+        all.stream()
+            .collect(
+                Collectors.partitioningBy(cut ->
+                    run.at(cut).phase() == Phase.AFTER_BARRIER
+                        && cut.loss() == Cut.Loss.EVERYTHING));
+    List<Cut> cuts =
+        new ArrayList<>(
+            sampler.pick(followsBarrier.getOrDefault(true, List.of()), count / 2, run::kindOf));
+    cuts.addAll(
+        sampler.pick(
+            followsBarrier.getOrDefault(false, List.of()), count - cuts.size(), run::kindOf));
+    List<Cut> twice =
+        sampler.pick(
+            cuts.stream().filter(cut -> !cut.call().isEmpty()).toList(),
+            count / Explorer.CUTS_PER_HISTORY,
+            cut -> "twice " + run.kindOf(cut));
+    for (Cut cut : cuts) {
+      attempt(
+          run.kindOf(cut),
+          () -> {
+            Contents found = recover(run, cut, twice.contains(cut));
+            images++;
+            moments.add(List.of((long) histories, cut.moment()));
+            contents.add(List.of(histories, System.identityHashCode(found)));
+            lossy += found.equals(run.at(cut).recoverable().getLast()) ? 0 : 1;
+          });
+    }
+  }
+
+  /** Runs a history up to {@code count} times, with the fault at a different call each time. */
+  void inject(Fault fault, List<Step> steps, int count) {
+    Run rehearsal = rehearse(steps);
+    List<Fault.Site> sites = worthTrying(rehearsal.recording().sites(fault), rehearsal::kindOf);
+    for (Fault.Site site : sampler.pick(sites, count, rehearsal::kindOf)) {
+      try {
+        attempt(rehearsal.kindOf(site), () -> injectAt(site, fault, steps, rehearsal));
+      } catch (BrokenRule e) {
+        throw new BrokenRule(
+            e.rule(),
+            "%s hits %s of './%s' %s\n%s"
+                .formatted(
+                    fault,
+                    site.call(),
+                    site.file(),
+                    rehearsal.marks().get(site.mark()),
+                    e.getMessage()),
+            e.getCause());
+      }
+    }
+  }
+
+  private void injectAt(Fault.Site site, Fault fault, List<Step> steps, Run rehearsal) {
+    Run run =
+        subject.inNewDirectory(directory -> {
+          Run faulty;
+          try (Trace trace = Trace.start(directory, rehearsal.recording(), fault, site)) {
+            List<Mark> marks =
+                new Execution(subject, directory, List.of(Contents.EMPTY), trace, fault).run(steps);
+            faulty = new Run(trace.finish(), marks);
+          }
+          try {
+            new Execution(subject, directory, faulty.marks().getLast().recoverable(), null, null)
+                .run(AFTER_RECOVERY);
+          } catch (BrokenRule e) {
+            throw new BrokenRule(
+                e.rule(),
+                "when the disk works again, the recovery fails " + e.getMessage(),
+                e.getCause());
+          }
+          return faulty;
+        });
+    run.recording()
+        .findFault()
+        .ifPresent(hit -> {
+          faults++;
+          cutsAfter(hit, run).forEach(cut -> recover(run, cut, false));
+        });
+  }
+
+  /**
+   * The cuts that expose a swallowed error. They end at the next open, because a new engine cannot
+   * know that data in the page cache has failed to reach the disk.
+   */
+  private static List<Cut> cutsAfter(Fault.Site hit, Run run) {
+    return run.recording().cuts().stream()
+        .filter(cut -> cut.call().isEmpty() && cut.mark() > hit.mark())
+        .takeWhile(cut -> run.at(cut).phase() != Phase.DURING_OPEN)
+        .filter(cut -> cut.mark() == hit.mark() + 1 || run.at(cut).phase() == Phase.AFTER_BARRIER)
+        .limit(CUTS_AFTER_A_FAULT)
+        .toList();
+  }
+
+  private <T> List<T> worthTrying(List<T> all, Function<T, String> kindOf) {
+    return all.stream()
+        .filter(each -> failedKind == null || failedKind.equals(kindOf.apply(each)))
+        .toList();
+  }
+
+  private void attempt(String kind, Runnable trial) {
+    try {
+      trial.run();
+    } catch (BrokenRule e) {
+      failedKind = kind;
+      throw e;
+    }
+  }
+
+  private Run rehearse(List<Step> steps) {
+    if (histories++ == 0) {
+      // Native libraries are unpacked at the first open, which would flood the trace.
+      subject.inNewDirectory(directory ->
+          new Execution(subject, directory, List.of(Contents.EMPTY), null, null).run(List.of()));
+    }
+    return subject.inNewDirectory(directory -> record(directory, List.of(Contents.EMPTY), steps));
+  }
+
+  private Run record(Path directory, List<Contents> recoverable, List<Step> steps)
+      throws IOException {
+    try (Trace trace = Trace.start(directory)) {
+      List<Mark> marks = new Execution(subject, directory, recoverable, trace, null).run(steps);
+      Recording recording = trace.finish();
+      mappedFiles.addAll(recording.mappedFiles());
+      return new Run(recording, marks);
+    }
+  }
+
+  /** Returns the recovered state. With {@code twice}, the power is also cut during the recovery. */
+  private Contents recover(Run run, Cut cut, boolean twice) {
+    try {
+      return openImage(run, cut, false, twice);
+    } catch (BrokenRule e) {
+      if (cut.loss() != Cut.Loss.SOMETHING || !(e.getCause() instanceof StorageException.Damaged)) {
+        throw e;
+      }
+      Contents found = openImage(run, cut, true, twice);
+      refusedZeros.add(String.valueOf(e.getMessage()));
+      return found;
+    }
+  }
+
+  private Contents openImage(Run run, Cut cut, boolean endsAtGap, boolean twice) {
+    return subject.inNewDirectory(image -> {
+      // Unlike the moment, this position does not depend on the JVM's other threads.
+      run.recording().writeImage(cut, run.recording().cuts().indexOf(cut), endsAtGap, image);
+      String files = describe(image);
+      try {
+        List<Contents> recoverable = run.at(cut).recoverable();
+        if (!twice) {
+          return opened(new Execution(subject, image, recoverable, null, null).run(AFTER_RECOVERY));
+        }
+        Run recovery = record(image, recoverable, AFTER_RECOVERY);
+        sampler
+            .pick(
+                recovery.recording().cuts(),
+                SECOND_CUTS,
+                second -> "second " + recovery.kindOf(second))
+            .forEach(second -> recover(recovery, second, false));
+        return opened(recovery.marks());
+      } catch (BrokenRule e) {
+        throw new BrokenRule(
+            "S4",
+            "the power is cut %s%s, and %s unsynced is lost\nthe disk holds %s\nthe recovery fails %s"
+                .formatted(
+                    cut.call().isEmpty() ? "" : "at " + cut.call() + " ",
+                    run.at(cut),
+                    cut.loss() == Cut.Loss.CONTENT
+                        ? "file content that is"
+                        : cut.loss().name().toLowerCase(Locale.ROOT),
+                    files,
+                    e.getMessage()),
+            e.getCause());
+      }
+    });
+  }
+
+  private static Contents opened(List<Mark> marks) {
+    return marks.get(1).contents();
+  }
+
+  private String describe(Path image) throws IOException {
+    try (Stream<Path> files = Files.walk(image)) {
+      return files
+              .filter(Files::isRegularFile)
+              .sorted()
+              .map(file -> image.relativize(file) + " (" + file.toFile().length() + " bytes)")
+              .toList()
+          + (mappedFiles.isEmpty()
+              ? ""
+              : "; writes through the memory maps of " + mappedFiles + " count as lost");
+    }
+  }
+}

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests.explore;
+
+import io.cairn.conformancetests.disk.Fault;
+import io.cairn.conformancetests.report.BrokenRule;
+import io.cairn.spi.storage.StorageBackend;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs random or given histories on a backend. Every history begins in an empty directory. It ends
+ * by reading everything and reopening the engine.
+ *
+ * <p>A failure is a {@link BrokenRule}. After a random history, its message ends with a shrunk
+ * history in the form of a test. {@code -Dcairn.shrink.seconds} limits the time for shrinking. The
+ * methods for power cuts and faults need a durable backend and a {@link Trace}.
+ */
+public final class Explorer {
+  static final int CUTS_PER_HISTORY = 25;
+  private static final int FAULTS_PER_HISTORY = 6;
+  private static final int SHRINK_SECONDS = 15;
+  private static final int REPLAYED_RACES = 30;
+  private static final int REPLAYED_CUTS = 500;
+  private static final int REPLAYED_FAULTS = 60;
+
+  /**
+   * What an exploration under a trace has tried.
+   *
+   * @param histories the number of histories
+   * @param faults the number of runs in which a fault was injected
+   * @param images the number of power cuts, without those during a recovery or after a fault
+   * @param moments the number of distinct moments of these cuts
+   * @param contents the number of distinct states that were recovered
+   * @param lossy the number of cuts that lost commits, which is allowed
+   * @param mappedFiles the files that images lack or have with garbage
+   * @param refusedZeros the cuts after which the engine reported damage only because an unsynced
+   *     append read as zeros
+   */
+  public record Summary(
+      int histories,
+      int faults,
+      int images,
+      int moments,
+      int contents,
+      int lossy,
+      List<String> mappedFiles,
+      List<String> refusedZeros) {}
+
+  private final Subject subject;
+
+  /** Creates an explorer whose engines live below {@code scratch}. Both directories must exist. */
+  public Explorer(StorageBackend backend, Path scratch, Path nativeDirectory) {
+    subject = new Subject(backend, scratch, nativeDirectory);
+  }
+
+  /**
+   * Compares the engine with the model in this many histories. The first 80 cover all magnitudes.
+   */
+  public void explore(long seed, int histories) {
+    for (int number = 0; number < histories; number++) {
+      check(new Swarm(seed, number, Swarm.Purpose.MODEL).history(), "replay(", this::run);
+    }
+  }
+
+  /** Recovers from this many power cuts. The first 1,000 cover all magnitudes. */
+  public Summary explorePowerCuts(long seed, int cuts) {
+    DiskTrials trials = new DiskTrials(subject, seed);
+    for (int number = 0; trials.summary().images() < cuts; number++) {
+      int count = Math.min(CUTS_PER_HISTORY, cuts - trials.summary().images());
+      check(
+          new Swarm(seed, number, Swarm.Purpose.POWER_CUTS).history(),
+          "replayWithPowerCuts(",
+          steps -> trials.cutPower(steps, count));
+    }
+    return trials.summary();
+  }
+
+  /** Runs up to this many histories in which a system call has the fault. */
+  public Summary exploreFault(Fault fault, long seed, int runs) {
+    DiskTrials trials = new DiskTrials(subject, seed);
+    String call = "replayWithFault(" + Fault.class.getName() + "." + fault + ",";
+    for (int number = 0; number * FAULTS_PER_HISTORY < runs; number++) {
+      int count = Math.min(FAULTS_PER_HISTORY, runs - number * FAULTS_PER_HISTORY);
+      check(
+          new Swarm(seed + fault.name().hashCode(), number, Swarm.Purpose.FAULTS).history(),
+          call,
+          steps -> trials.inject(fault, steps, count));
+    }
+    return trials.summary();
+  }
+
+  /** Compares the engine with the model in one history. A history with a race runs many times. */
+  public void replay(Step... steps) {
+    for (int i = hasRace(List.of(steps)) ? REPLAYED_RACES : 1; i > 0; i--) {
+      run(List.of(steps));
+    }
+  }
+
+  /** Recovers from power cuts throughout one history. */
+  public void replayWithPowerCuts(Step... steps) {
+    int runs = hasRace(List.of(steps)) ? REPLAYED_CUTS / CUTS_PER_HISTORY : 1;
+    DiskTrials trials = new DiskTrials(subject, 0);
+    for (int i = 0; i < runs; i++) {
+      trials.cutPower(List.of(steps), REPLAYED_CUTS / runs);
+    }
+  }
+
+  /** Runs one history many times, with the fault at a different system call each time. */
+  public void replayWithFault(Fault fault, Step... steps) {
+    new DiskTrials(subject, 0).inject(fault, List.of(steps), REPLAYED_FAULTS);
+  }
+
+  private void run(List<Step> steps) {
+    subject.inNewDirectory(directory ->
+        new Execution(subject, directory, List.of(Contents.EMPTY), null, null).run(steps));
+  }
+
+  private static void check(List<Step> history, String call, Consumer<List<Step>> trial) {
+    // The first run counts towards the limit, so that a history that hangs is not run again.
+    long deadline =
+        System.nanoTime()
+            + TimeUnit.SECONDS.toNanos(Long.getLong("cairn.shrink.seconds", SHRINK_SECONDS));
+    BrokenRule first = failureOf(history, trial);
+    if (first == null) {
+      return;
+    }
+    List<BrokenRule> failures = new ArrayList<>(List.of(first));
+    List<Step> shrunk =
+        new Shrinker(deadline)
+            .shrink(
+                history,
+                steps -> {
+                  BrokenRule failure = failureOf(steps, trial);
+                  // A race must fail twice. Otherwise it would shrink until it hardly ever fails.
+                  if (failure == null || (hasRace(steps) && failureOf(steps, trial) == null)) {
+                    return false;
+                  }
+                  return failures.add(failure);
+                });
+    BrokenRule last = failures.getLast();
+    throw new BrokenRule(
+        last.rule(),
+        last.getMessage()
+            + "\nto repeat this, paste into your subclass of StorageConformance:\n"
+            + JavaSource.test(call, shrunk),
+        last.getCause());
+  }
+
+  private static @Nullable BrokenRule failureOf(List<Step> steps, Consumer<List<Step>> trial) {
+    try {
+      trial.accept(steps);
+      return null;
+    } catch (BrokenRule e) {
+      return e;
+    }
+  }
+
+  private static boolean hasRace(List<Step> steps) {
+    return steps.stream()
+        .anyMatch(
+            step -> step instanceof Step.Race || step instanceof Step.OnOtherThread(Step.Race _));
+  }
+}

@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.conformancetests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.cairn.conformancetests.disk.Fault;
+import io.cairn.conformancetests.explore.Explorer;
+import io.cairn.conformancetests.powercut.PowerCuts;
+import io.cairn.conformancetests.report.BrokenRule;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
+
+/** Plants the flaws that only an exploration shows. The tests need strace. */
+@Tag("slow")
+final class ExplorerTest {
+  private static final long SEED = 1;
+
+  record Row(Flaw flaw, Consumer<Explorer> search, String finding) {
+    @Override
+    public String toString() {
+      return flaw.name();
+    }
+  }
+
+  static final List<Row> SHRUNK =
+      List.of(
+          new Row(Flaw.S3_LARGE_BATCHES_SHOW_IN_PARTS, ExplorerTest::model, "withReaders(commit("),
+          new Row(Flaw.S4_RECLAIM_DOES_NOT_SYNC, ExplorerTest::powerCuts, "replayWithPowerCuts("),
+          new Row(Flaw.S4_A_BARRIER_SWALLOWS_ITS_ERROR, fault(Fault.FAILED_SYNC), "barrier()"));
+
+  static final List<Row> FOUND =
+      List.of(
+          new Row(Flaw.S4_A_FAILED_SYNC_IS_REPEATED, fault(Fault.FAILED_SYNC), "the power is cut"),
+          new Row(Flaw.S4_A_LEFTOVER_FILE_IS_NOT_TRUNCATED, ExplorerTest::powerCuts, "checksum"),
+          new Row(Flaw.S4_A_SHORT_WRITE_IS_IGNORED, fault(Fault.SHORT_WRITE), "checksum"),
+          new Row(
+              Flaw.S7_WORK_GOES_ON_AFTER_A_FAILED_BARRIER,
+              fault(Fault.FAILED_RENAME),
+              "not refused"),
+          new Row(
+              Flaw.S8_A_FULL_DISK_IS_A_FAILED_MEDIUM, fault(Fault.FULL_DISK), "instead of Full"),
+          new Row(
+              Flaw.S10_RECLAIM_UNDOES_A_CONCURRENT_COMMIT, ExplorerTest::model, "withReclaimer("));
+
+  @TempDir Path directory;
+
+  @BeforeEach
+  void doNotShrink() {
+    System.setProperty("cairn.shrink.seconds", "0");
+  }
+
+  @AfterEach
+  void shrinkAsUsual() {
+    System.clearProperty("cairn.shrink.seconds");
+  }
+
+  @ParameterizedTest
+  @FieldSource("FOUND")
+  void flawIsFound(Row row) {
+    assertThat(find(row)).contains(row.finding());
+  }
+
+  @ParameterizedTest
+  @FieldSource("SHRUNK")
+  void failureShrinksToATestThatFailsOnlyWithTheFlaw(Row row) throws Exception {
+    System.setProperty("cairn.shrink.seconds", "300");
+
+    String message = find(row);
+
+    String test = message.substring(message.indexOf("// import"));
+    assertThat(test).contains(row.finding());
+    assertThat(test.lines().filter(line -> line.startsWith("    "))).hasSizeBetween(1, 6);
+    try (URLClassLoader loader = compile(test)) {
+      var run = loader.loadClass("Pasted").getMethod("run", Explorer.class);
+      assertThatThrownBy(() -> run.invoke(null, explorer(row.flaw())))
+          .hasCauseInstanceOf(BrokenRule.class);
+      run.invoke(null, explorer(null));
+    }
+  }
+
+  @Test
+  void shrinkingFindsTheThresholdOfALength() {
+    System.setProperty("cairn.shrink.seconds", "300");
+
+    assertThatThrownBy(() -> model(explorer(Flaw.S6_LARGE_VALUES_ARE_CUT)))
+        .hasMessageContaining("(1048577, ");
+  }
+
+  @Test
+  void programGetsAReportOfPowerCuts() throws IOException {
+    PowerCuts.Report sound = new PowerCuts(new ModelBackend(), directory, SEED, 0).run(10);
+    PowerCuts.Report flawed =
+        new PowerCuts(new ModelBackend(Flaw.S4_THE_DIRECTORY_IS_NOT_SYNCED), directory, SEED, 0)
+            .run(100);
+
+    assertThat(sound.images()).isEqualTo(10);
+    assertThat(sound.failures()).isEmpty();
+    assertThat(flawed.failures()).singleElement().asString().contains("the power is cut");
+  }
+
+  private static void model(Explorer explorer) {
+    explorer.explore(SEED, 240);
+  }
+
+  private static void powerCuts(Explorer explorer) {
+    explorer.explorePowerCuts(SEED, 1000);
+  }
+
+  private static Consumer<Explorer> fault(Fault fault) {
+    return explorer -> explorer.exploreFault(fault, SEED, 18);
+  }
+
+  private String find(Row row) {
+    Throwable thrown = catchThrowable(() -> row.search().accept(explorer(row.flaw())));
+    assertThat(thrown).isInstanceOf(BrokenRule.class);
+    return String.valueOf(thrown.getMessage());
+  }
+
+  private Explorer explorer(@Nullable Flaw flaw) {
+    return new Explorer(new ModelBackend(flaw), directory, directory);
+  }
+
+  private URLClassLoader compile(String test) throws IOException {
+    String source =
+        """
+        %s
+        import io.cairn.conformancetests.explore.Explorer;
+        public record Pasted(Explorer explorer) {
+          public static void run(Explorer explorer) { new Pasted(explorer).shrunkHistory(); }
+          %s
+        }
+        """
+            .formatted(test.substring("// ".length(), test.indexOf('\n')), test);
+    Path file = Files.writeString(directory.resolve("Pasted.java"), source);
+    int exitCode =
+        ToolProvider.getSystemJavaCompiler()
+            .run(
+                null,
+                null,
+                null,
+                "-proc:none",
+                "-cp",
+                System.getProperty("java.class.path"),
+                file.toString());
+    assertThat(exitCode).as(source).isZero();
+    return new URLClassLoader(new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
+  }
+}
