@@ -63,9 +63,9 @@ stage_tools() {
     as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq --yes install --no-install-recommends chromium \
       chromium-driver curl etcd-client etcd-server jq openssl pgbouncer postgresql prometheus shellcheck strace util-linux xz-utils >/dev/null
   fi
-  have actionlint kube-apiserver weed ||
+  have actionlint helm kube-apiserver weed ||
     step micromamba create --quiet --yes --prefix "$conda" --channel conda-forge \
-      actionlint=1.7.12 kubernetes-server=1.34 seaweedfs=4.18
+      actionlint=1.7.12 kubernetes-helm=4.2 kubernetes-server=1.34 seaweedfs=4.18
 }
 
 # Lists the tests of all stages, and checks that none failed, was skipped without a listed reason, or was left out.

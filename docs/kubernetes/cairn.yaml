@@ -8,6 +8,21 @@
 #   kubectl create secret generic cairn-tls --from-file=certs/ca.crt --from-file=certs/member.crt --from-file=certs/member.key
 #
 # For another namespace, replace 'default' in these host names.
+#
+# The rest of this file is generated from the chart in distribution/helm/cairn.
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: cairn
+  labels:
+    app.kubernetes.io/name: cairn
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: cairn
+---
 apiVersion: v1
 kind: Service
 metadata:
@@ -40,17 +55,6 @@ spec:
     - name: client
       port: 2379
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: cairn
-spec:
-  # Evict one member at a time, because a majority needs two of the three.
-  maxUnavailable: 1
-  selector:
-    matchLabels:
-      app.kubernetes.io/name: cairn
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -60,7 +64,7 @@ metadata:
 spec:
   serviceName: cairn
   replicas: 3
-  # Start the pods in parallel, because bootstrapping the cluster needs all three initial members.
+  # Start the pods in parallel, because bootstrapping a cluster needs all initial members.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -70,23 +74,25 @@ spec:
       labels:
         app.kubernetes.io/name: cairn
       annotations:
-        prometheus.io/scrape: "true"
         prometheus.io/port: "2381"
+        prometheus.io/scrape: "true"
     spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         fsGroup: 65532
         fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 65532
+        runAsNonRoot: true
+        runAsUser: 65532
         seccompProfile:
           type: RuntimeDefault
-      # Spread the members, so that a node failure affects only one of them.
+      # Spread the members, so that a node failure affects only a minority.
       topologySpreadConstraints:
         - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
           # Without this, two members share a node if there are fewer nodes than replicas.
           minDomains: 3
-          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: DoNotSchedule
           labelSelector:
             matchLabels:
@@ -94,9 +100,15 @@ spec:
       containers:
         - name: cairn
           image: registry.example/cairn:0.1.0
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: ["ALL"]
+            readOnlyRootFilesystem: true
           args:
             - --name=$(POD_NAME)
             - --data-dir=/var/lib/cairn/data
+            - --backend=rocksdb
             - --listen-client-urls=https://0.0.0.0:2379
             - --advertise-client-urls=https://$(POD_NAME).cairn.$(NAMESPACE).svc:2379
             - --listen-peer-urls=https://0.0.0.0:2380
@@ -123,7 +135,6 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # Half of the limit below. A third of the other half is for the key index: about three million keys.
             - name: ETCD_MEMORY_BUDGET
               value: 768M
           ports:
@@ -154,27 +165,17 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources:
+            limits:
+              memory: 1536Mi
             requests:
               cpu: 500m
               memory: 1536Mi
-            limits:
-              memory: 1536Mi
-          securityContext:
-            allowPrivilegeEscalation: false
-            capabilities:
-              drop: ["ALL"]
-            readOnlyRootFilesystem: true
           volumeMounts:
-            - name: data
-              mountPath: /var/lib/cairn
-            - name: tls
-              mountPath: /etc/cairn/tls
-              readOnly: true
+            - {name: data, mountPath: /var/lib/cairn}
+            - {name: tls, mountPath: /etc/cairn/tls, readOnly: true}
       volumes:
         - name: tls
-          secret:
-            secretName: cairn-tls
-            defaultMode: 0440
+          secret: {secretName: "cairn-tls", defaultMode: 0440}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: Apache-2.0
+apiVersion: v2
+name: cairn
+description: A replicated key-value store that speaks etcd's v3 API
+type: application
+version: 0.1.0
+appVersion: 0.1.0
+keywords: [etcd, key-value, raft, postgresql]

@@ -1,0 +1,11 @@
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: {{ include "cairn.name" . }}
+  labels:
+    {{ include "cairn.label" . }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      {{ include "cairn.label" . }}
