@@ -40,8 +40,8 @@ public final class ClusterOptions {
           "initial-cluster-token", "etcd-cluster", "Token that distinguishes new clusters.");
   public static final Flag<Integer> HEARTBEAT_MILLIS =
       SECTION.count("heartbeat-interval", 100, "Milliseconds between heartbeats.");
-  private static final Flag<Integer> ELECTION =
-      SECTION.count("election-timeout", 1000, "Election timeout in milliseconds.");
+  private static final Flag<Long> ELECTION =
+      SECTION.unsigned("election-timeout", 1000, "Election timeout in milliseconds.");
   public static final Flag<Boolean> TICK_ADVANCE =
       SECTION.bool("initial-election-tick-advance", true, "Shorten the first election timeout.");
   public static final Flag<Boolean> PRE_VOTE =
@@ -125,8 +125,8 @@ public final class ClusterOptions {
   }
 
   private static int electionMillis(Settings values) {
-    int heartbeat = HEARTBEAT_MILLIS.of(values);
-    int election = ELECTION.of(values);
+    long heartbeat = values.number(HEARTBEAT_MILLIS.name());
+    long election = ELECTION.of(values);
     if (heartbeat == 0) {
       throw ConfigException.invalid("--heartbeat-interval must be >0 (set to 0ms)");
     }
@@ -142,7 +142,7 @@ public final class ClusterOptions {
       throw ConfigException.invalid(
           "--election-timeout[%dms] must be at most 50000ms".formatted(election));
     }
-    return election;
+    return (int) election;
   }
 
   private static Map<String, List<String>> initialCluster(Settings values) {
