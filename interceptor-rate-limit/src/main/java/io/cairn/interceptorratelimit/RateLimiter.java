@@ -30,14 +30,15 @@ import java.util.concurrent.atomic.LongAdder;
  * Paces each client with a token bucket, which is stored as the time at which it is full again.
  *
  * <p>A request above the limit waits for its turn. If its turn is too far away, it is refused, but
- * only after the longest wait. An immediate refusal would make a flooding client send faster, and
- * refusing costs the event loop nearly as much as serving a read.
+ * only after a delay. An immediate refusal would make a flooding client send faster, and refusing
+ * costs the event loop nearly as much as serving a read.
  */
 @ThreadSafe
 final class RateLimiter implements AsyncInterceptor, MetricSource {
   /** Beyond this number, the client that was seen least recently gets a full bucket again. */
   static final int CLIENTS_MAX = 16_384;
 
+  private static final int SPREAD_STEPS = 256;
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final CompletionStage<?> ALLOWED = CompletableFuture.completedFuture(true);
@@ -100,7 +101,7 @@ final class RateLimiter implements AsyncInterceptor, MetricSource {
       limit.refused.increment();
       String message = "'" + client + "' exceeds its rate limit of " + limit.rate + " per second";
       after(
-          limits.waitNanos(),
+          refusalDelayNanos(limit.refused.sum()),
           () -> decision.completeExceptionally(Refusal.RESOURCE_EXHAUSTED.because(message)));
     }
     return decision;
@@ -134,6 +135,14 @@ final class RateLimiter implements AsyncInterceptor, MetricSource {
       }
     }
     return waitNanos;
+  }
+
+  /**
+   * Spreads consecutive refusals over the second half of the longest wait. Requests that are
+   * refused together would otherwise return together, and delay other clients each time.
+   */
+  private long refusalDelayNanos(long refusals) {
+    return limits.waitNanos() - limits.waitNanos() / 2 * (refusals % SPREAD_STEPS) / SPREAD_STEPS;
   }
 
   private void after(long delayNanos, Runnable task) {

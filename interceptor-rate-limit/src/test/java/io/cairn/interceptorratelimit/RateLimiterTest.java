@@ -58,9 +58,11 @@ final class RateLimiterTest extends InterceptorConformance {
 
     assertThat(flood).filteredOn(Future::isDone).hasSize(3);
     assertThat(send(limiter, Requester.of("bob"), PUT)).isCompleted();
-    time.passMillis(950);
-    assertThat(flood).filteredOn(Future::isDone).hasSize(12);
-    time.passMillis(50);
+    time.passMillis(450);
+    assertThat(flood).filteredOn(Future::isDone).hasSize(7);
+    time.passMillis(450);
+    assertThat(flood).filteredOn(CompletableFuture::isCompletedExceptionally).hasSizeBetween(1, 86);
+    time.passMillis(100);
     assertThat(flood).filteredOn(CompletableFuture::isCompletedExceptionally).hasSize(87);
     assertThat(warnedAbout).containsExactly("ann");
     time.passMillis(100);
