@@ -18,6 +18,7 @@ import io.cairn.kernel.lease.LeaseFacade;
 import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.maintenance.AutoCompaction;
 import io.cairn.kernel.maintenance.CorruptionAlarm;
+import io.cairn.kernel.maintenance.DamagedStorage;
 import io.cairn.kernel.maintenance.EngineQuota;
 import io.cairn.kernel.maintenance.HistoryComparison;
 import io.cairn.kernel.maintenance.MaintenanceFacade;
@@ -57,7 +58,6 @@ import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.storage.StorageEngine;
-import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
@@ -69,8 +69,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Assembles and runs the components of one member's store.
@@ -118,9 +116,27 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       AccessControl access,
       Authenticator authenticator) {}
 
+  /**
+   * What the kernel does on behalf of the member around it.
+   *
+   * @param joinMode how the member takes part in automatic membership changes
+   * @param learnerServesReads whether a learner serves linearizable reads, watches and logins
+   * @param scrubNanos the period in which the whole engine is verified; 0 for never
+   * @param rebuild present if the member rebuilds a damaged engine after it has stopped
+   * @param clients present if the value cache, leases and users share the heap with clients
+   */
+  public record Policy(
+      JoinMode joinMode,
+      boolean learnerServesReads,
+      long scrubNanos,
+      Optional<DamagedStorage.Rebuild> rebuild,
+      Optional<ClientMemory> clients) {
+    public static final Policy NONE =
+        new Policy(JoinMode.MANUAL, false, 0, Optional.empty(), Optional.empty());
+  }
+
   private final Replica replica;
   private final Consensus consensus;
-  private final AccessControl access;
   private final MemoryAdmission admission;
   private final KvFacade kv;
   private final LeaseFacade lease;
@@ -135,10 +151,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private final MetricSource metrics;
   private final ServiceContext context;
   private final Rng rng;
-
-  // This field is set before the member starts. It is read during shutdown and metrics collection,
-  // on other threads.
-  private volatile @Nullable Scrub scrub;
+  private final Optional<Scrub> scrub;
 
   /**
    * Recovers the state of the engine, which may take as long as reading the whole engine.
@@ -147,20 +160,21 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    *     engine then belongs to the caller again
    * @throws IllegalStateException if the engine has a layout that this version does not read
    */
-  public static Kernel open(KernelOptions options, Parts parts, Environment environment) {
-    Replica replica = Replica.open(options, parts, environment);
+  public static Kernel open(
+      KernelOptions options, Policy policy, Parts parts, Environment environment) {
+    Replica replica = Replica.open(options, policy, parts, environment);
     try {
-      return new Kernel(options, parts, environment, replica);
+      return new Kernel(options, policy, parts, environment, replica);
     } catch (RuntimeException e) {
       replica.discard();
       throw e;
     }
   }
 
-  private Kernel(KernelOptions options, Parts parts, Environment environment, Replica replica) {
+  private Kernel(
+      KernelOptions options, Policy policy, Parts parts, Environment environment, Replica replica) {
     this.replica = replica;
     this.consensus = parts.consensus();
-    this.access = parts.access();
     Scheduler scheduler = environment.scheduler();
     Lane background = replica.background;
     StatePublisher statePublisher = replica.statePublisher;
@@ -264,7 +278,14 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
                 replica.compactor::whenIdle,
                 scheduler.lane("reclaim"),
                 requests));
-    this.memberLifecycle = new MemberLifecycle(context, replica.members, parts.network());
+    this.memberLifecycle =
+        new MemberLifecycle(
+            context,
+            replica.members,
+            parts.network(),
+            policy.joinMode(),
+            cluster,
+            () -> replica.whenDamaged.soundness() instanceof PeerResponse.Sound);
     this.historyComparison =
         new HistoryComparison(context, maintenance, replica.members, calls, replica.whenDamaged);
     this.corruptionAlarm = new CorruptionAlarm(context, replica.alarms);
@@ -281,6 +302,11 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             environment.log());
     this.metrics =
         new KernelMetrics(options, replica, consensus, requests, lease, watch, cluster, callers);
+    this.scrub =
+        policy.scrubNanos() > 0
+            ? Optional.of(new Scrub(context, replica.flush, policy.scrubNanos()))
+            : Optional.empty();
+    policy.clients().ifPresent(clients -> shareHeap(clients, parts.access()));
   }
 
   /**
@@ -304,6 +330,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   private void startServices() {
+    scrub.ifPresent(each -> each.start(rng.split("scrub")));
     replica.start(maintenance::beforeFreeing);
     memberLifecycle.prepare();
     consensus.start(replica.machine);
@@ -332,24 +359,11 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     return historyComparison.findDifferingMembers();
   }
 
-  /**
-   * Makes the value cache, leases and users share the heap with {@code clients}. Call this method
-   * before {@link #start}.
-   */
-  public void shareHeapWith(ClientMemory clients) {
+  private void shareHeap(ClientMemory clients, AccessControl access) {
     HeapShares shares = new HeapShares(clients, replica.cache);
     Runnable update = () -> shares.stateChanged(replica.leases.count(), access.heapBytes());
     update.run();
     replica.statePublisher.listen((_, _) -> update.run());
-  }
-
-  /**
-   * Sets how this member takes part in automatic membership changes. Call this method before {@link
-   * #start}.
-   */
-  public void enableJoins(JoinMode mode) {
-    memberLifecycle.enableJoins(
-        mode, cluster, () -> replica.whenDamaged.soundness() instanceof PeerResponse.Sound);
   }
 
   /**
@@ -371,34 +385,9 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
         rng.split("archive"));
   }
 
-  /**
-   * Declares that the caller will rebuild the engine after this member has stopped with {@link
-   * io.cairn.spi.storage.StorageException.Damaged}. Call this method before {@link #start}.
-   *
-   * @param whenFound runs at most once, on any thread, when the engine has to be rebuilt
-   * @param whenDiverged runs on the background lane each time this member's data is found to differ
-   *     from the majority's. The action must record the finding durably, because the startup checks
-   *     cannot detect a divergence
-   */
-  public void enableRebuild(Runnable whenFound, Consumer<StorageException.Damaged> whenDiverged) {
-    replica.whenDamaged.enableRebuild(
-        () -> {
-          replica.transfers.distrust();
-          whenFound.run();
-        },
-        whenDiverged);
-  }
-
   /** The {@code CORRUPT} alarm of this member. */
   public CorruptionAlarm corruptionAlarm() {
     return corruptionAlarm;
-  }
-
-  /** Makes this member verify its whole engine once per period. Call this method at most once. */
-  public void scrubEvery(long periodNanos) {
-    Scrub begun = new Scrub(context, replica.flush, periodNanos);
-    scrub = begun;
-    begun.start(rng.split("scrub"));
   }
 
   private CompletionStage<PeerResponse> serve(PeerRequest request) {
@@ -422,7 +411,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   /** Stops consensus, and makes all applied entries durable in the engine. */
   public void stop() {
     replica.whenDamaged.stop();
-    Optional.ofNullable(scrub).ifPresent(Scrub::stop);
+    scrub.ifPresent(Scrub::stop);
     memberLifecycle.stop();
     autoCompaction.stop();
     historyComparison.stop();
@@ -447,7 +436,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   public void collect(MetricSink sink) {
     metrics.collect(sink);
     admission.collect(sink);
-    Optional.ofNullable(scrub).ifPresent(running -> running.collect(sink));
+    scrub.ifPresent(running -> running.collect(sink));
   }
 
   @Override

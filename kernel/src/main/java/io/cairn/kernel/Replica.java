@@ -71,7 +71,11 @@ final class Replica implements AutoCloseable {
   private final long recoveredFloor;
 
   /** Recovers the state from the storage engine in {@code parts}. See {@link Kernel#open}. */
-  static Replica open(KernelOptions options, Kernel.Parts parts, Kernel.Environment environment) {
+  static Replica open(
+      KernelOptions options,
+      Kernel.Policy policy,
+      Kernel.Parts parts,
+      Kernel.Environment environment) {
     long indexBytes = options.memory().indexBytes();
     ImageLoader.Loaded image =
         parts
@@ -83,7 +87,7 @@ final class Replica implements AutoCloseable {
     KeyIndex index = image == null ? new KeyIndex(indexBytes) : image.index();
     ValueCache cache = new ValueCache(options.memory().cacheBytes());
     try {
-      return new Replica(options, parts, environment, index, image, cache);
+      return new Replica(options, policy, parts, environment, index, image, cache);
     } catch (RuntimeException e) {
       cache.close();
       index.close();
@@ -93,6 +97,7 @@ final class Replica implements AutoCloseable {
 
   private Replica(
       KernelOptions options,
+      Kernel.Policy policy,
       Kernel.Parts parts,
       Kernel.Environment environment,
       KeyIndex index,
@@ -128,7 +133,7 @@ final class Replica implements AutoCloseable {
             recent.published(),
             new StateStore(parts.engine(), index));
     this.statePublisher = new StatePublisher(state);
-    this.memberStatus = new MemberStatus(options);
+    this.memberStatus = new MemberStatus(options, policy.learnerServesReads());
     this.background = scheduler.lane("background");
     this.traces =
         new ProposalTraces(environment.tracer(), memberStatus, new PeerCalls(parts.network()));
@@ -139,7 +144,8 @@ final class Replica implements AutoCloseable {
             parts.network(),
             scheduler,
             background,
-            environment.log());
+            environment.log(),
+            policy.rebuild().map(this::withoutSnapshots));
     this.secondaryCache =
         new SecondaryCache(environment.spareMemory(), scheduler, background, environment.time());
     this.records = new StoredRecords(statePublisher, cache, secondaryCache, whenDamaged);
@@ -204,6 +210,16 @@ final class Replica implements AutoCloseable {
                     scheduler,
                     environment.time(),
                     environment.log()));
+  }
+
+  /** An engine that awaits its rebuild must not be the source of a snapshot. */
+  private DamagedStorage.Rebuild withoutSnapshots(DamagedStorage.Rebuild rebuild) {
+    Runnable whenFound =
+        () -> {
+          transfers.distrust();
+          rebuild.whenFound().run();
+        };
+    return new DamagedStorage.Rebuild(whenFound, rebuild.whenDiverged());
   }
 
   /**

@@ -96,12 +96,23 @@ final class AutoRepair {
         && EngineRebuild.isPossibleWith(consensus)) {
       source = () -> !consensus.needsMajority() || stopped.hasMetOthers(disk);
     }
-    boolean isDue = rebuild.isDue(engines, consensus, source != null);
+    Optional<String> cause = rebuild.findCause(engines);
+    StartAction.Engine action =
+        StartAction.Engine.decide(cause.isPresent(), source != null, consensus.needsMajority());
+    switch (action) {
+      case USE -> {}
+      case USE_DAMAGED -> rebuild.skip(cause.orElseThrow());
+      case FETCH -> rebuild.prepareFetch(engines, cause.orElseThrow());
+      case REFILL -> rebuild.refill(engines, cause.orElseThrow());
+    }
     // The leader reports a divergence too, but this member may have been the leader.
     if (repairs.findPending().map(Repair::cause).filter(DamagedStorage::isDivergence).isPresent()) {
       consensus.distrustSnapshot();
     }
-    return isDue;
+    if (action != StartAction.Engine.FETCH && !repairs.history().isEmpty()) {
+      host.addCheck(CHECK, this::recentRepairs);
+    }
+    return action == StartAction.Engine.FETCH;
   }
 
   /** Begins to fetch a snapshot. */
@@ -109,21 +120,13 @@ final class AutoRepair {
     return rebuild.fetch(parts);
   }
 
-  /** Makes {@code kernel} look for damage and report it. Call it before the kernel starts. */
-  void attach(Kernel kernel) {
+  /** The kernel's way to report damage; empty if {@link #isDue} has ruled out a rebuild. */
+  Optional<DamagedStorage.Rebuild> callbacks() {
     // Register the health check only once it has something to report. Until then, /readyz lists the
     // same checks as etcd does.
-    if (source != null) {
-      kernel.enableRebuild(
-          () -> host.addCheck(CHECK, () -> List.of(AWAITS_REBUILD)), this::repairsAtNextStart);
-    }
-    if (!repairs.history().isEmpty()) {
-      host.addCheck(CHECK, this::recentRepairs);
-    }
-    long periodNanos = settings.upkeep().scrubNanos();
-    if (periodNanos > 0) {
-      kernel.scrubEvery(periodNanos);
-    }
+    Runnable whenFound = () -> host.addCheck(CHECK, () -> List.of(AWAITS_REBUILD));
+    return Optional.ofNullable(source)
+        .map(_ -> new DamagedStorage.Rebuild(whenFound, this::repairsAtNextStart));
   }
 
   /** Marks a pending rebuild as finished. Call this method once the member is up to date. */

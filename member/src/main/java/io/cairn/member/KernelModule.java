@@ -43,6 +43,17 @@ interface KernelModule {
   }
 
   @Provides
+  static Kernel.Policy policy(
+      MemberSettings settings, Replication replication, AutoRepair repair, MemberHost host) {
+    return new Kernel.Policy(
+        replication.joinMode(),
+        settings.start().learnerServesReads(),
+        settings.upkeep().scrubNanos(),
+        repair.callbacks(),
+        host.clientMemory());
+  }
+
+  @Provides
   static Kernel.Parts parts(
       EngineDirectories engines,
       Consensus consensus,
@@ -56,11 +67,15 @@ interface KernelModule {
   @Provides
   @Singleton
   static Kernel kernel(
-      KernelOptions options, Kernel.Environment environment, EventLog log, Kernel.Parts parts) {
+      KernelOptions options,
+      Kernel.Policy policy,
+      Kernel.Environment environment,
+      EventLog log,
+      Kernel.Parts parts) {
     long begun = environment.time().nanos();
     Kernel kernel;
     try {
-      kernel = Kernel.open(options, parts, environment);
+      kernel = Kernel.open(options, policy, parts, environment);
     } catch (RuntimeException e) {
       parts.engine().close();
       throw e;

@@ -136,12 +136,6 @@ public final class MemberRun implements AutoCloseable {
     }
     Kernel kernel = parts.kernel.get();
     opened = Optional.of(kernel);
-    host.clientMemory().ifPresent(kernel::shareHeapWith);
-    if (settings.start().learnerServesReads()) {
-      kernel.memberStatus().serveReadsAsLearner();
-    }
-    kernel.enableJoins(replication.joinMode());
-    repair.attach(kernel);
     host.publish(kernel);
     archiver = parts.archiver.get();
     StoreFutures.relay(kernel.departed(), departed);

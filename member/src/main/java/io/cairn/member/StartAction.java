@@ -34,6 +34,26 @@ enum StartAction {
   REFUSE_EMPTY_SEED,
   REFUSE_OVERWRITE;
 
+  /**
+   * What the start then does with the storage engine. The consensus engine must exist first,
+   * because its log tells which storage engine is in use.
+   */
+  enum Engine {
+    USE,
+    USE_DAMAGED,
+    /** Replaces it with a snapshot from the leader, and restarts. */
+    FETCH,
+    /** Replaces it with an empty engine, which the shared log fills. */
+    REFILL;
+
+    static Engine decide(boolean isDamaged, boolean mayRebuild, boolean needsMajority) {
+      if (isDamaged && mayRebuild) {
+        return needsMajority ? FETCH : REFILL;
+      }
+      return isDamaged ? USE_DAMAGED : USE;
+    }
+  }
+
   /** The options of a start, and what it finds. */
   enum Fact {
     /** {@code --force-new-cluster}. */

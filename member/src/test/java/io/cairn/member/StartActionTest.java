@@ -46,6 +46,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
 final class StartActionTest {
@@ -109,6 +110,20 @@ final class StartActionTest {
   @FieldSource("TABLE")
   void factsDecideTheAction(Row row) throws IOException {
     assertThat(StartAction.decide(row.facts()::contains)).isEqualTo(row.action());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, true, true, USE",
+    "false, true, false, USE",
+    "true, false, true, USE_DAMAGED",
+    "true, false, false, USE_DAMAGED",
+    "true, true, true, FETCH",
+    "true, true, false, REFILL"
+  })
+  void onlyADamagedEngineIsReplaced(
+      boolean isDamaged, boolean mayRebuild, boolean needsMajority, StartAction.Engine action) {
+    assertThat(StartAction.Engine.decide(isDamaged, mayRebuild, needsMajority)).isEqualTo(action);
   }
 
   @Test

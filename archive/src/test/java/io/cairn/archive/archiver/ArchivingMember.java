@@ -474,6 +474,7 @@ final class ArchivingMember implements AutoCloseable {
             // too.
             new KernelOptions.Memory(0, 1 << 16),
             usual.flush()),
+        Kernel.Policy.NONE,
         new Kernel.Parts(
             on,
             new MemoryEngines(),

@@ -27,19 +27,24 @@ public final class MemberLifecycle {
   private final RemovalDetector removalDetector;
   private final AttributesPublisher attributesPublisher;
   private final VersionAgreement agreement;
+  private final @Nullable SelfPromotion promotion;
 
   // Written by the thread that starts the member, and read by the one that stops it.
   private volatile @Nullable SelfRegistration registration;
-  private volatile @Nullable SelfPromotion promotion;
-
-  // This field is set before the member starts, and is read by the network's threads.
-  private volatile JoinMode joinMode = JoinMode.MANUAL;
 
   /**
    * Creates the instance, which immediately starts serving the cluster description. The member
    * registry must already have been recovered.
+   *
+   * @param isSound whether this member's engine is free of known damage
    */
-  public MemberLifecycle(ServiceContext context, MemberRegistry members, PeerNetwork network) {
+  public MemberLifecycle(
+      ServiceContext context,
+      MemberRegistry members,
+      PeerNetwork network,
+      JoinMode joinMode,
+      ClusterFacade cluster,
+      BooleanSupplier isSound) {
     this.context = context;
     this.members = members;
     this.network = network;
@@ -81,22 +86,11 @@ public final class MemberLifecycle {
         new ClusterDescription(
                 options.clusterId(), options.memberId(), members.membership(), joinMode)
             .encode());
-  }
-
-  /**
-   * Sets how this member takes part in automatic membership changes. Call this method before {@link
-   * #start}.
-   *
-   * @param isSound whether this member's engine is free of known damage
-   */
-  public void enableJoins(JoinMode mode, ClusterFacade cluster, BooleanSupplier isSound) {
-    joinMode = mode;
-    if (mode != JoinMode.MANUAL) {
+    if (joinMode != JoinMode.MANUAL) {
       network.respondToJoins(new JoinService(context, members, network, cluster, isSound));
     }
-    if (mode == JoinMode.VOTER) {
-      promotion = new SelfPromotion(context, members, network, cluster);
-    }
+    this.promotion =
+        joinMode == JoinMode.VOTER ? new SelfPromotion(context, members, network, cluster) : null;
   }
 
   /** Passes the recovered peer URLs to the network. Call it before consensus starts. */
@@ -115,10 +109,9 @@ public final class MemberLifecycle {
   public CompletableFuture<Void> start() {
     agreement.start();
     CompletableFuture<Void> published = attributesPublisher.start();
-    SelfPromotion wanted = promotion;
     // Startup is not complete until the learner has been promoted. A learner refuses writes, and
     // many clients would not retry on another member.
-    return wanted == null ? published : published.thenCompose(_ -> wanted.start());
+    return promotion == null ? published : published.thenCompose(_ -> promotion.start());
   }
 
   /**
@@ -157,9 +150,8 @@ public final class MemberLifecycle {
     if (running != null) {
       running.stop();
     }
-    SelfPromotion wanted = promotion;
-    if (wanted != null) {
-      wanted.stop();
+    if (promotion != null) {
+      promotion.stop();
     }
     attributesPublisher.stop();
     agreement.stop();

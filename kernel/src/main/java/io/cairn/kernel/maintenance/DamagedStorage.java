@@ -18,7 +18,7 @@ import io.cairn.spi.storage.StorageException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -53,17 +53,10 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   private final Scheduler scheduler;
   private final Lane lane;
   private final EventLog log;
+  private final Optional<Rebuild> rebuild;
 
   // The first damage that was found. Any lane may set it, and later findings do not replace it.
   private final AtomicReference<StorageException.@Nullable Damaged> found = new AtomicReference<>();
-
-  // The action to run when the engine has to be rebuilt, or null if rebuilding is disabled. It is
-  // set before the member starts.
-  private volatile @Nullable Runnable distrust;
-
-  // The callback for when this member's data differs from the majority's. It is set before the
-  // member starts, and is read by the lane.
-  private volatile Consumer<StorageException.Damaged> whenDiverged = _ -> {};
 
   // Written by the thread that stops the member, read by the lane.
   private volatile boolean stopped;
@@ -88,26 +81,25 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
       PeerNetwork network,
       Scheduler scheduler,
       Lane lane,
-      EventLog log) {
+      EventLog log,
+      Optional<Rebuild> rebuild) {
     this.member = member;
     this.consensus = consensus;
     this.network = network;
     this.scheduler = scheduler;
     this.lane = lane;
     this.log = log;
+    this.rebuild = rebuild;
   }
 
   /**
-   * Enables rebuilding: a member that stops because of damage will rebuild its engine.
+   * The callbacks of a member that rebuilds its engine after it has stopped because of damage.
    *
    * @param whenFound runs at most once, when the engine has to be rebuilt
    * @param whenDiverged runs on the lane each time this member's data is found to differ from the
-   *     majority's
+   *     majority's. It must record the finding durably, because a start cannot detect a divergence
    */
-  public void enableRebuild(Runnable whenFound, Consumer<StorageException.Damaged> whenDiverged) {
-    this.whenDiverged = whenDiverged;
-    distrust = whenFound;
-  }
+  public record Rebuild(Runnable whenFound, Consumer<StorageException.Damaged> whenDiverged) {}
 
   /**
    * Called when the member begins to shut down. After this call, finding damage does not trigger a
@@ -120,7 +112,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   /** Called when a read has found damage. */
   @Override
   public void accept(StorageException.Damaged damage) {
-    if (distrust != null && !otherVoters().isEmpty()) {
+    if (rebuild.isPresent() && !otherVoters().isEmpty()) {
       leaveWhenPossible(damage);
       return;
     }
@@ -147,7 +139,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
               if (possible) {
                 member.withdraw();
                 StorageException.Damaged damage = divergence(revision);
-                lane.execute(() -> whenDiverged.accept(damage));
+                lane.execute(() -> rebuild.orElseThrow().whenDiverged().accept(damage));
                 leaveWhenPossible(damage);
               }
             });
@@ -171,8 +163,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
    * may become the leader must be able to send a snapshot.
    */
   public CompletionStage<Boolean> canRebuild() {
-    if (distrust == null || !consensus.needsMajority()) {
-      return CompletableFuture.completedFuture(distrust != null);
+    if (rebuild.isEmpty() || !consensus.needsMajority()) {
+      return CompletableFuture.completedFuture(rebuild.isPresent());
     }
     return takeCensus().thenApply(census -> census.older().isEmpty());
   }
@@ -187,7 +179,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
 
   private void leaveWhenPossible(StorageException.Damaged damage) {
     if (found.compareAndSet(null, damage)) {
-      Objects.requireNonNull(distrust).run();
+      rebuild.orElseThrow().whenFound().run();
       lane.execute(() -> attempt(damage, 0));
     }
   }

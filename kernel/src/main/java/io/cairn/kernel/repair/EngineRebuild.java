@@ -33,8 +33,8 @@ import java.util.concurrent.TimeUnit;
  *   <li>{@link #request} marks the engine, and the member stops.
  *   <li>The next start does not open that engine: {@link #fetch} loads a snapshot into a new engine
  *       and switches to that engine. The member then stops again.
- *   <li>The third start is an ordinary one. {@link #isDue} moves the old engine aside, and {@link
- *       #finish} ends the repair once the member is serving clients.
+ *   <li>The third start is an ordinary one. {@link #findCause} moves the old engine aside, and
+ *       {@link #finish} ends the repair once the member is serving clients.
  * </ol>
  *
  * <p>If the log is shared, the rebuild needs no other member. The member starts with an empty
@@ -103,41 +103,40 @@ public final class EngineRebuild {
   }
 
   /**
-   * Finishes any rebuild step left over from an earlier startup. Returns whether the member must
-   * now {@link #fetch} a snapshot instead of opening the engine.
-   *
-   * @param isAllowed whether the member may rebuild its engine
-   * @throws Repairs.TooMany if the member has reached its limit of repairs
+   * Finishes any rebuild step left over from an earlier startup. Returns why the engine in use is
+   * marked as damaged, if it is.
    */
-  public boolean isDue(EngineDirectories engines, Consensus consensus, boolean isAllowed)
-      throws IOException {
+  public Optional<String> findCause(EngineDirectories engines) throws IOException {
     engines.prepare();
     marks.keepReplaced(repairs);
-    Optional<String> cause = marks.findCause();
-    if (cause.isEmpty()) {
-      return false;
+    return marks.findCause();
+  }
+
+  /** Abandons the rebuild of a marked engine. The mark stays. */
+  public void skip(String cause) throws IOException {
+    log.warn(
+        "the storage engine was found to be damaged, or to hold different data than the"
+            + " other members; it is used nevertheless, because automatic repair is disabled"
+            + " for this start",
+        field("cause", cause));
+    if (isPending()) {
+      repairs.abandon();
     }
-    if (!isAllowed) {
-      log.warn(
-          "the storage engine was found to be damaged, or to hold different data than the"
-              + " other members; it is used nevertheless, because automatic repair is disabled"
-              + " for this start",
-          field("cause", cause.get()));
-      if (isPending()) {
-        repairs.abandon();
-      }
-      return false;
-    }
-    repairs.begin(Repair.Kind.REBUILD, cause.get());
-    if (consensus.needsMajority()) {
-      repairs.freeSpaceToReplace(engines.current());
-      return true;
-    }
+  }
+
+  /** Prepares a {@link #fetch}, or throws {@link Repairs.TooMany}. */
+  public void prepareFetch(EngineDirectories engines, String cause) throws IOException {
+    repairs.begin(Repair.Kind.REBUILD, cause);
+    repairs.freeSpaceToReplace(engines.current());
+  }
+
+  /** Switches to an empty engine for a shared log to fill, or throws {@link Repairs.TooMany}. */
+  public void refill(EngineDirectories engines, String cause) throws IOException {
+    repairs.begin(Repair.Kind.REBUILD, cause);
     engines.discardNext();
     engines.openNext().close();
     var _ = engines.switchToNext();
     marks.keepReplaced(repairs);
-    return false;
   }
 
   /** A snapshot download in progress. The member must stop when the download has ended. */

@@ -28,18 +28,19 @@ public final class MemberStatus {
 
   private final long clusterId;
   private final long memberId;
+  private final boolean learnerServesReads;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> withdrawalActions = new CopyOnWriteArrayList<>();
   // The apply lane writes `leadership` and `learner`. Any thread may read the fields below, which
   // need not be consistent with each other.
   private volatile Leadership leadership = Leadership.NONE;
   private volatile boolean learner;
-  private volatile boolean learnerServesReads;
   private volatile boolean isWithdrawn;
   private final LongAdder leaderChanges = new LongAdder();
 
   /** Creates the status of a member that does not know a leader yet. */
-  public MemberStatus(KernelOptions options) {
+  public MemberStatus(KernelOptions options, boolean learnerServesReads) {
+    this.learnerServesReads = learnerServesReads;
     this.clusterId = options.clusterId();
     this.memberId = options.memberId();
   }
@@ -85,11 +86,6 @@ public final class MemberStatus {
    */
   public @Nullable Reason rejectionOfRead(Caller caller) {
     return learnerServesReads ? rejectionWithoutLeader(caller) : rejectionFor(caller);
-  }
-
-  /** Lets this member serve linearizable reads, watches and logins while it is a learner. */
-  public void serveReadsAsLearner() {
-    learnerServesReads = true;
   }
 
   /**

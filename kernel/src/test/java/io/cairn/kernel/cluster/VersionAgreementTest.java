@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests a leader and a registry whose release supports feature level 3. */
 final class VersionAgreementTest implements Proposer {
   private final VirtualTime time = new VirtualTime();
-  private final MemberStatus memberStatus = new MemberStatus(KernelOptions.defaults(1, 1));
+  private final MemberStatus memberStatus = new MemberStatus(KernelOptions.defaults(1, 1), false);
   private final MemberRegistry members = new MemberRegistry(3);
   private final List<Mutation> mutations = new ArrayList<>();
   private final List<Command<?>> proposed = new ArrayList<>();

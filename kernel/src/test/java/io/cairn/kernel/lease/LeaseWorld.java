@@ -85,7 +85,7 @@ final class LeaseWorld implements Proposer, Consensus {
     this.self = self;
     this.network = network.join(self, url(self));
     KernelOptions options = withCheckpoints(KernelOptions.defaults(1, self));
-    this.memberStatus = new MemberStatus(options);
+    this.memberStatus = new MemberStatus(options, false);
     PeerCalls calls = new PeerCalls(this.network);
     calls.serve(request ->
         switch (request) {

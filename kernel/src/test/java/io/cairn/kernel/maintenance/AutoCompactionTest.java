@@ -34,7 +34,7 @@ final class AutoCompactionTest {
 
   private final VirtualTime time = new VirtualTime();
   private final StatePublisher statePublisher = new StatePublisher(state(1));
-  private final MemberStatus memberStatus = new MemberStatus(KernelOptions.defaults(1, 2));
+  private final MemberStatus memberStatus = new MemberStatus(KernelOptions.defaults(1, 2), false);
   private final RecordingProposer proposer = new RecordingProposer();
 
   @Test

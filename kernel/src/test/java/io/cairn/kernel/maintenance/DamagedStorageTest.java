@@ -36,6 +36,7 @@ import io.cairn.spi.store.StoreException;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -48,15 +49,19 @@ final class DamagedStorageTest {
       new StorageException.Damaged("a record is damaged");
   private final LocalNetwork peers = new LocalNetwork();
   private final VirtualTime time = new VirtualTime();
-  private final MemberStatus status = new MemberStatus(KernelOptions.defaults(1, SELF));
+  private final MemberStatus status = new MemberStatus(KernelOptions.defaults(1, SELF), false);
   private final LocalNetwork.Endpoint network = peers.join(SELF, "http://one");
   private final List<Runnable> tasks = new ArrayList<>();
   private final List<Long> successors = new ArrayList<>();
   private final List<StorageException.Damaged> recorded = new ArrayList<>();
 
   private DamagedStorage member(long leader) {
+    return member(leader, Optional.empty());
+  }
+
+  private DamagedStorage member(long leader, Optional<DamagedStorage.Rebuild> rebuild) {
     return new DamagedStorage(
-        status, new Transfers(leader), network, time, new Recorder(), new NoLog());
+        status, new Transfers(leader), network, time, new Recorder(), new NoLog(), rebuild);
   }
 
   private void report(long leader) {
@@ -64,9 +69,7 @@ final class DamagedStorageTest {
   }
 
   private DamagedStorage rebuildingMember(long leader) {
-    DamagedStorage member = member(leader);
-    member.enableRebuild(() -> {}, recorded::add);
-    return member;
+    return member(leader, Optional.of(new DamagedStorage.Rebuild(() -> {}, recorded::add)));
   }
 
   /** Connects a voter that gives this response; null stands for a release without repair. */
@@ -174,7 +177,7 @@ final class DamagedStorageTest {
     try (KernelWorld world = new KernelWorld()) {
       world.done(
           world.kernel().kv().put(Caller.LOCAL, PutRequest.of(Bytes.utf8("a"), Bytes.utf8("1"))));
-      world.kernel().scrubEvery(1_000_000_000);
+      world.restartWith(false, 1_000_000_000);
       world.time.passMillis(3_000);
       assertThat(world.logged).noneMatch(line -> line.contains("scrub"));
 

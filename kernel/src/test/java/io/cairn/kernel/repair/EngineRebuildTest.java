@@ -82,6 +82,6 @@ final class EngineRebuildTest {
     EngineRebuild rebuild = new EngineRebuild(disk, repairs, new NoLog());
     var _ = rebuild.request(new StorageException.Damaged("a record is damaged"));
     var engines = new EngineDirectories(disk, _ -> new CrashingEngine(), () -> 0);
-    assertThat(rebuild.isDue(engines, world.consensus(), true)).isTrue();
+    rebuild.prepareFetch(engines, rebuild.findCause(engines).orElseThrow());
   }
 }

@@ -39,7 +39,8 @@ final class LearnerReadsTest {
       assertThat(world.refused(kv.range(CLIENT, RANGE)))
           .isEqualTo(new Reason.NotSupportedForLearner());
 
-      world.kernel().memberStatus().serveReadsAsLearner();
+      world.restartWith(true, 0);
+      kv = world.kernel().kv();
 
       assertThat(world.done(kv.range(CLIENT, RANGE)).count()).isEqualTo(1);
       assertThat(kv.txn(CLIENT, txn(RANGE))).succeedsWithin(Duration.ZERO);

@@ -21,7 +21,7 @@ final class TimeoutClassifierTest {
 
   private final VirtualTime time = new VirtualTime();
   private final MemberStatus memberStatus =
-      new MemberStatus(KernelOptions.defaults(1, KernelWorld.MEMBER));
+      new MemberStatus(KernelOptions.defaults(1, KernelWorld.MEMBER), false);
   private final LocalNetwork.Endpoint network =
       new LocalNetwork().join(KernelWorld.MEMBER, "http://127.0.0.1:2380");
   private final KernelWorld world = new KernelWorld();

@@ -89,6 +89,7 @@ public final class TestMember implements AutoCloseable {
     this.kernel =
         Kernel.open(
             options,
+            Kernel.Policy.NONE,
             new Kernel.Parts(
                 engine,
                 engines,

@@ -22,6 +22,7 @@ import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -60,7 +61,7 @@ public final class KernelWorld implements AutoCloseable {
   private final KernelOptions options;
   private final Supplier<Guard> guards;
   private Probe probe = Probe.NONE;
-  private JoinMode joinMode = JoinMode.MANUAL;
+  private Kernel.Policy policy = Kernel.Policy.NONE;
   private List<String> registeredUrls = List.of();
   private SpareMemory spareMemory = SpareMemory.NONE;
   private CrashingEngine engine = new CrashingEngine();
@@ -131,7 +132,15 @@ public final class KernelWorld implements AutoCloseable {
 
   /** Sets the member's join mode from its next start on. */
   public void joinMode(JoinMode next) {
-    joinMode = next;
+    policy = new Kernel.Policy(next, false, 0, Optional.empty(), Optional.empty());
+  }
+
+  /** Starts the member again with another policy. */
+  public void restartWith(boolean learnerServesReads, long scrubNanos) {
+    policy =
+        new Kernel.Policy(
+            policy.joinMode(), learnerServesReads, scrubNanos, Optional.empty(), Optional.empty());
+    crash(engine.commits());
   }
 
   /** Changes the spare memory from the next run on. */
@@ -160,6 +169,7 @@ public final class KernelWorld implements AutoCloseable {
     Kernel opened =
         Kernel.open(
             options,
+            policy,
             new Kernel.Parts(
                 engine,
                 new MemoryEngines(),
@@ -177,7 +187,6 @@ public final class KernelWorld implements AutoCloseable {
                 KernelOptions.Warnings.NONE,
                 time,
                 spareMemory));
-    opened.enableJoins(joinMode);
     var _ = registeredUrls.isEmpty() ? opened.start() : opened.startAndRegister(registeredUrls);
     return opened;
   }

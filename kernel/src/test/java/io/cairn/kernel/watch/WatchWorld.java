@@ -71,7 +71,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
   final RecentLog recent = new RecentLog(1, 0);
   private final StateStore store = Stores.empty();
   final StatePublisher statePublisher = new StatePublisher(state(1));
-  final MemberStatus memberStatus = new MemberStatus(KernelOptions.defaults(11, 22));
+  final MemberStatus memberStatus = new MemberStatus(KernelOptions.defaults(11, 22), false);
   final WatchFacade watch;
   final List<Event> events = new ArrayList<>();
 
