@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.apigrpc.GrpcPlugin;
+import io.cairn.apihttp.HttpPlugin;
 import io.cairn.authrbac.RbacPlugin;
 import io.cairn.backendmemory.MemoryBackend;
 import io.cairn.consensusraft.runtime.RaftPlugin;
@@ -28,6 +29,7 @@ import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.Caller;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -140,6 +142,27 @@ final class IsolationTest {
 
     assertThat(reports()).containsExactly("[]");
     assertThat(Thread.currentThread().getContextClassLoader()).isSameAs(before);
+  }
+
+  @Test
+  void routeIsServedWithItsLoader() throws Exception {
+    jars.write(
+        "p/p.jar",
+        TestJars.plugin(
+            "p",
+            Kind.ROUTE,
+            "RoutePlugin",
+            """
+            public Optional<Routes> create(PluginContext context) {
+              return Optional.of(Routes.of(new Route.Http("GET", "/loader", (_, _) ->
+                  RouteResponse.text(Thread.currentThread().getContextClassLoader().getName()))));
+            }
+            """));
+
+    try (EmbeddedServer server = start(new HttpPlugin());
+        InputStream body = server.clientUrl().resolve("/plugins/p/loader").toURL().openStream()) {
+      assertThat(body).hasContent("plugin p");
+    }
   }
 
   @ParameterizedTest

@@ -298,7 +298,7 @@ final class LauncherTest {
             scratch.resolve("cairn"),
             Files.readString(LAUNCHER)
                 .replace("/sys/kernel/mm/transparent_hugepage", ".")
-                .replace("\"$home/runtime/bin/java\"", "/bin/echo"));
+                .replace("\"$java\"", "/bin/echo"));
 
     var ended = ServerProcess.run(scratch, Map.of(), List.of("/bin/sh", copy.toString()));
 
