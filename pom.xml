@@ -910,6 +910,76 @@
       </build>
     </profile>
     <profile>
+      <id>module-descriptor</id>
+      <activation>
+        <file>
+          <exists>src/main/java/module-info.java</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <!--
+            The jar tool of the JDK that runs Maven rejects a module descriptor with a newer class file version,
+            so module-info.java is recompiled for the oldest JDK that may run Maven. The compiler plugin is not used
+            for this, because its two executions would not notice when they overwrite each other's output.
+          -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>compile-module-descriptor</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <classpathScope>compile</classpathScope>
+                  <executable>${javac.program}</executable>
+                  <arguments>
+                    <argument>--release=17</argument>
+                    <argument>-proc:none</argument>
+                    <argument>-Xlint:none</argument>
+                    <argument>-implicit:none</argument>
+                    <argument>-J-XX:TieredStopAtLevel=1</argument>
+                    <argument>--module-path</argument>
+                    <modulepath/>
+                    <argument>--source-path</argument>
+                    <argument>${project.build.sourceDirectory}</argument>
+                    <argument>-d</argument>
+                    <argument>${project.build.directory}/module-descriptor</argument>
+                    <argument>${project.build.sourceDirectory}/module-info.java</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>take-module-descriptor</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <outputDirectory>${project.build.outputDirectory}</outputDirectory>
+                  <!-- Do not overwrite an unchanged file, or dependent modules would be recompiled. -->
+                  <changeDetection>content</changeDetection>
+                  <resources>
+                    <resource>
+                      <directory>${project.build.directory}/module-descriptor</directory>
+                    </resource>
+                  </resources>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- For "./build server" and "./build install": no tests, no checks and no Javadoc. -->
       <id>quick</id>
       <properties>

@@ -27,6 +27,11 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-spi</artifactId>
     </dependency>
+    <!-- gRPC needs Guava, and the module descriptor requires it on gRPC's behalf. -->
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>

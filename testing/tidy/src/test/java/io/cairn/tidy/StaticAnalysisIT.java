@@ -117,7 +117,7 @@ final class StaticAnalysisIT {
     // An empty processor path makes the compiler load the checks from this JVM's class path.
     options.addAll(List.of("--processor-path", scratch.toString()));
     if (Files.exists(compilation.sources().resolve("module-info.java"))) {
-      options.addAll(List.of("--module-path", jarsOf(compilation.classPath())));
+      options.addAll(List.of("--module-path", modulesOf(compilation.classPath())));
       // The default is this JVM's class path, whose Error Prone classes a module cannot resolve.
       options.addAll(List.of("--class-path", scratch.toString()));
     } else {
@@ -134,11 +134,12 @@ final class StaticAnalysisIT {
     return output.toString();
   }
 
-  private static String jarsOf(String classPath) {
+  private static String modulesOf(String classPath) {
     return String.join(
         File.pathSeparator,
         Stream.of(classPath.split(File.pathSeparator))
-            .filter(entry -> entry.endsWith(".jar"))
+            .filter(entry ->
+                entry.endsWith(".jar") || Files.exists(Path.of(entry, "module-info.class")))
             .toList());
   }
 }
