@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.Lock;
+import io.cairn.endtoend.Eventually;
+import io.cairn.spi.store.AuthRequest;
+import io.cairn.spi.store.Caller;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The Java API keeps its promises while members fail, tokens expire and history is compacted.
+ * {@code -Dcairn.server=etcd} runs the same against etcd.
+ */
+final class JavaClientFaultsIT {
+  @TempDir Path folder;
+
+  /** The clients that know all members. */
+  private final List<CairnClient> roaming = new ArrayList<>();
+
+  /** For each member, a client that knows no other. */
+  private final Map<ClusterMember, CairnClient> bound = new LinkedHashMap<>();
+
+  @Test
+  void outcomesMirrorsAndLocksStayTrue() throws Exception {
+    run(1);
+  }
+
+  @Test
+  @Tag("soak")
+  void outcomesMirrorsAndLocksStayTrueForLong() throws Exception {
+    run(8);
+  }
+
+  private void run(int rounds) throws Exception {
+    Path key = Files.writeString(folder.resolve("jwt"), "k".repeat(64));
+    try (Cluster cluster =
+        Cluster.start(
+            "java-client",
+            3,
+            folder,
+            "--bcrypt-cost=4",
+            "--auth-token=jwt,sign-method=HS256,ttl=4s,priv-key=" + key)) {
+      for (ClusterMember member : cluster.members()) {
+        roaming.add(connect(String.join(",", cluster.endpoints())));
+        bound.put(member, connect(member.endpoint()));
+      }
+      for (AuthRequest request :
+          List.of(
+              new AuthRequest.UserAdd("root", "secret", false),
+              new AuthRequest.RoleAdd("root"),
+              new AuthRequest.UserGrantRole("root", "root"),
+              new AuthRequest.Enable())) {
+        roaming
+            .getFirst()
+            .store()
+            .auth()
+            .execute(Caller.LOCAL, request)
+            .toCompletableFuture()
+            .join();
+      }
+      try (ClientWorkload workload = new ClientWorkload(all())) {
+        for (int round = 0; round < rounds; round++) {
+          injectFaults(cluster, workload);
+        }
+        workload.stopAndVerify();
+      }
+    } finally {
+      all().forEach(CairnClient::close);
+    }
+  }
+
+  private void injectFaults(Cluster cluster, ClientWorkload workload) throws Exception {
+    Lock lasting = roaming.getLast().lock("lock-lasting", Duration.ofSeconds(20));
+
+    ClusterMember paused = leader();
+    during(paused, paused::pause, paused::resume, workload);
+    ClusterMember cut = leader();
+    List<String> others = cluster.without(cut).stream().map(ClusterMember::name).toList();
+    during(
+        cut,
+        () -> cluster.links().between(List.of(cut.name()), others, new Link.Rule.Silent()),
+        cluster.links()::heal,
+        workload);
+    ClusterMember killed = leader();
+    during(killed, killed::kill, killed::start, workload);
+    for (ClusterMember member : cluster.members()) {
+      member.stop();
+      member.start();
+      workload.awaitProgress(all());
+    }
+
+    assertThat(lasting.isHeld()).as("a lock whose holder could fail over").isTrue();
+    lasting.close();
+  }
+
+  /** The fault lasts until a lock has passed from the victim's client to another. */
+  private void during(
+      ClusterMember victim,
+      ClientWorkload.Step fault,
+      ClientWorkload.Step repair,
+      ClientWorkload workload)
+      throws Exception {
+    Lock stranded =
+        Objects.requireNonNull(bound.get(victim)).lock("lock-stranded", ClientWorkload.TTL);
+    CompletableFuture<Void> told = stranded.lost();
+    var wasToldFirst =
+        roaming
+            .getFirst()
+            .async()
+            .call(client -> {
+              try (var _ = client.lock("lock-stranded", ClientWorkload.TTL)) {
+                return told.isDone();
+              }
+            });
+    fault.run();
+    assertThat(wasToldFirst).succeedsWithin(Cluster.PATIENCE).isEqualTo(true);
+    workload.awaitProgress(roaming);
+    repair.run();
+    workload.awaitProgress(all());
+  }
+
+  private ClusterMember leader() throws Exception {
+    return Eventually.find(
+        "a leader",
+        Cluster.PATIENCE,
+        () ->
+            bound.entrySet().stream()
+                .filter(each -> {
+                  var status =
+                      each.getValue()
+                          .store()
+                          .maintenance()
+                          .status(Caller.LOCAL)
+                          .toCompletableFuture()
+                          .join();
+                  return status.leader() == status.header().memberId();
+                })
+                .map(Map.Entry::getKey)
+                .findFirst());
+  }
+
+  private List<CairnClient> all() {
+    return Stream.concat(roaming.stream(), bound.values().stream()).toList();
+  }
+
+  private static CairnClient connect(String endpoints) {
+    return CairnClient.builder()
+        .endpoints(endpoints)
+        .password("root", "secret")
+        .timeout(Duration.ofSeconds(5))
+        .connectTimeout(Cluster.PATIENCE)
+        .connect();
+  }
+}
