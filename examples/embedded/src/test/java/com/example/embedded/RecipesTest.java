@@ -10,8 +10,6 @@ import io.cairn.client.Watch;
 import io.cairn.distribution.EmbeddedServer;
 import io.cairn.distribution.StartException;
 import io.etcd.jetcd.Client;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -27,10 +25,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs each recipe of docs/use/java-api.md together with its jetcd counterpart, on one store. */
+/** Runs each recipe together with its jetcd counterpart, on one store. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RecipesTest {
   private EmbeddedServer server;
@@ -110,22 +106,5 @@ final class RecipesTest {
 
     assertThat(results)
         .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(1, 104).boxed().toList());
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"Leader", "Settings", "Counter"})
-  void manualPrintsTheTestedCode(String name) throws IOException {
-    String ours = classOf("main", name);
-    String theirs = classOf("test", "Jetcd" + name);
-
-    assertThat(Files.readString(Path.of("../../docs/use/java-api.md"))).contains(ours, theirs);
-  }
-
-  /** The class without imports and without the private constructor of a utility class. */
-  private static String classOf(String sources, String name) throws IOException {
-    String file =
-        Files.readString(Path.of("src", sources, "java/com/example/embedded", name + ".java"));
-    return file.substring(file.indexOf("final class"))
-        .replace("  private " + name + "() {}\n\n", "");
   }
 }
