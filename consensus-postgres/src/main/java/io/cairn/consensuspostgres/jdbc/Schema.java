@@ -18,6 +18,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Creates a journal's tables and functions, checks them, and migrates those of older releases. */
 @ThreadSafe
@@ -47,6 +48,9 @@ final class Schema {
   private final Database database;
   private final ServerWarnings warnings;
   private final EventLog log;
+
+  /** A refused creation is retried, on the lane of either session. */
+  private final AtomicBoolean hasWarnedOfKine = new AtomicBoolean();
 
   /** The key of the advisory locks. Older releases use the same key to create a journal. */
   private final int lockKey;
@@ -99,6 +103,10 @@ final class Schema {
     execute(connection, "SELECT pg_advisory_xact_lock(" + lockKey + ")");
     OptionalLong found = findCluster(connection);
     if (found.isEmpty()) {
+      // A restored store begins at a later index.
+      if (index == 0) {
+        warnOfKine(connection);
+      }
       createTables(connection);
       try (PreparedStatement insert =
           connection.prepareStatement(
@@ -111,6 +119,25 @@ final class Schema {
     }
     commit(connection);
     return found.orElse(cluster);
+  }
+
+  /** Looks for kine's table in the catalog, which needs no privilege on the table. */
+  private void warnOfKine(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet row =
+            statement.executeQuery(
+                "SELECT c.relnamespace::regnamespace FROM pg_class c JOIN pg_attribute a ON"
+                    + " a.attrelid = c.oid WHERE c.relname = 'kine' AND a.attname ="
+                    + " 'prev_revision'")) {
+      if (row.next() && !hasWarnedOfKine.getAndSet(true)) {
+        log.warn(
+            "this database has kine's table, but Cairn does not read it, and a new store is empty."
+                + " To keep kine's data, copy it with 'cairnutl snapshot from-kine', and restore"
+                + " that backup into a new schema",
+            field("journal", database.toString()),
+            field("table", row.getString(1) + ".kine"));
+      }
+    }
   }
 
   private boolean exists(Connection connection) throws SQLException {

@@ -87,6 +87,31 @@ final class SchemaIT {
   }
 
   @Test
+  void onlyANewEmptyStoreWarnsOfTheTableOfKine() throws Exception {
+    String url = PostgresServer.url(server.address());
+    server.execute(
+        "CREATE SCHEMA k3s CREATE TABLE kine (id bigint, name text, prev_revision bigint)");
+    try {
+      var _ =
+          journals
+              .open(url, "restored", PostgresServer.PASSWORD)
+              .create(CLUSTER, 3, 1, 1)
+              .toCompletableFuture()
+              .join();
+      var _ = journals.client(server, 1);
+      var _ = journals.client(server, 2);
+
+      assertThat(journals.logged)
+          .filteredOn(line -> line.contains("from-kine"))
+          .singleElement()
+          .asString()
+          .contains("k3s.kine", schema);
+    } finally {
+      server.execute("DROP SCHEMA k3s CASCADE");
+    }
+  }
+
+  @Test
   void migrationWaitsForADump() throws Exception {
     server.load(PostgresServer.firstRevision(schema));
     Journal journal = connect();
