@@ -15,6 +15,7 @@ import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.cli.snapshot.HashKvCommand;
+import io.cairn.cli.snapshot.ScratchEngine;
 import io.cairn.restore.BackupHash;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageView;
@@ -69,7 +70,7 @@ final class ArchiveVerifyCommand implements Command {
           try (ScratchEngine scratch =
                   new ScratchEngine(arguments, backends, temporary, archive.log());
               ArchivedState state = archive.step("checking", () -> reader.open(point));
-              StorageView view = scratch.fill(state, archive)) {
+              StorageView view = archive.restore(state, scratch)) {
             result = result(state, state.hashKv(view));
           }
           List<String> damage =

@@ -7,6 +7,7 @@ import io.cairn.archive.format.ArchiveKeys;
 import io.cairn.archive.format.Point;
 import io.cairn.archive.format.Timeline;
 import io.cairn.archive.replay.ArchiveReader;
+import io.cairn.archive.replay.ArchivedState;
 import io.cairn.archive.replay.Catalog;
 import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.ConsoleLog;
@@ -14,10 +15,12 @@ import io.cairn.cli.command.ProgressLine;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
+import io.cairn.cli.snapshot.ScratchEngine;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.SystemTime;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageView;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Instant;
@@ -225,6 +228,11 @@ final class OpenArchive implements AutoCloseable {
       step = null;
     }
     return result;
+  }
+
+  /** Restores {@code state} into {@code scratch}, and opens a view of it. */
+  StorageView restore(ArchivedState state, ScratchEngine scratch) throws IOException {
+    return scratch.verify(step("restoring", () -> scratch.fill(state.withHistory())), progress);
   }
 
   /** Warns of the damaged objects that {@code reader} has bypassed. */

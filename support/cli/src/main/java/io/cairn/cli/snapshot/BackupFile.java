@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /** A backup file on a local disk, opened for reading. */
-final class BackupFile implements DatabaseBytes, AutoCloseable {
+public final class BackupFile implements DatabaseBytes, AutoCloseable {
   private final FileChannel channel;
   private LongConsumer reads = _ -> {};
 
-  private BackupFile(FileChannel channel) {
+  public BackupFile(FileChannel channel) {
     this.channel = channel;
   }
 

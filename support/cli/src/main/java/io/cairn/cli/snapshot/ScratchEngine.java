@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.cli.archive;
+package io.cairn.cli.snapshot;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.archive.replay.ArchivedState;
 import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.ProgressLine;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.ToolException;
 import io.cairn.cli.member.RestoredMember;
@@ -12,6 +12,7 @@ import io.cairn.cli.member.StoppedMember;
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.restore.Restoration;
+import io.cairn.restore.RestoreSource;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageBackend;
@@ -22,16 +23,17 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * A temporary engine that holds an archived snapshot. The engine's directory is readable only by
- * its owner.
+ * A temporary engine that holds a copy of a store. The engine's directory is readable only by its
+ * owner.
  */
-final class ScratchEngine implements AutoCloseable {
+public final class ScratchEngine implements AutoCloseable {
   private static final String DIRECTORY = "--scratch-dir";
 
   /**
@@ -51,8 +53,9 @@ final class ScratchEngine implements AutoCloseable {
 
   private @Nullable StorageEngine engine;
 
-  /** Creates the directory early, so that a failure is reported before the archive is read. */
-  ScratchEngine(ParseResult arguments, BackendSource backends, Path defaultParent, EventLog log)
+  /** Creates the directory early, so that a failure is reported before the store is read. */
+  public ScratchEngine(
+      ParseResult arguments, BackendSource backends, Path defaultParent, EventLog log)
       throws IOException, ToolException {
     this.backend =
         backends.require(
@@ -67,7 +70,7 @@ final class ScratchEngine implements AutoCloseable {
     Runtime.getRuntime().addShutdownHook(cleanup);
   }
 
-  static CommandSpec addOptions(CommandSpec command, String defaultParent) {
+  public static CommandSpec addOptions(CommandSpec command, String defaultParent) {
     return command
         .addOption(
             SharedOptions.text(
@@ -79,21 +82,25 @@ final class ScratchEngine implements AutoCloseable {
                 RestoredMember.BACKEND, "BACKEND", "The storage backend of the temporary copy."));
   }
 
-  /**
-   * Writes {@code state} to the engine, verifies it by reading it back, and opens a view of the
-   * engine.
-   */
-  StorageView fill(ArchivedState state, OpenArchive archive) throws IOException {
+  /** The directory, which may hold other temporary files too. */
+  public Path directory() {
+    return directory;
+  }
+
+  /** Creates the engine, and writes {@code source} to it. */
+  public Restoration.Content fill(RestoreSource source) throws IOException {
     FileDisk disk = new FileDisk(directory);
     disk.createDirectories("engine");
     StorageEngine opened = StoppedMember.open(disk, backend, "engine");
     engine = opened;
-    Restoration.Content content =
-        archive.step(
-            "restoring",
-            () -> new Restoration(state.withHistory(), FOUNDERS, 0).fill(opened, (_, _) -> {}));
-    RestoredMember.compare(opened, content, directory.toString(), archive.progress());
-    return opened.view();
+    return new Restoration(source, FOUNDERS, 0).fill(opened, (_, _) -> {});
+  }
+
+  /** Verifies the result of {@link #fill} by reading it back, and opens a view of the engine. */
+  public StorageView verify(Restoration.Content content, ProgressLine progress) {
+    StorageEngine filled = Objects.requireNonNull(engine);
+    RestoredMember.compare(filled, content, directory.toString(), progress);
+    return filled.view();
   }
 
   @Override
