@@ -36,6 +36,7 @@ final class ToolSecretsTest {
         "help",
         "plugins",
         "defrag",
+        "follow",
         "hashkv",
         "migrate",
         "snapshot status",

@@ -8,6 +8,8 @@ import io.cairn.cli.command.Command;
 import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
+import io.cairn.cli.follow.FollowCommand;
+import io.cairn.cli.kine.FromKineCommand;
 import io.cairn.cli.member.DefragCommand;
 import io.cairn.cli.member.MigrateCommand;
 import io.cairn.cli.project.NewCommand;
@@ -28,7 +30,7 @@ import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
- * The offline tool for backups and for the files of a stopped member.
+ * The tool for backups, for migrations, and for the files of a stopped member.
  *
  * <p>Commands may be abbreviated to any unambiguous prefix. An error is printed to standard error
  * as one line, {@code Error: <text>}. The exit codes are those of etcdutl.
@@ -53,19 +55,31 @@ public final class Cairnutl {
   /** Runs the command in {@code arguments}; returns the exit code. */
   public int run(List<String> arguments) {
     CommandSpec root = CommandSpec.wrapWithoutInspection(this).name(NAME);
-    root.usageMessage().description("Works on the files of a stopped member and on backups.");
+    root.usageMessage()
+        .description(
+            "Works on the files of a stopped member and on backups, and migrates clusters.");
     root.mixinStandardHelpOptions(false).addOption(help());
     root.addOption(GlobalOptions.writeOut());
     root.addOption(GlobalOptions.timeout());
     root.addSubcommand(
         "archive", ArchiveCommands.specification(backends, founding, arguments, Cairnutl::help));
+    root.addSubcommand(
+        "benchmark",
+        LaunchedCommand.specification(
+                "benchmark", "Measures this server, and compares it with etcd.")
+            .addOption(help()));
     if (Cairnutl.class.getResource("/io/cairn/tls/CertificateAuthority.class") != null) {
       root.addSubcommand("cert", CertCommand.specification().addOption(help()));
     }
     root.addSubcommand("completion", CompletionCommand.specification().addOption(help()));
     root.addSubcommand("defrag", DefragCommand.specification(backends).addOption(help()));
+    root.addSubcommand("follow", FollowCommand.specification().addOption(help()));
     root.addSubcommand("hashkv", HashKvCommand.specification().addOption(help()));
     root.addSubcommand("help", HelpCommand.specification().addOption(help()));
+    root.addSubcommand(
+        "kit",
+        LaunchedCommand.specification("kit", "Runs a conformance kit on a plugin or a server.")
+            .addOption(help()));
     root.addSubcommand("migrate", MigrateCommand.specification(backends).addOption(help()));
     root.addSubcommand("new", NewCommand.specification().addOption(help()));
     root.addSubcommand("plugins", PluginsCommand.specification(backends).addOption(help()));
@@ -73,6 +87,7 @@ public final class Cairnutl {
     snapshot.addSubcommand("status", SnapshotStatusCommand.specification().addOption(help()));
     snapshot.addSubcommand(
         "restore", SnapshotRestoreCommand.specification(backends, founding).addOption(help()));
+    snapshot.addSubcommand("from-kine", FromKineCommand.specification(backends).addOption(help()));
     root.addSubcommand("snapshot", snapshot);
     root.addSubcommand("version", VersionCommand.specification().addOption(help()));
     // As in etcdutl, the last value of a repeated option wins, and '@' has no special meaning.

@@ -27,6 +27,12 @@ final class Examples {
           new Example(
               "Move a stopped member to another backend",
               "migrate --data-dir default.etcd --from rocksdb --to lmdb"),
+          new Example(
+              "Keep a restored copy equal to a running etcd",
+              "follow --from http://10.0.0.1:2379 --to http://10.0.0.1:12379"),
+          new Example(
+              "Copy the keys of kine into a backup",
+              "snapshot from-kine kine.db --from http://10.0.0.1:2379"),
           new Example("Reclaim a stopped member's free space", "defrag --data-dir default.etcd"),
           new Example(
               "Create a CA and certificates for a member and a client",

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The command-line tools. {@code cairnutl} works on the files of a stopped member and on backups.
- * It never connects to a running member.
+ * Only the commands that migrate a store connect to running servers.
  *
  * <p>This module does not depend on any backend or consensus engine. The distribution provides them
  * ({@link io.cairn.cli.command.BackendSource}, {@link io.cairn.cli.command.ClusterFounding}), so

@@ -27,7 +27,7 @@ final class MigrationIT {
           curl -fsS 10.0.0.2:2379/v3/auth/user/changepw -d @-
         etcdctl auth enable\
         """);
-    for (Block block : ManualPage.read("operate/migrate.md").under("Three members")) {
+    for (Block block : ManualPage.read("operate/migrate.md").under("Move offline")) {
       machines.addBlock(block.commands());
       if (block.commands().contains("snapshot save")) {
         machines.add("if etcdctl put greeting 'not in the backup'; then exit 1; fi");

@@ -3,12 +3,23 @@ package io.cairn.endtoend.wrong;
 
 import com.google.protobuf.Message;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** A single defect injected into an otherwise correct server. Any thread may call these methods. */
-interface Fault {
+public interface Fault {
   /** Injects no defect. */
   Fault NONE = new Fault() {};
+
+  /** Returns a fault that only changes the responses to unary requests. */
+  static Fault answering(BiFunction<Message, Right, Message> responder) {
+    return new Fault() {
+      @Override
+      public Message answer(Message request, Right right) {
+        return responder.apply(request, right);
+      }
+    };
+  }
 
   /** Returns the response to a unary request. */
   default Message answer(Message request, Right right) {

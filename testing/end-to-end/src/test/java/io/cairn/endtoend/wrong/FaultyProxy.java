@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * A proxy that applies a {@link Fault} to the traffic between clients and a correct server. Data
  * that is not an API message is forwarded unchanged.
  */
-final class FaultyProxy implements AutoCloseable {
+public final class FaultyProxy implements AutoCloseable {
   private static final List<ServiceDescriptor> SERVICES =
       List.of(
           AuthGrpc.getServiceDescriptor(),
@@ -105,11 +105,15 @@ final class FaultyProxy implements AutoCloseable {
   }
 
   /** Starts a proxy in front of the server at this loopback port. */
-  static FaultyProxy start(int rightPort, Fault fault) throws IOException {
+  public static FaultyProxy start(int rightPort, Fault fault) throws IOException {
     return new FaultyProxy(rightPort, fault);
   }
 
-  String url() {
+  public int port() {
+    return server.getPort();
+  }
+
+  public String url() {
     return "http://127.0.0.1:" + server.getPort();
   }
 

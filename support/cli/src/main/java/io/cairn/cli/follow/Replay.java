@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.follow;
+
+import static io.cairn.spi.store.Caller.LOCAL;
+
+import io.cairn.cli.command.ToolException;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Compare;
+import io.cairn.spi.store.KeyValue;
+import io.cairn.spi.store.Operation;
+import io.cairn.spi.store.TxnRequest;
+import io.cairn.spi.store.TxnResult;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Writes each revision of the source to the target as one transaction.
+ *
+ * <p>A window of transactions is in flight at once, and servers may reorder them. Each transaction
+ * is therefore guarded by the effect of its predecessor. One that arrives early fails, as do all
+ * after it, and they are sent again in a smaller window.
+ */
+final class Replay {
+  private static final int WINDOW_MAX = 256;
+  private static final long WINDOW_BYTES_MAX = 4 << 20;
+
+  private final Side source;
+  private final Side target;
+  private final Claim claim;
+  private final LeaseCopy leases;
+  private final Position position;
+  private final RevisionFeed feed;
+
+  /** The revisions that follow the position. */
+  private final Deque<Revision> pending = new ArrayDeque<>();
+
+  private int windowMax = WINDOW_MAX;
+
+  /** Whether the target may be ahead of the position, because the outcome of a write is unknown. */
+  private boolean isUncertain = true;
+
+  private long checkedNanos;
+
+  Replay(Side source, Side target, Claim claim, LeaseCopy leases, Position position) {
+    this.source = source;
+    this.target = target;
+    this.claim = claim;
+    this.leases = leases;
+    this.position = position;
+    feed = new RevisionFeed(source, position.revision());
+  }
+
+  void step() throws ToolException, InterruptedException {
+    try {
+      fill();
+    } catch (StepFailure failure) {
+      claim.check(); // The source may have been stopped after another process has switched.
+      throw failure;
+    }
+    if (isUncertain || System.nanoTime() - checkedNanos > Claim.CHECK_INTERVAL.toNanos()) {
+      resynchronize();
+    }
+    if (!isUncertain && !pending.isEmpty()) {
+      List<Revision> window = window();
+      isUncertain = true;
+      leases.withLeasesOf(window, () -> write(window));
+    }
+  }
+
+  private void fill() throws ToolException, InterruptedException {
+    long bytes = pending.stream().mapToLong(Revision::bytes).sum();
+    while (pending.size() < windowMax && bytes < WINDOW_BYTES_MAX) {
+      Revision next = feed.poll(pending.isEmpty() ? Claim.CHECK_INTERVAL : Duration.ZERO);
+      if (next == null) {
+        return;
+      }
+      pending.add(next);
+      bytes += next.bytes();
+    }
+  }
+
+  /**
+   * Skips the revisions that the target already has. One change of each is read back; a hash would
+   * burden a source that may be in trouble.
+   */
+  private void resynchronize() throws ToolException, InterruptedException {
+    isUncertain = true;
+    long actual = target.revision();
+    checkedNanos = System.nanoTime();
+    claim.check();
+    if (actual < position.revision()) {
+      throw Divergence.of(
+          "the target has gone back from revision %d to %d".formatted(position.revision(), actual));
+    }
+    if (actual > position.revision() && actual > source.revision()) {
+      throw Divergence.foreignWrite(actual);
+    }
+    List<Revision> written =
+        pending.stream().takeWhile(revision -> revision.number() <= actual).toList();
+    for (Optional<KeyValue> found :
+        target.each(
+            written, revision -> target.find(revision.witness().key(), revision.number()))) {
+      Revision revision = pending.removeFirst();
+      if (!found.equals(Optional.of(revision.witness()).filter(Revision::isPut))) {
+        throw Divergence.foreignWrite(revision.number());
+      }
+      position.advance(revision.number());
+    }
+    isUncertain = position.revision() < actual;
+  }
+
+  private List<Revision> window() {
+    List<Revision> window = new ArrayList<>();
+    Set<Bytes> put = new HashSet<>();
+    for (Revision revision : pending) {
+      if (LargeRevision.isLarge(revision)) {
+        return window.isEmpty() ? List.of(revision) : window;
+      }
+      window.add(revision);
+      // A key that this window puts may also be absent before the put, so its absence cannot guard
+      // a successor.
+      KeyValue witness = revision.witness();
+      if (window.size() == windowMax || (!Revision.isPut(witness) && put.contains(witness.key()))) {
+        break;
+      }
+      revision.puts().forEach(change -> put.add(change.key()));
+    }
+    return window;
+  }
+
+  private void write(List<Revision> window) throws ToolException, InterruptedException {
+    List<CompletionStage<TxnResult>> requests = new ArrayList<>();
+    Revision first = window.getFirst();
+    if (LargeRevision.isLarge(first)) {
+      var large = new LargeRevision(first, target);
+      Optional<Long> lease = large.findRevokedLease();
+      if (lease.isPresent()) {
+        leases.revoke(List.of(lease.get()));
+        return; // The next step reads the outcome.
+      }
+      requests.add(send(first.notApplied(), large.operations()));
+    } else {
+      for (int i = 0; i < window.size(); i++) {
+        List<Compare> guards = new ArrayList<>(window.get(i).notApplied());
+        if (i > 0) {
+          guards.add(window.get(i - 1).applied());
+        }
+        requests.add(
+            send(guards, window.get(i).changes().stream().map(Revision::operation).toList()));
+      }
+    }
+    confirm(target.awaitAll(requests));
+  }
+
+  private CompletionStage<TxnResult> send(List<Compare> guards, List<Operation> operations) {
+    return target.store().kv().txn(LOCAL, new TxnRequest(guards, operations, List.of()));
+  }
+
+  private void confirm(List<TxnResult> results) throws ToolException, InterruptedException {
+    List<TxnResult> succeeded = results.stream().takeWhile(TxnResult::succeeded).toList();
+    for (TxnResult result : succeeded) {
+      long expected = pending.removeFirst().number();
+      if (result.header().revision() != expected) {
+        throw Divergence.foreignWrite(expected);
+      }
+      position.advance(expected);
+    }
+    if (succeeded.isEmpty() && target.revision() == position.revision()) {
+      throw Divergence.unequal("keys", position.revision());
+    }
+    // A success after a failure means that a request of an earlier attempt has filled the gap.
+    isUncertain =
+        succeeded.isEmpty()
+            || results.stream().skip(succeeded.size()).anyMatch(TxnResult::succeeded);
+    windowMax =
+        Math.clamp(
+            2L * (succeeded.size() == results.size() ? windowMax : succeeded.size()),
+            2,
+            WINDOW_MAX);
+  }
+}

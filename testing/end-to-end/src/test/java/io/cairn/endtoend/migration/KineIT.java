@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.migration;
+
+import static io.cairn.endtoend.migration.Store.delete;
+import static io.cairn.endtoend.migration.Store.put;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.endtoend.Concurrent;
+import io.cairn.endtoend.Etcdctl;
+import io.cairn.endtoend.GrpcClient;
+import io.cairn.endtoend.wrong.Fault;
+import io.cairn.spi.store.KeyValue;
+import io.cairn.spi.store.KeyValueFormat;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A copy of kine is complete, or no file is written. */
+@Concurrent
+final class KineIT {
+  @TempDir Path directory;
+  @TempDir Path backups;
+  @AutoClose private Migrations test;
+  private Store store;
+
+  @BeforeEach
+  void start() throws Exception {
+    test = new Migrations(directory);
+    store = test.cairn();
+    store.fill("/registry/", 150);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void copyHasTheKeysRevisionsAndTtls(boolean excludesStart) throws Exception {
+    store.grant(1, 3660);
+    store.grant(2, 3660);
+    store.write(put("/registry/1", 1));
+    store.write(put("/registry/events/é", 2));
+    store.write(delete("/registry/7", ""));
+    List<KeyValue> expected =
+        store.all().kvs().stream()
+            .map(KeyValueFormat::decode)
+            .map(kv ->
+                new KeyValue(
+                    kv.key(),
+                    kv.createRevision(),
+                    kv.modRevision(),
+                    1,
+                    kv.value(),
+                    kv.lease() == 0 ? 0 : 3660))
+            .toList();
+    store.write(put("compact_rev_key", 0));
+
+    copy(kine(excludesStart)).succeeds();
+
+    Path data = directory.resolve("restored");
+    new Etcdctl(store.url()).ok("snapshot", "restore", backups + "/kine.db", "--data-dir=" + data);
+    Store restored = test.etcd("--data-dir=" + data);
+    assertThat(restored.all().kvs()).map(KeyValueFormat::decode).isEqualTo(expected);
+    assertThat(restored.leases()).isEqualTo(Map.of(3660L, 3660L));
+    assertThat(restored.revision())
+        .isEqualTo(store.revision())
+        .isEqualTo(restored.hash().compactRevision());
+    assertThat(backups.toFile().list()).containsExactly("kine.db");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"#before", "zafter", "éafter"})
+  void keyOutsideTheRangeIsRefused(String key) throws Exception {
+    store.write(put(key, 0));
+
+    assertRefused(kine(false), key.substring(1));
+  }
+
+  @Test
+  void writeDuringTheCopyIsRefused() throws Exception {
+    Fault kine = kine(false);
+
+    assertRefused(
+        Fault.answering((request, right) -> {
+          store.write(put("/registry/late", 0));
+          return kine.answer(request, right);
+        }),
+        "API servers");
+  }
+
+  @Test
+  void eachCommandNamesTheRightOneForTheOtherStore() throws Exception {
+    assertRefused(Fault.NONE, "snapshot save");
+    assertThat(test.follow(test.behind(store, kine(false)), store).fails()).contains("from-kine");
+  }
+
+  private void assertRefused(Fault kine, String cause) throws Exception {
+    assertThat(copy(kine).fails()).contains(cause);
+    assertThat(backups).isEmptyDirectory();
+  }
+
+  private Fault kine(boolean excludesStart) {
+    return new KineImitation(test.keep(new GrpcClient("127.0.0.1", store.port())), excludesStart);
+  }
+
+  private Tool copy(Fault kine) throws IOException {
+    return test.run(
+        "snapshot", "from-kine", backups + "/kine.db", "--from", test.behind(store, kine).url());
+  }
+}
