@@ -33,7 +33,7 @@ public final class GrpcJavaPlugin implements TransportPlugin {
     return new GrpcTransport(
         Http2Server.GRPC_JAVA,
         context.log(),
-        Optional.empty(),
+        Optional.of(GrpcSettings.of(context)),
         context.find(HttpFrontend.class),
         context.find(TlsProvider.class),
         context.find(RequestTracer.class),

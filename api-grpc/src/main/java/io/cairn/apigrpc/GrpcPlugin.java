@@ -39,7 +39,7 @@ public final class GrpcPlugin implements TransportPlugin {
     return new GrpcTransport(
         Http2Server.BUILT_IN,
         context.log(),
-        settings,
+        settings.or(() -> Optional.of(GrpcSettings.of(context))),
         context.find(HttpFrontend.class),
         context.find(TlsProvider.class),
         context.find(RequestTracer.class),

@@ -7,6 +7,8 @@ import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
 import io.cairn.apigrpc.memory.WatchMemoryLimiter;
 import io.cairn.apigrpc.metrics.CallMetrics;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.Scheduler;
+import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.spi.transport.TransportOptions;
 import io.netty.util.concurrent.Ticker;
@@ -37,15 +39,24 @@ public record GrpcSettings(
   private static final long REQUEST_BYTES_MAX = 16L << 20;
 
   /**
-   * Returns the default settings. There are two event loops: a single loop would limit reads to one
-   * core, and a third loop would help little on small machines. Large responses get an eighth of
-   * the heap. Requests get at most a sixteenth, because a leader may hold the requests of all
-   * members at once. An active client reads one part of a response in far less than a second, so a
-   * client that has read nothing for ten seconds is suspended or dead.
+   * Returns the default settings for two event loops and the whole heap. Large responses get an
+   * eighth of the heap. Requests get at most a sixteenth, because a leader may hold the requests of
+   * all members at once. An active client reads one part of a response in far less than a second,
+   * so a client that has read nothing for ten seconds is suspended or dead.
    */
   public static GrpcSettings standard() {
-    long heapBytes = Runtime.getRuntime().maxMemory();
-    return new GrpcSettings(2, heapBytes / 8, Math.min(REQUEST_BYTES_MAX, heapBytes / 16), 10_000);
+    return of(2, Runtime.getRuntime().maxMemory());
+  }
+
+  /** Returns the default settings for a member's share of the processors and of the heap. */
+  static GrpcSettings of(PluginContext member) {
+    return of(
+        member.find(Scheduler.class).map(Scheduler::parallelism).orElse(2), member.heapBytes());
+  }
+
+  private static GrpcSettings of(int eventLoops, long heapBytes) {
+    return new GrpcSettings(
+        eventLoops, heapBytes / 8, Math.min(REQUEST_BYTES_MAX, heapBytes / 16), 10_000);
   }
 
   /** Validates the settings. */

@@ -157,7 +157,7 @@ final class ClientService {
     } catch (IOException e) {
       throw new StartException("--audit-log: " + FileFailure.describe(e), e);
     }
-    AuditLog records = new AuditLog(file, lanes.lane("audit"), log);
+    AuditLog records = new AuditLog(file, lanes.lane("audit"), log, parts.heapBytes() / 32);
     started.add("audit log", records::close);
     metrics.add(records);
     repairs.listen(repair -> records.add(repair, time.wallMillis()));

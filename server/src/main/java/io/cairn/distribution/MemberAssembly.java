@@ -227,7 +227,7 @@ final class MemberAssembly {
         field("key-id", keys.toString()));
     return Optional.of(
         ArchiveOptions.forHeap(
-            parts.heapBytes(),
+            MemoryPlan.steadyHeapBytes(parts.heapBytes(), config.memoryBytes()),
             store,
             keys,
             settings.policy(),

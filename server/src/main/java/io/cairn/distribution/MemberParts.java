@@ -16,6 +16,7 @@ import io.cairn.distribution.plugins.Extensions;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
+import io.cairn.distribution.process.MemoryPlan;
 import io.cairn.distribution.requests.RequestPlugins;
 import io.cairn.environment.SplitMixRng;
 import io.cairn.spi.archive.ArchivePlugin;
@@ -149,8 +150,7 @@ final class MemberParts implements PluginContext {
 
   @Override
   public long heapBytes() {
-    long heapBytes = Runtime.getRuntime().maxMemory();
-    return config.memoryBytes() == 0 ? heapBytes : Math.min(heapBytes, config.memoryBytes() / 2);
+    return MemoryPlan.heapBytes(Runtime.getRuntime().maxMemory(), config.memoryBytes());
   }
 
   @Override

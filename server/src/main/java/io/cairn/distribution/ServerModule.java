@@ -7,6 +7,7 @@ import dagger.Provides;
 import dagger.multibindings.Multibinds;
 import io.cairn.distribution.config.RepairOptions;
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.process.MemoryOptions;
 import io.cairn.distribution.process.MemoryPlan;
 import io.cairn.distribution.tracing.OpenTelemetryTracer;
 import io.cairn.distribution.tracing.TracingOptions;
@@ -88,8 +89,8 @@ interface ServerModule {
 
   @Provides
   @Singleton
-  static ThreadLanes lanes(ProcessExit exit) {
-    return new ThreadLanes(exit);
+  static ThreadLanes lanes(ProcessExit exit, ServerConfig config) {
+    return new ThreadLanes(exit, config.get(MemoryOptions.PARALLELISM));
   }
 
   @Provides

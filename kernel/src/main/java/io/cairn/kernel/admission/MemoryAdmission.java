@@ -75,8 +75,7 @@ public final class MemoryAdmission {
     this.own =
         new MemoryLimits(
             context.options().memory().indexBytes(),
-            // Leases get a heap budget of the same size as the value cache.
-            Math.max(LEASES_MIN, context.options().memory().cacheBytes() / LEASE_BYTES));
+            Math.max(LEASES_MIN, context.options().memory().leaseBytes() / LEASE_BYTES));
     this.limits = new ClusterLimits(context, calls, own);
     this.refusedPuts =
         new Refusals(

@@ -151,17 +151,18 @@ public record KernelOptions(
    *
    * @param recentBytes the amount of recent history that stays in memory after it has been flushed
    * @param cacheBytes the size of the value cache
+   * @param leaseBytes the memory of leases at which grants are refused
    * @param indexBytes the size of the key index at which puts are refused
    */
-  public record Memory(long recentBytes, long cacheBytes, long indexBytes) {
-    /** Sets no limit on the key index. */
+  public record Memory(long recentBytes, long cacheBytes, long leaseBytes, long indexBytes) {
+    /** Gives leases as much as the cache, and sets no limit on the key index. */
     public Memory(long recentBytes, long cacheBytes) {
-      this(recentBytes, cacheBytes, Long.MAX_VALUE);
+      this(recentBytes, cacheBytes, cacheBytes, Long.MAX_VALUE);
     }
 
     /** A copy with a limit on the key index. */
     public Memory withIndexBytes(long limit) {
-      return new Memory(recentBytes, cacheBytes, limit);
+      return new Memory(recentBytes, cacheBytes, leaseBytes, limit);
     }
   }
 

@@ -6,6 +6,7 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 
 /**
  * The lanes for reads that may block or take a long time. Callers must limit the number of tasks
@@ -17,9 +18,12 @@ public final class ReadLanes {
   private final List<Lane> lanes;
   private final AtomicInteger turn = new AtomicInteger();
 
-  /** Creates two lanes, so that one long read does not block all others. */
+  /** Creates at least two lanes, so that one long read does not block all others. */
   public ReadLanes(Scheduler scheduler) {
-    this.lanes = List.of(scheduler.lane("read-0"), scheduler.lane("read-1"));
+    this.lanes =
+        IntStream.range(0, Math.max(2, scheduler.parallelism()))
+            .mapToObj(i -> scheduler.lane("read-" + i))
+            .toList();
   }
 
   /** Returns the next lane in round-robin order. */

@@ -84,15 +84,11 @@ public final class AuditLog implements MetricSource, AutoCloseable {
   private boolean torn;
 
   /** Creates an audit log that writes to {@code output}. Closing the log closes the output. */
-  public AuditLog(OutputStream output, Lane lane, EventLog log) {
-    this(output, lane, log, Math.min(QUEUE_BYTES_MAX, Runtime.getRuntime().maxMemory() / 32));
-  }
-
-  AuditLog(OutputStream output, Lane lane, EventLog log, long queueBytesMax) {
+  public AuditLog(OutputStream output, Lane lane, EventLog log, long queueBytesMax) {
     this.output = output;
     this.lane = lane;
     this.log = log;
-    this.queueBytesMax = queueBytesMax;
+    this.queueBytesMax = Math.min(QUEUE_BYTES_MAX, queueBytesMax);
     this.refusedCreditBytes = Priority.REFUSED.markOf(queueBytesMax);
   }
 

@@ -7,16 +7,18 @@ import io.cairn.distribution.option.Units;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
 
-/** The options for the memory of the process. The values are in bytes, and 0 if not set. */
+/**
+ * The options for the memory and the threads of the process. Sizes are in bytes, and 0 if not set.
+ */
 public final class MemoryOptions {
-  public static final OptionSection SECTION = new OptionSection("Memory");
+  public static final OptionSection SECTION = new OptionSection("Memory and threads");
 
   public static final Flag<Long> BUDGET =
       SECTION.add(
           Option.text(
               "memory-budget",
-              "Memory without the key index, such as 2G; by default 384M, plus spare memory for"
-                  + " reads."),
+              "Memory without the key index, such as 2G; by default a quarter of the machine's"
+                  + " or container's, from 384M to 4G, taken only when needed."),
           MemoryOptions::budget);
   public static final Flag<Long> INDEX_LIMIT =
       SECTION.add(
@@ -25,6 +27,16 @@ public final class MemoryOptions {
               "Size of the key index at which puts are refused; by default a third of the memory"
                   + " beyond the budget."),
           MemoryOptions::size);
+  public static final Flag<Integer> PARALLELISM =
+      SECTION.add(
+          Option.number(
+              "parallelism",
+              0,
+              "Number of event loops, and of threads for long reads; 0 is half of the processors,"
+                  + " from 2 to 16."),
+          MemoryOptions::parallelism);
+
+  private static final int PARALLELISM_MAX = 256;
 
   /** The minimum memory budget. The launcher's minimum heap size is half this value. */
   private static final long MEMORY_BYTES_MIN = 256L << 20;
@@ -41,6 +53,20 @@ public final class MemoryOptions {
         name,
         values.text(name));
     return MEMORY_BYTES_MIN;
+  }
+
+  private static int parallelism(Settings values, String name) {
+    long configured = values.number(name);
+    if (Long.compareUnsigned(configured, PARALLELISM_MAX) > 0) {
+      throw new IllegalArgumentException(
+          "--%s must be at most %d".formatted(name, PARALLELISM_MAX));
+    }
+    Runtime runtime = Runtime.getRuntime();
+    return configured > 0
+        ? (int) configured
+        : MemoryPlan.parallelism(
+            runtime.availableProcessors(),
+            MemoryPlan.heapBytes(runtime.maxMemory(), size(values, BUDGET.name())));
   }
 
   private static long size(Settings values, String name) {

@@ -9,6 +9,9 @@ import io.cairn.kernel.options.KernelOptions;
  * accordingly. If the JVM has a larger heap, the excess is not used. This class divides the heap,
  * and gives the storage engine up to a quarter of the budget outside the heap.
  *
+ * <p>Without a configured budget, the largest heap is only a ceiling. The limits on clients follow
+ * it. Caches and buffers fill under any load, so they keep the sizes of a small heap.
+ *
  * @param kernel the kernel's shares of the heap
  * @param unflushedBytes the limit on published state that has not been flushed to the engine
  * @param engineBytes the engine's caches and buffers
@@ -53,6 +56,30 @@ public record MemoryPlan(
   /** The minimum memory with which an engine works well. */
   private static final long ENGINE_BYTES_MIN = 16L << 20;
 
+  /** The heap that the launcher commits at the start, if no budget is configured. */
+  private static final long STEADY_HEAP_BYTES = 192L << 20;
+
+  /** The heap that pays for the buffers of one event loop and one read lane. */
+  private static final long HEAP_BYTES_PER_THREAD = 64L << 20;
+
+  /** Returns the heap that a member may use. A budget of 0 means that none is configured. */
+  public static long heapBytes(long largestHeapBytes, long budgetBytes) {
+    return budgetBytes == 0 ? largestHeapBytes : Math.min(largestHeapBytes, budgetBytes / 2);
+  }
+
+  /** Returns the heap from which caches and buffers take their shares. */
+  public static long steadyHeapBytes(long largestHeapBytes, long budgetBytes) {
+    return Math.min(largestHeapBytes, budgetBytes == 0 ? STEADY_HEAP_BYTES : budgetBytes / 2);
+  }
+
+  /**
+   * Returns the default number of event loops. The other processors are left to the log, the state
+   * machine and the engine.
+   */
+  static int parallelism(int processors, long heapBytes) {
+    return Math.clamp(Math.min(processors / 2, heapBytes / HEAP_BYTES_PER_THREAD), 2, 16);
+  }
+
   /**
    * Whether the heap is clearly smaller than half of the budget. The check has a tolerance, because
    * the JVM may report a few percent less heap than was configured.
@@ -66,17 +93,22 @@ public record MemoryPlan(
    * budget, which is twice {@code largestHeapBytes}.
    */
   public static MemoryPlan of(long largestHeapBytes, long budgetBytes) {
-    long budget = budgetBytes == 0 ? largestHeapBytes * 2 : budgetBytes;
-    long heapBytes = Math.min(largestHeapBytes, budget / 2);
+    long heapBytes = heapBytes(largestHeapBytes, budgetBytes);
+    long steadyBytes = steadyHeapBytes(largestHeapBytes, budgetBytes);
+    long budget = budgetBytes == 0 ? steadyBytes * 2 : budgetBytes;
     long engineBytesMax = budget / 4;
     long engineBytes =
         Math.clamp(
-            budget - heapBytes - PROCESS_BYTES,
+            budget - steadyBytes - PROCESS_BYTES,
             Math.min(ENGINE_BYTES_MIN, engineBytesMax),
             engineBytesMax);
     return new MemoryPlan(
-        new KernelOptions.Memory(Math.min(RECENT_BYTES_MAX, heapBytes / 24), heapBytes / 4),
-        Math.min(UNFLUSHED_BYTES_MAX, heapBytes / 6),
+        new KernelOptions.Memory(
+            Math.min(RECENT_BYTES_MAX, steadyBytes / 24),
+            steadyBytes / 4,
+            heapBytes / 4,
+            Long.MAX_VALUE),
+        Math.min(UNFLUSHED_BYTES_MAX, steadyBytes / 6),
         engineBytes,
         heapBytes / 16,
         (int) Math.min(WAITING_PROPOSALS_MAX, heapBytes / 10 / CALL_BYTES),
@@ -93,13 +125,17 @@ public record MemoryPlan(
   public static MemoryPlan withDataOnHeap(long largestHeapBytes, long budgetBytes) {
     MemoryPlan plan = of(largestHeapBytes, budgetBytes);
     return new MemoryPlan(
-        new KernelOptions.Memory(plan.kernel.recentBytes(), plan.kernel.cacheBytes() / 4),
+        new KernelOptions.Memory(
+            plan.kernel.recentBytes(),
+            plan.kernel.cacheBytes() / 4,
+            plan.kernel.leaseBytes() / 4,
+            Long.MAX_VALUE),
         plan.unflushedBytes / 2,
         plan.engineBytes,
         plan.waitingBytes,
         plan.waitingProposals,
         plan.clientBytes / 2,
-        largestHeapBytes / 3);
+        heapBytes(largestHeapBytes, budgetBytes) / 3);
   }
 
   /**

@@ -68,7 +68,7 @@ final class AuditedKeysTest {
         store,
         new AuditOptions(Path.of("unused"), 1, 0, List.of(), List.of(Bytes.utf8("/shop/"))),
         new Recorder(
-            new AuditLog(file, lane, log),
+            new AuditLog(file, lane, log, 1 << 20),
             AccessControl.open(),
             (_, _) -> CompletableFuture.completedFuture(Identity.ANONYMOUS),
             time,

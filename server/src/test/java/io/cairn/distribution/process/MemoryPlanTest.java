@@ -33,6 +33,27 @@ final class MemoryPlanTest {
   }
 
   @Test
+  void withoutBudgetOnlyTheLimitsGrowWithTheHeap() {
+    MemoryPlan small = MemoryPlan.of(192 * MIB, 0);
+    MemoryPlan large = MemoryPlan.of(1920 * MIB, 0);
+
+    assertThat(large.clientBytes()).isEqualTo(10 * small.clientBytes());
+    assertThat(large.waitingBytes()).isEqualTo(10 * small.waitingBytes());
+    assertThat(large.kernel().leaseBytes()).isEqualTo(10 * small.kernel().leaseBytes());
+    assertThat(large.kernel().cacheBytes()).isEqualTo(small.kernel().cacheBytes());
+    assertThat(large.kernel().recentBytes()).isEqualTo(small.kernel().recentBytes());
+    assertThat(large.engineBytes()).isEqualTo(small.engineBytes());
+  }
+
+  @Test
+  void threadsFollowTheProcessorsAsFarAsTheHeapAllows() {
+    assertThat(MemoryPlan.parallelism(1, 2048 * MIB)).isEqualTo(2);
+    assertThat(MemoryPlan.parallelism(16, 2048 * MIB)).isEqualTo(8);
+    assertThat(MemoryPlan.parallelism(128, 2048 * MIB)).isEqualTo(16);
+    assertThat(MemoryPlan.parallelism(128, 192 * MIB)).isEqualTo(3);
+  }
+
+  @Test
   void heapThatTheBudgetHasNotSetIsNoticed() {
     assertThat(MemoryPlan.isHeapSmallFor(192 * MIB, 2048 * MIB)).isTrue();
     assertThat(MemoryPlan.isHeapSmallFor(1000 * MIB, 2048 * MIB)).isFalse();
@@ -54,7 +75,7 @@ final class MemoryPlanTest {
 
   @Test
   void dataOnTheHeapIsRefusedBeforeTheHeapIsFull() {
-    MemoryPlan plan = MemoryPlan.withDataOnHeap(192 * MIB, 384 * MIB);
+    MemoryPlan plan = MemoryPlan.withDataOnHeap(8192 * MIB, 384 * MIB);
 
     assertThat(plan.quotaBytes(0)).isEqualTo(64 * MIB);
     assertThat(plan.quotaBytes(-1)).isEqualTo(64 * MIB);

@@ -10,6 +10,11 @@ public interface Scheduler {
   /** Runs {@code task} on {@code lane} once at least {@code delayNanos} have passed. */
   Cancellable after(long delayNanos, Lane lane, Runnable task);
 
+  /** The number of threads over which a part should spread work that is bound by the processors. */
+  default int parallelism() {
+    return 2;
+  }
+
   /** A handle for cancelling a delayed task. */
   @ThreadSafe
   interface Cancellable {

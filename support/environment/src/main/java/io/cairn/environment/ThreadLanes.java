@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public final class ThreadLanes implements Scheduler, AutoCloseable {
   private final ProcessExit exit;
+  private final int parallelism;
   private final ScheduledThreadPoolExecutor timer;
   private final List<ThreadLane> lanes = new CopyOnWriteArrayList<>();
 
@@ -31,6 +32,12 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
    * @param exit called with every exception that a task throws
    */
   public ThreadLanes(ProcessExit exit) {
+    this(exit, 2);
+  }
+
+  /** Creates such a scheduler with the given {@link #parallelism}. */
+  public ThreadLanes(ProcessExit exit, int parallelism) {
+    this.parallelism = parallelism;
     this.exit = exit;
     this.timer =
         new ScheduledThreadPoolExecutor(
@@ -41,6 +48,11 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
             new ThreadPoolExecutor.DiscardPolicy());
     timer.setRemoveOnCancelPolicy(true);
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+  }
+
+  @Override
+  public int parallelism() {
+    return parallelism;
   }
 
   @Override

@@ -351,10 +351,13 @@ public final class ServerProcess implements AutoCloseable {
     builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
     builder.environment().put("AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
     builder.environment().putAll(environment);
-    String agents = System.getProperty("cairn.coverage.agents");
-    if (agents != null) {
-      builder.environment().putIfAbsent("CAIRN_JAVA_OPTIONS", agents);
-    }
+    // The default limits follow the machine. Tests get the smallest, so that they reach them
+    // everywhere.
+    builder
+        .environment()
+        .putIfAbsent(
+            "CAIRN_JAVA_OPTIONS",
+            "-XX:MaxRAM=1g " + System.getProperty("cairn.coverage.agents", ""));
     if (folder != null) {
       builder.directory(folder.toFile());
     }

@@ -17,7 +17,7 @@ final class AuditRaces {
 
   @RaceTest(lanes = "audit")
   void everyRecordIsWrittenOnce(Threads threads) throws IOException {
-    AuditLog log = new AuditLog(file, threads.lane("audit"), Threads.LOG);
+    AuditLog log = new AuditLog(file, threads.lane("audit"), Threads.LOG, 1 << 20);
 
     together(() -> add(log, "First"), () -> add(log, "First"));
     awaitIdle();
