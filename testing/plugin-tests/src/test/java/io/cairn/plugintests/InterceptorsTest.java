@@ -4,16 +4,22 @@ package io.cairn.plugintests;
 import static io.cairn.plugintests.PluginServer.await;
 import static io.cairn.plugintests.PluginServer.caller;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.cairn.distribution.StartException;
+import io.cairn.environment.JsonEventLog;
 import io.cairn.kernel.Kernel;
 import io.cairn.spi.auth.Requester;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.interceptor.Interceptor;
 import io.cairn.spi.interceptor.InterceptorPlugin;
 import io.cairn.spi.interceptor.Request;
+import io.cairn.spi.memory.ClientMemory;
+import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.DeleteRequest;
@@ -232,6 +238,28 @@ final class InterceptorsTest {
   }
 
   @Test
+  void watchRequestsThatWaitAreLimitedByTheClientsMemory() throws Exception {
+    Interceptor stuck = _ -> new CountDownLatch(1).await();
+    EventLog log = new JsonEventLog(List.of(), EventLog.Level.FATAL, JsonEventLog.Form.CONSOLE);
+    var call =
+        new ChargedCall(
+            new ClientMemory(1 << 20, () -> 0, log).open("client", 0, () -> {}),
+            AnswerRoom.UNBOUNDED,
+            false);
+    try (PluginServer server = start(new Given("stuck", 0, LONG, stuck));
+        WatchStream stream =
+            server.store().watch().open(new Caller(null, null, false, false, call), () -> {})) {
+      for (int id = 1; id <= 20; id++) {
+        stream.create(watch("k".repeat(100_000), id));
+      }
+
+      assertThat(catchThrowableOfType(StoreException.class, stream::next).reason())
+          .isEqualTo(new Reason.ClientMemoryExhausted());
+      assertThat(call.memory().newCharge().tryAdd(300_000)).as("the memory is free again").isTrue();
+    }
+  }
+
+  @Test
   void rateLimitRefusesOneUserAndServesAnother() throws Exception {
     try (var server =
         new PluginServer(directory, List.of(), "--rate-limit=1", "--rate-limit-wait=0s")) {
@@ -280,6 +308,14 @@ final class InterceptorsTest {
       message = stream.next();
     }
     return message;
+  }
+
+  private record ChargedCall(MemoryAccount memory, AnswerRoom room, boolean ended)
+      implements Caller.Call {
+    @Override
+    public void onEnd(Runnable action) {
+      // The call never ends.
+    }
   }
 
   record Given(String name, int order, Duration timeout, Interceptor policy)
