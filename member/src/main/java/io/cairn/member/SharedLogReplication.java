@@ -168,10 +168,16 @@ final class SharedLogReplication implements Replication {
     boolean wasShared = marks.hasUsedSharedLog();
     Optional<Seen> seen = wasShared ? plugin.findSeen(disk) : Optional.empty();
     boolean isWhole = seen.filter(known -> known.index() <= stored.appliedIndex()).isPresent();
-    if (stored.appliedTerm() == Restoration.TERM && (wasShared ? isWhole : found.boot() == 1)) {
+    if (stored.appliedTerm() == Restoration.TERM
+        && (wasShared
+            ? isWhole
+            : found.boot() == 1 && Seed.isRestored(engine, found.clusterId()))) {
       // No client has used this state since its restore, which has already chosen the revision.
       MemberIdentity restored = rename(found.withIds(newClusterId(), found.memberId()));
       plugin.detach(disk, new Seen(stored.appliedIndex(), stored.revision()));
+      // The mark precedes the count of this start. Otherwise a crash would leave what looks like a
+      // used Raft directory.
+      marks.recordEngine(plugin.descriptor().name());
       return restored;
     }
     boolean hasData = durable && stored.appliedIndex() > 0;

@@ -2,6 +2,7 @@
 package io.cairn.restore;
 
 import io.cairn.kernel.cluster.MemberChange;
+import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.EngineFlusher;
@@ -12,6 +13,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.store.Member;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,6 +24,24 @@ public final class Seed {
   private static final long BUMP = 1_000_000_000;
 
   private Seed() {}
+
+  /**
+   * Whether an engine that ends in the {@linkplain Restoration#TERM first term} was filled by a
+   * restore. The engine of a killed Raft member can end there too. It then has no keys, and its log
+   * has all writes.
+   */
+  public static boolean isRestored(StorageEngine engine, long clusterId) {
+    MemberRegistry registry = new MemberRegistry();
+    try (StorageView view = engine.view()) {
+      if (StoredNumbers.of(view).revision() > 1) {
+        return true;
+      }
+      registry.load(view);
+    }
+    List<Long> founders = registry.membership().members().stream().map(Member::id).toList();
+    return clusterId
+        == MemberIds.ofRestoredCluster(founders, Restoration.digest(engine, (_, _) -> {}));
+  }
 
   /**
    * Makes {@code founder} the only member, raises the revision, and marks all earlier revisions as

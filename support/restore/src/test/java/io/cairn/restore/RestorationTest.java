@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cairn.backendmemory.MemoryBackend;
 import io.cairn.kernel.backup.BackupException;
 import io.cairn.kernel.cluster.MemberChange;
+import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.cluster.Membership;
 import io.cairn.kernel.command.FeatureLevel;
@@ -260,6 +261,15 @@ final class RestorationTest {
 
   private static Bytes key(String key) {
     return Bytes.utf8("\n" + (char) key.length() + key);
+  }
+
+  @Test
+  void restoreWithoutKeysIsRecognizedByItsClusterId() throws IOException {
+    Bytes digest = restore(new EtcdBuckets(), 0).digest();
+    List<Long> founders = FOUNDERS.stream().map(ConfigurationChange::member).toList();
+
+    assertThat(Seed.isRestored(engine, MemberIds.ofRestoredCluster(founders, digest))).isTrue();
+    assertThat(Seed.isRestored(engine, MemberIds.ofCluster(founders))).isFalse();
   }
 
   private static Restoration.Content check(EtcdBuckets etcd, long bump) throws IOException {
