@@ -237,7 +237,9 @@ public final class Joiner {
         return;
       }
       Member former = cluster.membership().findMember(candidate.formerId()).orElse(null);
-      if (former != null && !PeerUrls.areSame(former.peerUrls(), candidate.peerUrls())) {
+      if (former != null
+          && !isFormerIdOfPeer(running)
+          && !PeerUrls.areSame(former.peerUrls(), candidate.peerUrls())) {
         retry(
             ("member %s has the peer URLs %s; use these URLs in"
                     + " --initial-advertise-peer-urls and --initial-cluster, or remove that member")
@@ -265,6 +267,15 @@ public final class Joiner {
               .toList();
     }
     request(survey);
+  }
+
+  /**
+   * Whether the former id belongs to a running peer. A process without a directory derives that id
+   * from its URLs, at which another member may have founded the cluster.
+   */
+  private boolean isFormerIdOfPeer(Collection<ClusterDescription> running) {
+    return candidate.clusterId() == 0
+        && running.stream().anyMatch(each -> each.memberId() == candidate.formerId());
   }
 
   private boolean isRemovedWithoutSuccessor(Collection<ClusterDescription> running) {
