@@ -399,7 +399,12 @@ public final class HistoryComparison {
               .canRebuild()
               .thenAccept(rebuilds -> {
                 if (!rebuilds) {
-                  var _ = context.consensus().transferLeadership(successor);
+                  // An operator may replace this member before the successor compares.
+                  var _ =
+                      context
+                          .consensus()
+                          .transferLeadership(successor)
+                          .thenRun(context.consensus()::distrustSnapshot);
                 }
               });
     } else if (!atFault.isEmpty() && !atFault.contains(UNKNOWN_MEMBER) && term != distrustedTerm) {

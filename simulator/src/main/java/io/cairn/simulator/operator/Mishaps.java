@@ -134,6 +134,7 @@ final class Mishaps {
     }
     if (!machine.repairs()) {
       site.await("an alarm", () -> !alarms(Alarm.Action.GET, 0).isEmpty());
+      site.pass(2_000); // The operator reads the log.
       remedies.replace(machine);
       alarms(Alarm.Action.GET, 0)
           .forEach(alarm -> alarms(Alarm.Action.DEACTIVATE, alarm.memberId()));
