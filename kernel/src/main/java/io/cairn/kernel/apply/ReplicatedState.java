@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.apply;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.command.Envelope;
 import io.cairn.kernel.index.IndexCompaction;
 import io.cairn.kernel.lease.LeaseRegistry;
-import io.cairn.kernel.maintenance.AlarmRegistry;
 import io.cairn.kernel.metrics.ApplyMetrics;
 import io.cairn.kernel.metrics.OperationKind;
 import io.cairn.kernel.peer.ProposalTraces;

@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.spi.environment.ThreadSafe;

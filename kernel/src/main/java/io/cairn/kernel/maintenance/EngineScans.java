@@ -4,6 +4,7 @@ package io.cairn.kernel.maintenance;
 import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.backup.BucketSource;
+import io.cairn.kernel.backup.DatabaseContent;
 import io.cairn.kernel.backup.DatabaseStream;
 import io.cairn.kernel.maintenance.EngineScan.Progress;
 import io.cairn.kernel.state.FlushedEngine;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.maintenance;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.cluster.PeerHealth;
 import io.cairn.kernel.command.Command;

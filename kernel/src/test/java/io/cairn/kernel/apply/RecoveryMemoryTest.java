@@ -3,12 +3,12 @@ package io.cairn.kernel.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.index.IndexView;
 import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.index.KeyRecord;
 import io.cairn.kernel.lease.LeaseRegistry;
-import io.cairn.kernel.maintenance.AlarmRegistry;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.spi.auth.AccessControl;

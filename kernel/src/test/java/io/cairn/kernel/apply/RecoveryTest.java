@@ -4,10 +4,10 @@ package io.cairn.kernel.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.lease.LeaseRegistry;
-import io.cairn.kernel.maintenance.AlarmRegistry;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.EngineFlusher;
 import io.cairn.kernel.state.State;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.apply.Recovery;
 import io.cairn.kernel.apply.ReplicatedState;
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.directory.ImageLocation;
@@ -14,7 +15,6 @@ import io.cairn.kernel.index.IndexCursor;
 import io.cairn.kernel.index.IndexWriter;
 import io.cairn.kernel.index.KeyIndex;
 import io.cairn.kernel.lease.LeaseRegistry;
-import io.cairn.kernel.maintenance.AlarmRegistry;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.snapshot.RandomWrites;
 import io.cairn.kernel.snapshot.TestMember;

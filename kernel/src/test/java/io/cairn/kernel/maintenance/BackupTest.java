@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.kernel.backup.ParsedDatabase;
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.command.Command;

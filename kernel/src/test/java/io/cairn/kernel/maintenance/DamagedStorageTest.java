@@ -4,6 +4,7 @@ package io.cairn.kernel.maintenance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.options.KernelOptions;

@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.virtual.KernelWorld;

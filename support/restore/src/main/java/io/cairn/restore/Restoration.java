@@ -3,11 +3,11 @@ package io.cairn.restore;
 
 import io.cairn.kernel.apply.Recovery;
 import io.cairn.kernel.backup.BackupException;
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.lease.LeaseRecord;
 import io.cairn.kernel.lease.LeaseRegistry;
-import io.cairn.kernel.maintenance.AlarmRegistry;
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.snapshot.BulkLoader;
 import io.cairn.kernel.snapshot.BulkLoader.Progress;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.backendmemory.MemoryBackend;
 import io.cairn.kernel.backup.BackupException;
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.cluster.MemberRegistry;
@@ -13,7 +14,6 @@ import io.cairn.kernel.cluster.Membership;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.lease.LeaseRecord;
 import io.cairn.kernel.lease.LeaseRegistry;
-import io.cairn.kernel.maintenance.AlarmRegistry;
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.snapshot.BulkLoader;

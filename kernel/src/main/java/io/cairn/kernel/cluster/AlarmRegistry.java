@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.kernel.maintenance;
+package io.cairn.kernel.cluster;
 
 import io.cairn.kernel.state.StoredRows;
 import io.cairn.kernel.state.Tables;
@@ -148,7 +148,7 @@ public final class AlarmRegistry {
   }
 
   /** etcd's number for an alarm kind; 0 for a kind that cannot be raised. */
-  static int code(Alarm.Kind kind) {
+  public static int code(Alarm.Kind kind) {
     return switch (kind) {
       case NONE, UNKNOWN -> 0;
       case NOSPACE -> 1;

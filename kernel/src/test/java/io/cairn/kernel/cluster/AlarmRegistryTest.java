@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.kernel.maintenance;
+package io.cairn.kernel.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.kernel.maintenance;
+package io.cairn.kernel.backup;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;

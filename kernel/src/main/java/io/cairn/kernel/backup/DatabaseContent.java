@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.kernel.maintenance;
+package io.cairn.kernel.backup;
 
-import io.cairn.kernel.backup.BucketSource;
-import io.cairn.kernel.backup.EntryList;
+import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.cluster.Membership;
