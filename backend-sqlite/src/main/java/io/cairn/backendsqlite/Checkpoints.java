@@ -37,6 +37,8 @@ final class Checkpoints implements AutoCloseable {
   /** How long the writer's checkpoint waits for open views to be closed. */
   private static final int VIEW_MILLIS_MAX = 100;
 
+  private static final String COPYING = "copy the log into the file";
+
   private final Session session;
   private final Path directory;
   private final Semaphore wanted = new Semaphore(0);
@@ -54,7 +56,7 @@ final class Checkpoints implements AutoCloseable {
   private long nextAttemptBytes = LOG_BYTES_MAX;
 
   /**
-   * The failure that stopped the checkpoint thread. That thread sets this field once, and the
+   * The failure that ends all writing. The thread whose checkpoint failed sets this field, and the
    * writer rethrows the failure.
    */
   private volatile @Nullable StorageException failure;
@@ -69,7 +71,7 @@ final class Checkpoints implements AutoCloseable {
     Thread.ofPlatform().daemon().name("sqlite-checkpoint").start(this::work);
   }
 
-  /** If the checkpoint thread has failed, rethrows its exception. */
+  /** If a checkpoint has failed, rethrows its exception. */
   void requireWorking() {
     StorageException failed = failure;
     if (failed != null) {
@@ -125,6 +127,13 @@ final class Checkpoints implements AutoCloseable {
         return;
       }
       session.run("PRAGMA wal_checkpoint(" + mode + ")");
+    } catch (SQLException e) {
+      // A failed sync may have dropped pages of the log, and a later barrier would not write them
+      // again.
+      if (SqliteFailures.of(COPYING, directory, e) instanceof StorageException.Failed failed) {
+        failure = failed;
+      }
+      throw e;
     } finally {
       running.unlock();
     }
@@ -137,7 +146,7 @@ final class Checkpoints implements AutoCloseable {
         run("PASSIVE");
       }
     } catch (SQLException e) {
-      failure = SqliteFailures.of("copy the log into the file", directory, e);
+      failure = SqliteFailures.of(COPYING, directory, e);
     } catch (InterruptedException e) {
       // Nothing interrupts this thread. If it did stop, the writer would notice the growing log and
       // run checkpoints itself.

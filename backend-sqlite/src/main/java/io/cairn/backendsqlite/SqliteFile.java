@@ -5,6 +5,7 @@ import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.storage.files.DirectoryLock;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.ResultSet;
@@ -75,6 +76,10 @@ final class SqliteFile implements AutoCloseable {
       session.run(cachePragma(Math.max(WRITER_CACHE_BYTES_MIN, memoryBytesMax / 2)));
       requireOurs(session);
       makeTables(session, tables);
+      // SQLite syncs the directory when it creates its log, but ignores a failure of that sync.
+      try (FileChannel names = FileChannel.open(directory)) {
+        names.force(true);
+      }
       if (!created) {
         lock.markCreated("SQLite");
       }
