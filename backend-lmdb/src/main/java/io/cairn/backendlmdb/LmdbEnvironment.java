@@ -87,9 +87,10 @@ final class LmdbEnvironment implements AutoCloseable {
     try {
       Path data = directory.resolve(DATA);
       boolean created = lock.isCreated();
-      if (created && !Files.exists(data)) {
+      // LMDB would take an empty file for a new store.
+      if (created && (!Files.exists(data) || Files.size(data) == 0)) {
         throw new StorageException.Damaged(
-            "'" + directory + "' is missing the file '" + DATA + "'; restore the directory");
+            "'" + data + "' is missing or empty; restore the directory");
       }
       if (!Files.exists(data)) {
         create(directory, tables.size());

@@ -168,6 +168,14 @@ final class LmdbEngineTest {
   }
 
   @Test
+  void emptiedDataFileIsNotTakenForAnEmptyStore() throws IOException {
+    Path directory = stored();
+    Files.write(directory.resolve("data.mdb"), new byte[0]);
+
+    assertThatThrownBy(() -> open(directory).close()).isInstanceOf(StorageException.Damaged.class);
+  }
+
+  @Test
   void removedLockFileLosesNoData() throws IOException {
     Path directory = stored();
     Files.delete(directory.resolve("LOCK"));
