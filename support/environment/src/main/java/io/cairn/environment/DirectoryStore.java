@@ -238,8 +238,9 @@ public final class DirectoryStore implements ObjectStore {
     }
   }
 
+  /** Syncs the parents of an existing directory too, because its creator may have failed to. */
   private void createDurably(Path directory) throws IOException {
-    if (!directory.equals(root) && !Files.isDirectory(directory)) {
+    if (!directory.equals(root)) {
       Path parent = Objects.requireNonNull(directory.getParent());
       createDurably(parent);
       Files.createDirectories(directory);
