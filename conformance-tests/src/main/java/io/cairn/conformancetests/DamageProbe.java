@@ -9,6 +9,7 @@ import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,17 +19,19 @@ import java.util.Optional;
 import org.junit.jupiter.api.TestReporter;
 
 /**
- * Damages a value in the files of a closed engine (S6, S8). The probe finds the value by its random
- * content, so it needs no knowledge of the format, and a flipped bit cannot hit a native pointer.
+ * Damages an entry in the files of a closed engine (S6, S8). The probe finds the entry by its
+ * random content, so it needs no knowledge of the format, and a flipped bit cannot hit a native
+ * pointer.
  */
 final class DamageProbe {
   private static final int COMMITS = 8;
   private static final int VALUE_BYTES = 20_000;
   private static final int SOUGHT_BYTES = 12;
 
-  /** What happens to the files that hold the value of one commit. */
+  /** What happens to the files that hold the entry of one commit. */
   enum Harm {
     EARLY_BIT_FLIPS(0),
+    KEY_BIT_FLIPS(1),
     LATE_BIT_FLIPS(COMMITS - 2),
     FILE_IS_TRUNCATED(COMMITS - 2),
     FILE_IS_EMPTIED(COMMITS - 2);
@@ -82,9 +85,7 @@ final class DamageProbe {
         List<Mutation> batch =
             List.of(
                 new Mutation.Put(
-                    StorageSuite.ASCENDING,
-                    StorageSuite.numbered(i),
-                    StorageSuite.noise(VALUE_BYTES, i)));
+                    StorageSuite.ASCENDING, key(i), StorageSuite.noise(VALUE_BYTES, i)));
         engine.commit(batch);
         engine.barrier();
         written = written.after(batch);
@@ -94,10 +95,12 @@ final class DamageProbe {
   }
 
   private boolean damage(Harm harm) throws IOException {
+    Bytes target =
+        harm == Harm.KEY_BIT_FLIPS
+            ? key(harm.commit)
+            : StorageSuite.noise(VALUE_BYTES, harm.commit);
     byte[] sought =
-        StorageSuite.noise(VALUE_BYTES, harm.commit)
-            .slice(VALUE_BYTES / 2, VALUE_BYTES / 2 + SOUGHT_BYTES)
-            .toByteArray();
+        target.slice(target.length() / 2, target.length() / 2 + SOUGHT_BYTES).toByteArray();
     boolean damaged = false;
     for (Path file : StorageSuite.fileSizes(directory).keySet()) {
       byte[] content = Files.readAllBytes(file);
@@ -106,7 +109,7 @@ final class DamageProbe {
         content[at] ^= 1;
         int length =
             switch (harm) {
-              case EARLY_BIT_FLIPS, LATE_BIT_FLIPS -> content.length;
+              case EARLY_BIT_FLIPS, KEY_BIT_FLIPS, LATE_BIT_FLIPS -> content.length;
               case FILE_IS_TRUNCATED -> at;
               case FILE_IS_EMPTIED -> 0;
             };
@@ -115,6 +118,12 @@ final class DamageProbe {
       }
     }
     return damaged;
+  }
+
+  private static Bytes key(int commit) {
+    byte[] key = StorageSuite.noise(2 * SOUGHT_BYTES, -1L - commit).toByteArray();
+    key[0] = (byte) commit;
+    return Bytes.of(key);
   }
 
   private StorageEngine open() {

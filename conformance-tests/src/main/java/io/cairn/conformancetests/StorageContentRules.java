@@ -160,15 +160,16 @@ abstract class StorageContentRules extends StorageSuite {
 
     @Test
     void viewsOfManyAgesLiveSideBySide() {
+      int ages = Math.clamp(Effort.scale(120), 30, 120);
       StorageEngine engine = open();
       List<StorageView> views = new ArrayList<>();
-      for (int i = 0; i < 30; i++) {
+      for (int i = 0; i < ages; i++) {
         commit(engine, put(ANY, "k", "" + i), put(ASCENDING, "" + (100 + i), "v"));
         views.add(engine.view());
       }
       engine.reclaim();
 
-      for (int i = 0; i < 30; i++) {
+      for (int i = 0; i < ages; i++) {
         try (StorageView view = views.get(i)) {
           assertThat(get(view, ANY, text("k"))).isEqualTo(text("" + i));
           assertThat(content(view, ASCENDING)).hasSize(i + 1);

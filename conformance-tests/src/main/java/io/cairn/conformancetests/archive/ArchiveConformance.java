@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -299,6 +300,16 @@ public abstract class ArchiveConformance {
               assertHolds(stores.get(number % 2), name, content);
             }
           });
+    }
+  }
+
+  @Nested
+  @Tag("slow")
+  @DisplayName("B1 to B5 hold for a store in local files")
+  class LocalFiles extends LocalFileRules {
+    @Override
+    ArchiveFixture fixture() {
+      return ArchiveConformance.this.fixture();
     }
   }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>An engine's test class extends this class and overrides only the method that creates members.
  * Everything runs in virtual time, and the same seed reproduces a run exactly.
  */
-public abstract class ConsensusConformance extends ProposalRules {
+public abstract class ConsensusConformance extends SoleMemberRules {
   /** Called by the test class of a consensus engine. */
   protected ConsensusConformance() {}
 

@@ -103,7 +103,7 @@ final class ConsensusRules {
                   .withMistake(
                       "a failed sync is retried, although the content of the disk is "
                           + "unknown after it")
-                  .withUntested("failed writes, and corruption of written data"),
+                  .withUntested("failed writes"),
               Rule.must(
                       C12,
                       "after stop has returned the state machine is not called, and pending"

@@ -2,6 +2,7 @@
 package io.cairn.conformancetests.consensus;
 
 import io.cairn.spi.consensus.CommittedEntry;
+import io.cairn.spi.consensus.ConfigurationChange;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,7 @@ final class Ledger {
 
   private final List<Command> commands = new ArrayList<>();
   private final TreeMap<Long, Entry> history = new TreeMap<>();
+  private final TreeMap<Long, ConfigurationChange> changes = new TreeMap<>();
   private final List<Breach> breaches = new ArrayList<>();
   private final List<Command> abandoned = new ArrayList<>();
   private long acknowledged;
@@ -66,6 +68,20 @@ final class Ledger {
               "'%s' was applied with a different proposal object: %s"
                   .formatted(text, entry.proposal()));
     }
+  }
+
+  /** Checks that a change reads the same on every member and in every replay (C2). */
+  void changed(long index, ConfigurationChange change) {
+    ConfigurationChange known = changes.putIfAbsent(index, change);
+    if (known != null && !known.equals(change)) {
+      breach(
+          ConsensusRules.C2, "entry %d is applied as %s and as %s".formatted(index, known, change));
+    }
+  }
+
+  /** The applied changes, in log order. */
+  List<ConfigurationChange> changes() {
+    return List.copyOf(changes.values());
   }
 
   private void cameBack(long member, Command command, CommittedEntry entry) {

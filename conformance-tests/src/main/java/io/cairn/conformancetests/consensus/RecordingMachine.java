@@ -135,6 +135,7 @@ final class RecordingMachine implements StateMachine {
     called(
         "applyChange",
         () -> {
+          ledger.changed(entry.index(), change);
           Configuration next = acceptsChanges ? changed(change) : point.configuration();
           take(entry, next, entry.payload().toUtf8());
         });

@@ -9,6 +9,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -55,6 +56,9 @@ final class CrashImage {
     Map<Inode, byte[]> contents = new LinkedHashMap<>();
     for (Map.Entry<String, Inode> entry : names.entrySet()) {
       Inode file = entry.getValue();
+      if (!Files.exists(Objects.requireNonNull(directory.resolve(entry.getKey()).getParent()))) {
+        continue;
+      }
       if (file.isDirectory) {
         Files.createDirectories(directory.resolve(entry.getKey()));
         continue;
@@ -91,6 +95,9 @@ final class CrashImage {
         };
     Map<String, Inode> names = new TreeMap<>();
     for (Change.Naming naming : begun.subList(0, kept)) {
+      if (loss == Cut.Loss.EVERYTHING && naming.durable > moment) {
+        continue; // The sync of another directory promises nothing about this one.
+      }
       if (naming.removed != null) {
         names.remove(naming.removed);
       }

@@ -90,6 +90,15 @@ public final class Recording {
     SystemCall.readAll(output, this::take);
   }
 
+  /**
+   * Whether this recording has every temporary file that the rehearsal had renamed by the same
+   * mark.
+   */
+  boolean hasTemporaryFilesOf(Recording rehearsal) {
+    return rehearsal.sites(Fault.FAILED_RENAME).stream()
+        .allMatch(site -> site.mark() > mark || allNames().anyMatch(site.file()::equals));
+  }
+
   void markIncomplete() {
     complete = false;
   }
@@ -151,11 +160,11 @@ public final class Recording {
       return;
     }
     Inode file = from == null ? null : names.get(from);
-    if (file == null || to == null || file.isDirectory) {
+    if (from == null || file == null || to == null || file.isDirectory) {
       throw new UntraceableException(
           "the move of '" + call.path(0) + "' to '" + call.path(1) + "'");
     }
-    count(call, to);
+    count(call, from);
     if (!call.injected()) {
       name(call, call.name().startsWith("rename") ? from : null, to, file);
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records what this process does to a directory. A process can have only one trace at a time. No
@@ -47,12 +48,16 @@ public final class Trace implements AutoCloseable {
   /** A mark is a seek in this file, because no fault makes a seek fail. */
   private final FileChannel marks;
 
-  /** If this list is not empty, only the calls on these files are recorded. */
+  /** If there is a rehearsal, only the calls on its {@link #files} are recorded. */
+  private final @Nullable Recording rehearsal;
+
   private final List<Path> files;
 
-  private Trace(Path directory, List<String> faults, List<Path> files) throws IOException {
+  private Trace(Path directory, List<String> faults, @Nullable Recording rehearsal)
+      throws IOException {
     this.directory = directory;
-    this.files = files;
+    this.rehearsal = rehearsal;
+    files = rehearsal == null ? List.of() : rehearsal.allNames().map(directory::resolve).toList();
     output = directory.resolveSibling(directory.getFileName() + ".trace");
     recording = new Recording(directory, output);
     List<String> options = new ArrayList<>(faults);
@@ -82,11 +87,11 @@ public final class Trace implements AutoCloseable {
   }
 
   /**
-   * Starts to record, into a temporary file next to the directory. The directory must be given as a
-   * real path. Its present files count as durable, and must not be open.
+   * Starts to record, into a temporary file next to the directory. The traced code must reach the
+   * directory by this absolute path. Its present files count as durable, and must not be open.
    */
   public static Trace start(Path directory) throws IOException {
-    return new Trace(directory, List.of(), List.of());
+    return new Trace(directory, List.of(), null);
   }
 
   /** Starts to record a repetition of the work in {@code rehearsal}, with a fault at one site. */
@@ -97,7 +102,7 @@ public final class Trace implements AutoCloseable {
         fault == Fault.FULL_DISK
             ? List.of(fault.option(site), NO_FREE_SPACE)
             : List.of(fault.option(site)),
-        fault.needsFileNames() ? rehearsal.allNames().map(directory::resolve).toList() : List.of());
+        fault.needsFileNames() ? rehearsal : null);
   }
 
   /**
@@ -127,6 +132,9 @@ public final class Trace implements AutoCloseable {
         throw e;
       }
       // The rehearsal was traceable, so this is a rename of a file that the rehearsal did not have.
+      recording.markIncomplete();
+    }
+    if (rehearsal != null && !recording.hasTemporaryFilesOf(rehearsal)) {
       recording.markIncomplete();
     }
     return recording;

@@ -13,7 +13,7 @@
  *   <li>a write whose sync failed, even if a later sync succeeded, because Linux marks the pages as
  *       clean when it reports the error;
  *   <li>a change to a file's size since the file was last synced;
- *   <li>unsynced changes to directories. If one change is lost, all later changes are lost too,
+ *   <li>unsynced changes to a directory. If one change is lost, all its later changes are lost too,
  *       because journaling file systems keep directory changes in order.
  * </ul>
  *

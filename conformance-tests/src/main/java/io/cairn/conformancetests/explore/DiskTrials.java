@@ -47,8 +47,9 @@ final class DiskTrials {
       return at(cut).phase() + cut.call() + cut.loss();
     }
 
+    /** File names often contain a counter or a random number, which does not make a new kind. */
     String kindOf(Fault.Site site) {
-      return marks.get(site.mark()).phase() + site.call() + site.file().replaceAll("[0-9]", "");
+      return marks.get(site.mark()).phase() + site.call() + site.file().replaceAll("[0-9a-f]", "");
     }
   }
 

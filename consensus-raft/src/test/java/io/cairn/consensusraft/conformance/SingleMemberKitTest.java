@@ -25,10 +25,10 @@ final class SingleMemberKitTest {
         .contains("capabilities: none");
     assertThat(report.resultsWith(Outcome.PASSED))
         .extracting(result -> result.rule().id())
-        .contains("C1", "C7", "C11", "C12", "C1-C16");
+        .contains("C1", "C7", "C8", "C11", "C12", "C1-C16");
     assertThat(report.resultsWith(Outcome.NOT_APPLICABLE))
         .extracting(result -> result.rule().id())
-        .contains("C2", "C8", "C13");
+        .contains("C2", "C13");
   }
 
   private static final class Alone implements ConsensusFixture {

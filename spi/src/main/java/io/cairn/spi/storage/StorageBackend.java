@@ -20,7 +20,7 @@ public interface StorageBackend extends Plugin {
   String DURABLE = "durable";
 
   /**
-   * The capability that a backend declares if it verifies every value that it reads from a file
+   * The capability that a backend declares if it verifies every entry that it reads from a file
    * (S6).
    */
   String CHECKSUMS = "checksums";

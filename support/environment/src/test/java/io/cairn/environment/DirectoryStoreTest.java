@@ -82,23 +82,6 @@ final class DirectoryStoreTest extends ArchiveConformance {
     assertThat(listed).hasSize(26).isSorted();
   }
 
-  @Test
-  void listingInPagesIsInByteOrder() throws IOException {
-    List<String> names = List.of("a-b/1", "a.c", "a/1", "a/2", "a/3/1", "a/4", "a0", "b/1", "c");
-    DirectoryStore store = new DirectoryStore(directory);
-    for (String name : names) {
-      store.put(name, Bytes.utf8("x"));
-    }
-    Files.createFile(directory.resolve("a/.upload-1"));
-
-    for (int start = 0; start < names.size(); start++) {
-      String after = start == 0 ? "" : names.get(start - 1);
-      List<String> listed = new Scale(2, 1, 1).call(() -> list(store, after));
-
-      assertThat(listed).isEqualTo(names.subList(start, names.size()));
-    }
-  }
-
   private static List<String> list(DirectoryStore store, String after) {
     List<String> listed = new ArrayList<>();
     try {
