@@ -133,10 +133,10 @@ final class ClientService {
     StoreService served = served(store, started);
     for (Listener listener : listeners) {
       listener.serve(served);
-      started.add("client connections", listener.transport()::stop);
+      started.addOutward("client connections", listener.transport()::stop);
     }
     metrics.publish();
-    started.add("metrics", metrics::close);
+    started.addOutward("metrics", metrics::close);
     int timeoutMillis = config.get(ClusterOptions.REQUEST_TIMEOUT_MILLIS);
     listeners.forEach(
         each -> started.add("calls in flight", () -> each.transport().drain(timeoutMillis)));

@@ -17,9 +17,11 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -28,7 +30,8 @@ import java.util.stream.Stream;
  * of the JVM.
  *
  * <p>Several servers may run in one JVM, each in its own data directory. A fatal error of the
- * server, such as a failed disk sync, terminates this JVM.
+ * server, such as a failed disk sync, terminates this JVM, unless the server was {@linkplain
+ * #start(Distribution, Consumer, String...) started with a callback}.
  *
  * <p><b>Threads.</b> All methods may be called from any thread, but only one thread may call {@link
  * #close}.
@@ -45,11 +48,13 @@ public final class EmbeddedServer implements AutoCloseable {
           "--listen-peer-urls=http://127.0.0.1:0");
 
   private final Server server;
+  private final Runnable stop;
   private final URI clientUrl;
   private final CairnClient client;
   private final List<KeyWatch> watches = new CopyOnWriteArrayList<>();
 
-  private EmbeddedServer(Server server, URI clientUrl) {
+  private EmbeddedServer(Server server, URI clientUrl, Runnable stop) {
+    this.stop = stop;
     this.server = server;
     this.clientUrl = clientUrl;
     this.client = CairnClient.of(server.store());
@@ -74,7 +79,24 @@ public final class EmbeddedServer implements AutoCloseable {
    */
   public static EmbeddedServer start(Distribution distribution, String... options)
       throws StartException {
-    return start(Assembler.of(distribution), options);
+    return start(Assembler.of(distribution), Optional.empty(), options);
+  }
+
+  /**
+   * Starts a server whose fatal errors do not terminate the JVM.
+   *
+   * <p>A failed server stays silent for good. It closes its connections and its {@link #client},
+   * and {@link #store} refuses further requests. Requests that are in flight there may never
+   * complete. The server keeps its memory, the failed thread and the lock on its data directory
+   * until the JVM exits.
+   *
+   * @param onFailure is called at most once, on its own thread, after the server has gone silent. A
+   *     fatal error during the start causes a {@link StartException} instead
+   */
+  public static EmbeddedServer start(
+      Distribution distribution, Consumer<Throwable> onFailure, String... options)
+      throws StartException {
+    return start(Assembler.of(distribution), Optional.of(onFailure), options);
   }
 
   /**
@@ -82,10 +104,11 @@ public final class EmbeddedServer implements AutoCloseable {
    */
   public static EmbeddedServer start(Main.Assembly assembly, String... options)
       throws StartException {
-    return start(BoundParts.assembler(assembly), options);
+    return start(BoundParts.assembler(assembly), Optional.empty(), options);
   }
 
-  private static EmbeddedServer start(Assembler assembler, String... options)
+  private static EmbeddedServer start(
+      Assembler assembler, Optional<Consumer<Throwable>> onFailure, String... options)
       throws StartException {
     NettyVersion.check();
     List<String> all = Stream.concat(FREE_LOCAL_PORTS.stream(), Stream.of(options)).toList();
@@ -102,16 +125,26 @@ public final class EmbeddedServer implements AutoCloseable {
       throw new StartException("cannot open the log: " + FileFailure.describe(e), e);
     }
     Main.logNotices(config.values(), log);
-    StartedServer started =
-        StartedServer.start(
-            () -> assembler.assembly().server(config, log), new CompletableFuture<>());
+    Supplier<Server> servers = () -> assembler.assembly().server(config, log);
+    if (onFailure.isEmpty()) {
+      return of(StartedServer.start(servers, new CompletableFuture<>()), config, Server::stop);
+    }
+    FailureContainment containment = new FailureContainment(log);
+    EmbeddedServer embedded = of(containment.start(servers), config, containment::stop);
+    containment.whenFailed(embedded::closeClients, onFailure.get());
+    return embedded;
+  }
+
+  private static EmbeddedServer of(
+      StartedServer started, ServerConfig config, Consumer<Server> stop) throws StartException {
     Server server = started.server();
     List<InetSocketAddress> bound = started.addresses();
     if (bound.isEmpty()) {
-      server.stop();
+      stop.accept(server);
       throw new StartException("the member has been permanently removed from the cluster");
     }
-    return new EmbeddedServer(server, clientUrl(config.get(ClientOptions.ADDRESSES), bound));
+    return new EmbeddedServer(
+        server, clientUrl(config.get(ClientOptions.ADDRESSES), bound), () -> stop.accept(server));
   }
 
   /**
@@ -183,8 +216,12 @@ public final class EmbeddedServer implements AutoCloseable {
   /** Stops the server, and returns when it has stopped completely. */
   @Override
   public void close() {
+    closeClients();
+    stop.run();
+  }
+
+  private void closeClients() {
     client.close();
     watches.forEach(KeyWatch::close);
-    server.stop();
   }
 }

@@ -61,7 +61,7 @@ final class Listener {
       } catch (IOException e) {
         throw StartException.cannotListen(origin, e);
       }
-      started.add("client listeners", early::stop);
+      started.addOutward("client listeners", early::stop);
     }
   }
 

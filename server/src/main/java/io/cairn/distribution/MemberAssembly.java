@@ -127,7 +127,7 @@ final class MemberAssembly {
     AccessPlugin.Parts access = parts.access();
     Host host = new Host(plan, openArchive(), whenConnected);
     MemberNetwork network = parts.network();
-    started.add("peer network", network::stop);
+    started.addOutward("peer network", network::stop);
     return MemberComponent.builder()
         .settings(settings(plan))
         .environment(environment())

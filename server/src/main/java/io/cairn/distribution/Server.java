@@ -17,6 +17,7 @@ import io.cairn.member.StartResult;
 import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.plugin.Extension;
 import io.cairn.spi.storage.StorageException;
@@ -70,6 +71,9 @@ public final class Server {
   private Optional<MemberRun> member = Optional.empty();
   private @Nullable StoreService store;
   private List<InetSocketAddress> bound = List.of();
+
+  // Written during startup, and read by a thread that fails.
+  private volatile @Nullable Kernel opened;
 
   // Written during startup, and read by the thread that handles signals.
   private volatile TlsProvider tls = TlsProvider.NONE;
@@ -158,6 +162,21 @@ public final class Server {
     exit.restartWhile(() -> !stopRequested.isDone());
   }
 
+  /** Replaces the termination of the process after a fatal error. Call this before the start. */
+  void failWith(ProcessExit replacement) {
+    exit.failWith(replacement);
+  }
+
+  /**
+   * Stops all work after a fatal error, from any thread. {@link #stop} then only disconnects the
+   * member.
+   */
+  void freeze() {
+    started.abandonState();
+    lanes.freeze();
+    Optional.ofNullable(opened).ifPresent(kernel -> kernel.memberStatus().withdraw());
+  }
+
   /**
    * Returns the store, with its interceptors. It is available after a successful {@link #start}.
    *
@@ -194,7 +213,7 @@ public final class Server {
     FileVolume volume = new FileVolume(config.dataDir(), parts.get(Disk.class), config.walDir());
     started.add("data directory", volume::unlock);
     if (parts.get(RequestTracer.class) instanceof AutoCloseable tracer) {
-      started.add("traces", tracer::close);
+      started.addOutward("traces", tracer::close);
     }
     started.add("lanes and engine", this::closeLanesAndKernel);
     MemberRun run = assembly.assemble(volume, stopRequested, this::connected);
@@ -237,6 +256,7 @@ public final class Server {
   }
 
   private void connected(Kernel kernel) {
+    opened = kernel;
     store =
         parts
             .requestPlugins()
@@ -244,11 +264,11 @@ public final class Server {
                 kernel,
                 kernel.callers(),
                 parts.get(MetricRegistry.class),
-                stop -> started.add("interceptor or route", stop::run));
+                stop -> started.addOutward("interceptor or route", stop::run));
     exit.handOverWith(() -> handOver(kernel));
     for (Extension extension : parts.all(Extension.class)) {
       extension.start(store());
-      started.add("extension", extension::stop);
+      started.addOutward("extension", extension::stop);
     }
     parts.logRunning();
   }

@@ -7,10 +7,10 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.TimeSource;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
 
 /** Tracks the running components of a server, and the action that stops each component. */
 @Singleton
@@ -25,11 +25,14 @@ final class StartedParts {
     void run() throws Exception;
   }
 
-  private record Part(String name, Stop stop) {}
+  private record Part(String name, Stop stop, boolean isOutward) {}
 
   private final TimeSource time;
   private final EventLog log;
-  private final Deque<Part> parts = new ArrayDeque<>();
+  private final Deque<Part> parts = new ConcurrentLinkedDeque<>();
+
+  // A failing thread sets this, and the threads that stop parts read it.
+  private volatile boolean isStateAbandoned;
 
   @Inject
   StartedParts(TimeSource time, EventLog log) {
@@ -38,7 +41,19 @@ final class StartedParts {
   }
 
   void add(String name, Stop stop) {
-    parts.push(new Part(name, stop));
+    parts.push(new Part(name, stop, false));
+  }
+
+  /**
+   * Adds a part that talks to others, and whose stop neither writes nor frees the member's state.
+   */
+  void addOutward(String name, Stop stop) {
+    parts.push(new Part(name, stop, true));
+  }
+
+  /** From now on, {@link #stop} skips all parts but the outward ones. */
+  void abandonState() {
+    isStateAbandoned = true;
   }
 
   /**
@@ -59,8 +74,10 @@ final class StartedParts {
 
   private List<String> stopAll() {
     List<String> took = new ArrayList<>();
-    while (!parts.isEmpty()) {
-      Part part = parts.pop();
+    for (Part part = parts.poll(); part != null; part = parts.poll()) {
+      if (isStateAbandoned && !part.isOutward()) {
+        continue;
+      }
       long begun = time.nanos();
       try {
         part.stop().run();

@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 @Singleton
 final class StorageFailureExit implements ProcessExit {
   private final EventLog log;
-  private final ProcessExit halt;
+
+  // An embedding program replaces this before the server starts. A lane reads it after a failure.
+  private volatile ProcessExit halt;
 
   // The server sets this field before it starts the member. A lane reads it when reporting a
   // failure.
@@ -61,6 +63,11 @@ final class StorageFailureExit implements ProcessExit {
   /** Reports failures to {@code member}, which may arrange a rebuild. */
   void reportTo(MemberRun member) {
     repairsAtNextStart = member::repairsAtNextStart;
+  }
+
+  /** Replaces the termination of the process. */
+  void failWith(ProcessExit replacement) {
+    halt = replacement;
   }
 
   /** Sets the condition under which the process may restart itself for a repair. */

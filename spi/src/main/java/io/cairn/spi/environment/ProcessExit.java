@@ -10,7 +10,8 @@ package io.cairn.spi.environment;
 public interface ProcessExit {
   /**
    * Reports {@code cause} and terminates the process. This method never returns normally. In a
-   * simulation, it stops only the member and then throws.
+   * simulation, it stops only the member and then throws. In a program that handles the failure of
+   * its embedded server, it stops only the member and blocks forever.
    *
    * @param what a message that says what went wrong, where, and what to do about it
    */

@@ -29,6 +29,9 @@ final class ThreadLane implements Lane {
   // Written once by stop(), read by the lane's thread.
   private volatile boolean stopping;
 
+  // Written once by freeze(), read by the lane's thread.
+  private volatile boolean frozen;
+
   // Only the lane's thread writes these counters. Other threads may read slightly stale values.
   private volatile long tasks;
   private volatile long wakeUps;
@@ -69,6 +72,12 @@ final class ThreadLane implements Lane {
     LockSupport.unpark(thread);
   }
 
+  /** Stops the thread after its current task, and drops all others. */
+  void freeze() {
+    frozen = true;
+    stop();
+  }
+
   /** Waits for the thread to exit, unless called on the lane itself. */
   void awaitEnd() {
     if (Thread.currentThread().threadId() == thread.threadId()) {
@@ -100,7 +109,7 @@ final class ThreadLane implements Lane {
       // Read the flag before polling the queue. Otherwise the thread could exit and miss a task
       // that was queued just before stop().
       boolean stops = stopping;
-      Runnable task = queue.poll();
+      Runnable task = frozen ? null : queue.poll();
       if (task != null) {
         runTask(task);
         var _ = Thread.interrupted(); // A plugin may have left the flag set.

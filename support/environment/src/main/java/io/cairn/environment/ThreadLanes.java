@@ -26,6 +26,9 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
   private final ScheduledThreadPoolExecutor timer;
   private final List<ThreadLane> lanes = new CopyOnWriteArrayList<>();
 
+  // freeze() sets this before it reads the lanes, and lane() reads it after adding one.
+  private volatile boolean frozen;
+
   /**
    * Creates a scheduler that terminates the process if a task fails.
    *
@@ -59,6 +62,9 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
   public Lane lane(String name) {
     ThreadLane lane = new ThreadLane(name, exit);
     lanes.add(lane);
+    if (frozen) {
+      lane.freeze();
+    }
     lane.start();
     return lane;
   }
@@ -79,6 +85,13 @@ public final class ThreadLanes implements Scheduler, AutoCloseable {
   /** Returns the statistics of each lane, in the order in which the lanes were created. */
   public List<LaneStats> stats() {
     return lanes.stream().map(ThreadLane::stats).toList();
+  }
+
+  /** Lets no lane begin another task, as if the process had halted. This does not wait. */
+  public void freeze() {
+    frozen = true;
+    lanes.forEach(ThreadLane::freeze);
+    timer.shutdownNow();
   }
 
   /** Drops delayed tasks, lets every lane finish its queue, and stops the threads. */
