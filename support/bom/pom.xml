@@ -49,6 +49,19 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+      <!-- netty-bom forces these into the scope "runtime", even if only an application's tests need a server. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-transport-native-epoll</artifactId>
+        <version>${netty.version}</version>
+        <classifier>linux-aarch_64</classifier>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-transport-native-epoll</artifactId>
+        <version>${netty.version}</version>
+        <classifier>linux-x86_64</classifier>
+      </dependency>
 
       <dependency>
         <groupId>io.cairn</groupId>

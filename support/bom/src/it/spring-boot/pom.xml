@@ -5,7 +5,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- A user's project, which is not part of Cairn's build. The script ../check runs it and sets cairn.version. -->
+  <!-- A user's project, which is not part of Cairn's build. The script ../check-applications runs it. -->
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
@@ -14,11 +14,12 @@
   </parent>
 
   <groupId>com.example</groupId>
-  <artifactId>embedded-in-spring-boot</artifactId>
+  <artifactId>spring-boot-on-cairn</artifactId>
   <version>1</version>
 
   <properties>
-    <java.version>25</java.version>
+    <cairn.version>0.1.0-SNAPSHOT</cairn.version>
+    <java.version>21</java.version>
   </properties>
 
   <dependencyManagement>
@@ -36,7 +37,12 @@
   <dependencies>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-distribution</artifactId>
+      <scope>test</scope>
       <exclusions>
         <!-- Spring Boot brings Logback and does not start with a second SLF4J provider. -->
         <exclusion>
@@ -49,10 +55,20 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-maven-plugin</artifactId>
+      </plugin>
+      <!-- The application runs on Java 21. Its tests need Java 25 for the embedded server. -->
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
@@ -75,7 +91,7 @@
         <configuration>
           <executable>java</executable>
           <commandlineArgs>
-            --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -cp %classpath com.example.Application
+            --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -jar target/${project.build.finalName}.jar
           </commandlineArgs>
           <timeout>300000</timeout>
         </configuration>

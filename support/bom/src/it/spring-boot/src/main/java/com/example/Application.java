@@ -1,42 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package com.example;
 
-import io.cairn.distribution.EmbeddedServer;
-import io.cairn.distribution.StartException;
-import io.cairn.spi.store.Bytes;
-import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.PutRequest;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import io.cairn.client.CairnClient;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 
-/** Starts a member as a bean, writes a key through Java and reads it over the network. */
+/** Counts its own starts in the store that the property {@code cairn.endpoints} names. */
 @SpringBootApplication
 public class Application {
+  /** Certificates and the login come from etcdctl's variables. Spring closes the client. */
   @Bean
-  EmbeddedServer cairn() throws StartException {
-    return EmbeddedServer.start("--data-dir=target/data", "--backend=memory", "--log-level=warn");
+  CairnClient cairn(@Value("${cairn.endpoints}") String endpoints) {
+    return CairnClient.builder().environment().endpoints(endpoints).connect();
   }
 
-  public static void main(String[] arguments) throws IOException, InterruptedException {
-    try (var context = SpringApplication.run(Application.class, arguments);
-        HttpClient client = HttpClient.newHttpClient()) {
-      EmbeddedServer server = context.getBean(EmbeddedServer.class);
-      PutRequest put = PutRequest.of(Bytes.utf8("key"), Bytes.utf8("value"));
-      server.store().kv().put(Caller.LOCAL, put).toCompletableFuture().join();
+  @Bean
+  ApplicationRunner countStarts(CairnClient cairn) {
+    return arguments -> {
+      String starts = cairn.update("starts", "0", n -> Long.toString(Long.parseLong(n) + 1));
+      System.out.println("start number " + starts);
+    };
+  }
 
-      URI range = server.clientUrl().resolve("/v3/kv/range");
-      var body = HttpRequest.BodyPublishers.ofString("{\"key\":\"a2V5\"}");
-      HttpRequest request = HttpRequest.newBuilder(range).POST(body).build();
-      String response = client.send(request, HttpResponse.BodyHandlers.ofString()).body();
-      if (!response.contains("\"value\":\"dmFsdWU=\"")) {
-        throw new IllegalStateException("the response lacks the value: " + response);
-      }
-    }
+  public static void main(String[] arguments) {
+    SpringApplication.run(Application.class, arguments);
   }
 }
