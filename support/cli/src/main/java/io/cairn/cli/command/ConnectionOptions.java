@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,7 +23,6 @@ public final class ConnectionOptions {
   private static final String KEY = "-key";
   private static final String USER = "-user";
   private static final String PASSWORD_FILE = "-password-file";
-  private static final Duration CONNECT_TIMEOUT_MAX = Duration.ofSeconds(10);
 
   private final ParseResult arguments;
   private final String option;
@@ -83,13 +81,14 @@ public final class ConnectionOptions {
    *
    * @throws CairnException if no member responds, or the login fails
    */
-  public CairnClient connect(List<String> urls, Duration timeout) throws ToolException {
+  public CairnClient connect(List<String> urls, Duration connectTimeout, Duration timeout)
+      throws ToolException {
     try {
       ClientBuilder client =
           CairnClient.builder()
               .endpoints(urls.toArray(String[]::new))
               .timeout(timeout)
-              .connectTimeout(Collections.min(List.of(timeout, CONNECT_TIMEOUT_MAX)));
+              .connectTimeout(connectTimeout);
       if (!value(CACERT).isEmpty()) {
         client = client.caCertificates(path(CACERT));
       }

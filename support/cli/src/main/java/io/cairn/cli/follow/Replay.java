@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
  * after it, and they are sent again in a smaller window.
  */
 final class Replay {
+  private static final int WINDOW_MIN = 2;
   private static final int WINDOW_MAX = 256;
   private static final long WINDOW_BYTES_MAX = 4 << 20;
 
@@ -41,7 +42,7 @@ final class Replay {
   /** The revisions that follow the position. */
   private final Deque<Revision> pending = new ArrayDeque<>();
 
-  private int windowMax = WINDOW_MAX;
+  private int windowMax = WINDOW_MIN;
 
   /** Whether the target may be ahead of the position, because the outcome of a write is unknown. */
   private boolean isUncertain = true;
@@ -70,7 +71,12 @@ final class Replay {
     if (!isUncertain && !pending.isEmpty()) {
       List<Revision> window = window();
       isUncertain = true;
-      leases.withLeasesOf(window, () -> write(window));
+      try {
+        leases.withLeasesOf(window, () -> write(window));
+      } catch (StepFailure failure) {
+        windowMax = WINDOW_MIN; // An overloaded target would time out on the same window again.
+        throw failure;
+      }
     }
   }
 
@@ -182,7 +188,7 @@ final class Replay {
     windowMax =
         Math.clamp(
             2L * (succeeded.size() == results.size() ? windowMax : succeeded.size()),
-            2,
+            WINDOW_MIN,
             WINDOW_MAX);
   }
 }

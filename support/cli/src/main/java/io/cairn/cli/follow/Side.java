@@ -24,6 +24,7 @@ import io.cairn.spi.store.StoreService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -302,7 +303,7 @@ final class Side implements AutoCloseable {
       String name, ConnectionOptions options, List<String> urls, Duration timeout)
       throws ToolException, InterruptedException {
     try {
-      return options.connect(urls, timeout);
+      return options.connect(urls, Collections.min(List.of(timeout, TIMEOUT)), timeout);
     } catch (CairnException e) {
       if (Thread.interrupted()) {
         throw new InterruptedException();

@@ -57,7 +57,7 @@ public final class FromKineCommand implements Command {
     EventLog log = new ConsoleLog(terminal.err());
     var progress = new ProgressLine(terminal.err(), new SystemTime());
     progress.plan(3);
-    try (CairnClient client = from.connect(from.urls(), TIMEOUT);
+    try (CairnClient client = from.connect(from.urls(), TIMEOUT, TIMEOUT);
         var scratch = new ScratchEngine(arguments, backends, backup.directory(), log);
         FileChannel spool = ScratchFile.open(scratch.directory())) {
       var kine = new KineReader(client.store().kv());
