@@ -32,6 +32,14 @@ final class Replay {
   private static final int WINDOW_MAX = 256;
   private static final long WINDOW_BYTES_MAX = 4 << 20;
 
+  /** HTTP/2 interleaves the requests that are queued beyond one frame, which reorders them. */
+  private static final long BURST_BYTES = 16 << 10;
+
+  private static final long REQUEST_OVERHEAD_BYTES = 256;
+
+  /** A larger request waits for flow control, so its successors would overtake it. */
+  private static final long PIPELINED_BYTES_MAX = 60 << 10;
+
   private final Side source;
   private final Side target;
   private final Claim claim;
@@ -133,7 +141,9 @@ final class Replay {
       // A key that this window puts may also be absent before the put, so its absence cannot guard
       // a successor.
       KeyValue witness = revision.witness();
-      if (window.size() == windowMax || (!Revision.isPut(witness) && put.contains(witness.key()))) {
+      if (window.size() == windowMax
+          || revision.bytes() > PIPELINED_BYTES_MAX
+          || (!Revision.isPut(witness) && put.contains(witness.key()))) {
         break;
       }
       revision.puts().forEach(change -> put.add(change.key()));
@@ -153,7 +163,13 @@ final class Replay {
       }
       requests.add(send(first.notApplied(), large.operations()));
     } else {
+      long burstBytes = 0;
       for (int i = 0; i < window.size(); i++) {
+        if (burstBytes >= BURST_BYTES) {
+          target.roundTrip();
+          burstBytes = 0;
+        }
+        burstBytes += window.get(i).bytes() + REQUEST_OVERHEAD_BYTES;
         List<Compare> guards = new ArrayList<>(window.get(i).notApplied());
         if (i > 0) {
           guards.add(window.get(i - 1).applied());

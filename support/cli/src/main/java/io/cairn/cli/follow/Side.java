@@ -140,6 +140,14 @@ final class Side implements AutoCloseable {
     return header().revision();
   }
 
+  /**
+   * Waits for a response that needs no consensus. The requests sent before it have then left the
+   * connection's queue.
+   */
+  void roundTrip() throws InterruptedException {
+    var _ = await(store().kv().range(LOCAL, range(ANY_KEY, 0, 0, true)));
+  }
+
   long logIndex() throws InterruptedException {
     return await(store().maintenance().status(LOCAL)).raftIndex();
   }
@@ -284,13 +292,17 @@ final class Side implements AutoCloseable {
 
   /** Creates a linearizable read. With a limit of 0, it only counts. */
   private static RangeRequest range(KeyRange keys, long revision, int limit) {
+    return range(keys, revision, limit, false);
+  }
+
+  private static RangeRequest range(KeyRange keys, long revision, int limit, boolean serializable) {
     return new RangeRequest(
         keys,
         limit,
         revision,
         RangeRequest.SortOrder.NONE,
         RangeRequest.SortTarget.KEY,
-        false,
+        serializable,
         false,
         limit == 0,
         0,

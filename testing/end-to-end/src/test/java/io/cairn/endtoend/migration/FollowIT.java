@@ -13,8 +13,10 @@ import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.wrong.Fault;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.Operation;
+import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.TxnRequest;
 import io.grpc.Status;
 import java.nio.file.Path;
@@ -92,6 +94,20 @@ final class FollowIT {
     assertThat((long) transactions.get())
         .as("requests were sent again")
         .isGreaterThan(source.revision());
+  }
+
+  /** Each transaction takes a log entry, even if it arrives early and fails its guard. */
+  @Test
+  void fewRequestsToCairnAreSentTwice() throws Exception {
+    for (int i = 0; i < 500; i++) {
+      etcd.write(PutRequest.of(Bytes.utf8("pod" + i), Bytes.of(new byte[i * 7919 % 9000])));
+    }
+
+    test.switchOver(etcd, cairn).succeeds();
+
+    long entries =
+        cairn.service().maintenance().status(LOCAL).toCompletableFuture().join().raftIndex();
+    assertThat(entries).isLessThan(etcd.revision() * 3 / 2);
   }
 
   @Test
