@@ -16,7 +16,7 @@ final class SourceTreeTest {
   @Test
   void everyModuleOfTheProductIsFound() {
     assertThat(SourceTree.ofThisBuild().modules())
-        .hasSize(36)
+        .hasSize(38)
         .allSatisfy(module -> assertThat(module.resolve("src")).isDirectory());
   }
 
