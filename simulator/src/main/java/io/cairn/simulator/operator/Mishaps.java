@@ -85,6 +85,8 @@ final class Mishaps {
     machine.kill();
     machine.mount(site.pick(machine.formerVolumes).duplicate(site.dice));
     machine.start();
+    // Both sides refuse each other. A slow start lets the healthy members hear of it first.
+    machine.pauseUntil(site.queue.now() + site.dice.below(300) * Site.MILLI);
     site.pass(4_000);
     site.others(machine).forEach(site.ledger::audit);
     machine.kill();
