@@ -83,7 +83,8 @@ final class FollowIT {
           if (number % 61 == 0) {
             throw Status.UNAVAILABLE.asRuntimeException();
           }
-          return number % 7 == 0 && request.toString().contains("other")
+          // A duplicate that creates a key again after its deletion cannot be guarded against.
+          return number % 7 == 0 && !request.toString().contains("value of k")
               ? right.ask(request)
               : response;
         });
