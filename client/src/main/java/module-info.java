@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The Java API for a cluster of Cairn or etcd, and for embedded stores. */
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("requires-transitive-automatic") // OpenTelemetry has a stable module name.
 module io.cairn.client {
   requires transitive io.cairn.spi;
   requires transitive io.opentelemetry.api;
