@@ -47,7 +47,8 @@ final class ConformanceResultsIT {
           Kind.AUTH, "Access",
           Kind.LOGIN, "Login",
           Kind.TLS, "Tls",
-          Kind.ARCHIVE, "Archive");
+          Kind.ARCHIVE, "Archive",
+          Kind.INTERCEPTOR, "Interceptor");
 
   private final List<PluginDescriptor> shipped =
       Distribution.installed().plugins().stream().map(Plugin::descriptor).toList();

@@ -302,7 +302,7 @@ final class LauncherTest {
 
     var ended = ServerProcess.run(scratch, Map.of(), List.of("/bin/sh", copy.toString()));
 
-    assertThat(ended.lines().getFirst()).contains("-Xmx");
+    assertThat(ended.lines().getFirst()).contains("-Xms");
     assertThat(ended.lines().getFirst().contains("-XX:+UseTransparentHugePages"))
         .isEqualTo(areUsed);
   }

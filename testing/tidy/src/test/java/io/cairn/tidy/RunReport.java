@@ -139,6 +139,7 @@ final class RunReport {
     String source = SourceTree.read(file);
     return name.contains("src/test/java/")
         && !name.contains("/templates/") // These run in the projects that are made from them.
+        && !name.contains("/src/it/") // The stage "installed" checks that these have run.
         && CONCRETE_CLASS.matcher(source).find()
         && (TEST_NAME.matcher(name).find() || TEST_METHOD.matcher(source).find())
         && (soak

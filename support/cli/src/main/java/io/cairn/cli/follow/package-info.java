@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * {@code cairnutl follow}: keeps a restored copy of a cluster (the target) equal to the original
- * (the source), through the public API alone.
+ * The command {@code cairnutl follow} keeps a restored copy of a cluster (the target) equal to the
+ * original (the source), through the public API alone.
  *
  * <p>Two stores that are equal at one revision stay equal if the events of each later revision are
  * written as one transaction. The target must therefore never create a revision itself. Only {@code
