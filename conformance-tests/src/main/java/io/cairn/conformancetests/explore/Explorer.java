@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A failure is a {@link BrokenRule}. After a random history, its message ends with a shrunk
  * history in the form of a test. {@code -Dcairn.shrink.seconds} limits the time for shrinking. The
- * methods for power cuts and faults need a durable backend and a {@link Trace}.
+ * methods for power cuts and faults need a durable backend and a {@code Trace}.
  */
 public final class Explorer {
   static final int CUTS_PER_HISTORY = 25;
