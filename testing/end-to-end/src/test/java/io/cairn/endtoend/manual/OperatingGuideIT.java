@@ -16,6 +16,17 @@ import org.junit.jupiter.api.io.TempDir;
  * survivor.
  */
 final class OperatingGuideIT {
+  private static final String TEN_MINUTES_AGO = "--at '10m ago'";
+
+  /** Deletes a key once the archive has it at the revision {@code $kept}. */
+  private static final String DELETION =
+      """
+      kept=$(etcdctl put /config/app precious -w json | jq .header.revision)
+      until cairnutl archive get /config/app --archive-url s3://backups/cluster-a | grep -q precious
+      do sleep 1; done
+      etcdctl del /config/app
+      """;
+
   @TempDir Path folder;
 
   @Test
@@ -31,7 +42,15 @@ final class OperatingGuideIT {
         machines.add("lose m2\nlose m3");
         isMajorityLost = true;
       }
-      machines.addBlock(block.commands());
+      String commands = block.commands();
+      if (commands.contains(TEN_MINUTES_AGO)) {
+        machines.add(DELETION);
+      }
+      machines.addBlock(
+          commands.replace(TEN_MINUTES_AGO, "--rev $kept").replace("--rev 1873001", "--rev $kept"));
+      if (commands.contains(">keys.json")) {
+        machines.add("jq -r '.kvs[].value | @base64d' keys.json");
+      }
     }
 
     List<String> printed =
@@ -43,5 +62,7 @@ final class OperatingGuideIT {
     // The value is read four times: from the backup, from the archive, after the archive is
     // restored, and at the end.
     assertThat(printed.stream().filter("hello"::equals)).hasSize(4);
+    // The deleted value is read from the archive, from the history, and after it is written back.
+    assertThat(printed.stream().filter("precious"::equals)).hasSize(3);
   }
 }
