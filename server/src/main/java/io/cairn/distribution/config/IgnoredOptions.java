@@ -14,7 +14,7 @@ final class IgnoredOptions {
   private static final String PACE = "compaction adapts its pace to the write load";
   private static final String PINGS = "members detect broken connections with pings";
   private static final String REUSED = "addresses of recently closed connections are always reused";
-  private static final String DOWNGRADE = "there is no older data format to downgrade to";
+  private static final String DOWNGRADE = "a downgrade lasts until an operator cancels it";
   private static final String V2 = "Cairn has no v2 store";
   private static final String PORTS = "two members on one port would receive each other's requests";
   private static final String NO_PPROF = "pprof is specific to Go; use jcmd with the process ID";
