@@ -9,7 +9,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} knows no leader: writes fail"
-          action: Look whether a majority of the members runs and can reach each other.
+          action: Check that a majority of the members is running, and that they can reach each other.
 
       - alert: CairnMemberDown
         expr: up{job=~".*(cairn|etcd).*"} == 0

@@ -21,7 +21,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: 'm1 knows no leader: writes fail'
-              action: Look whether a majority of the members runs and can reach each other.
+              action: Check that a majority of the members is running, and that they can reach each other.
 
   - interval: 1m
     input_series:
