@@ -95,7 +95,7 @@ public final class Main {
       if (e.exitCode() == 2) {
         write(FileDescriptor.err, e.getMessage() + "\n" + Help.USAGE);
       } else {
-        log.warn("failed to verify flags", field("error", e.getMessage()));
+        log.warn("failed to verify flags", field("error", String.valueOf(e.getMessage())));
       }
       return e.exitCode();
     } catch (PluginException e) {
@@ -107,7 +107,7 @@ public final class Main {
             Help.version(Plugins.of(List.of())) + "Plugins: " + e.getMessage() + "\n");
         return 0;
       }
-      log.log(Level.FATAL, "failed to start", field("error", e.getMessage()));
+      log.log(Level.FATAL, "failed to start", field("error", String.valueOf(e.getMessage())));
       return 1;
     } catch (IOException e) {
       log.error("cannot open the log", field("error", FileFailure.describe(e)));

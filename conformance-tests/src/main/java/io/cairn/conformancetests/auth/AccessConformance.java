@@ -23,6 +23,7 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -202,9 +203,9 @@ public abstract class AccessConformance {
 
       var rows = access.rows.all();
       assertThat(rows.get(AccessTable.ENABLED)).isEqualTo(Bytes.of(new byte[] {1}));
-      assertThat(UserRecord.decode(rows.get(AccessTable.userKey("ann"))))
+      assertThat(UserRecord.decode(Objects.requireNonNull(rows.get(AccessTable.userKey("ann")))))
           .isEqualTo(access.view().findUser("ann"));
-      assertThat(RoleRecord.decode(rows.get(AccessTable.roleKey("r"))))
+      assertThat(RoleRecord.decode(Objects.requireNonNull(rows.get(AccessTable.roleKey("r")))))
           .isEqualTo(new RoleRecord("r", List.of(new Permission(Kind.READWRITE, range("a", "b")))));
       assertThat(rows)
           .containsEntry(

@@ -94,7 +94,7 @@ final class RefusedStateTest {
     leader.settle();
     SnapshotSink sink = follower.machine().receiveSnapshot();
     SnapshotSource source = leader.transfers().send(sink.resumeFrom(), TransferPair.PART_BYTES);
-    sink.accept(source.next());
+    sink.accept(Objects.requireNonNull(source.next()));
     source.next();
     for (Bytes part = source.next(); part != null; part = source.next()) {
       sink.accept(part);

@@ -123,8 +123,8 @@ final class StateTransferTest {
     leader.settle();
     SnapshotSink sink = follower.machine().receiveSnapshot();
     SnapshotSource source = leader.transfers().send(sink.resumeFrom(), TransferPair.PART_BYTES);
-    sink.accept(source.next());
-    sink.accept(source.next());
+    sink.accept(Objects.requireNonNull(source.next()));
+    sink.accept(Objects.requireNonNull(source.next()));
 
     leader.delete(KeyRange.single(Bytes.utf8("dead")));
     leader.put("last", "1", 0);

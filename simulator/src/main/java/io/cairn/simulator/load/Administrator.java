@@ -107,22 +107,24 @@ public final class Administrator {
   private void ask(SimulatedMember member, AuthRequest request) {
     member.call(
         0,
-        () ->
-            member
-                .kernel()
-                .auth()
-                .execute(Caller.LOCAL, request)
-                .whenComplete((result, _) -> {
-                  if (result != null) {
-                    cluster.reached().count("changes of users and roles");
-                    enabled =
-                        switch (request) {
-                          case AuthRequest.Enable _ -> true;
-                          case AuthRequest.Disable _ -> false;
-                          default -> enabled;
-                        };
-                  }
-                }));
+        () -> {
+          var _ =
+              member
+                  .kernel()
+                  .auth()
+                  .execute(Caller.LOCAL, request)
+                  .whenComplete((result, _) -> {
+                    if (result != null) {
+                      cluster.reached().count("changes of users and roles");
+                      enabled =
+                          switch (request) {
+                            case AuthRequest.Enable _ -> true;
+                            case AuthRequest.Disable _ -> false;
+                            default -> enabled;
+                          };
+                    }
+                  });
+        });
   }
 
   private AuthRequest change() {

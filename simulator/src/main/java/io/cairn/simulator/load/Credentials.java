@@ -97,17 +97,19 @@ public final class Credentials {
     AuthRequest request = new AuthRequest.Authenticate(name, passwordOf(name));
     member.call(
         0,
-        () ->
-            member
-                .kernel()
-                .auth()
-                .execute(caller(false, Runnable::run, AnswerRoom.UNBOUNDED), request)
-                .whenComplete((result, _) -> {
-                  if (result instanceof AuthResult.Token issued) {
-                    cluster.reached().count("logins");
-                    token = issued.token();
-                  }
-                }));
+        () -> {
+          var _ =
+              member
+                  .kernel()
+                  .auth()
+                  .execute(caller(false, Runnable::run, AnswerRoom.UNBOUNDED), request)
+                  .whenComplete((result, _) -> {
+                    if (result instanceof AuthResult.Token issued) {
+                      cluster.reached().count("logins");
+                      token = issued.token();
+                    }
+                  });
+        });
   }
 
   /** Discards the token if a member has refused it. */

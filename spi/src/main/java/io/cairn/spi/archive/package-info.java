@@ -27,4 +27,7 @@
  *
  * <p>Start at {@link io.cairn.spi.archive.ObjectStore}.
  */
+@NullMarked
 package io.cairn.spi.archive;
+
+import org.jspecify.annotations.NullMarked;

@@ -35,4 +35,7 @@
  *       and only they may administer the cluster. Anonymous callers may do nothing.
  * </ul>
  */
+@NullMarked
 package io.cairn.spi.auth;
+
+import org.jspecify.annotations.NullMarked;

@@ -60,4 +60,7 @@
  * <p>Each member may have its own log, as in Raft, or all may share one external log ({@link
  * io.cairn.spi.consensus.Consensus#needsMajority}).
  */
+@NullMarked
 package io.cairn.spi.consensus;
+
+import org.jspecify.annotations.NullMarked;

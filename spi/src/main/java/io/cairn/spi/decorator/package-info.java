@@ -30,4 +30,7 @@
  *       them.
  * </ul>
  */
+@NullMarked
 package io.cairn.spi.decorator;
+
+import org.jspecify.annotations.NullMarked;

@@ -31,4 +31,7 @@
  *
  * <p>Start reading at {@link Scheduler}.
  */
+@NullMarked
 package io.cairn.spi.environment;
+
+import org.jspecify.annotations.NullMarked;

@@ -31,4 +31,7 @@
  *       continues.
  * </ul>
  */
+@NullMarked
 package io.cairn.spi.interceptor;
+
+import org.jspecify.annotations.NullMarked;

@@ -14,4 +14,7 @@
  *
  * <p>Start reading at {@link PeerNetwork}.
  */
+@NullMarked
 package io.cairn.spi.network;
+
+import org.jspecify.annotations.NullMarked;

@@ -25,4 +25,7 @@
  *       its metrics or its health from the moment that it is created.
  * </ul>
  */
+@NullMarked
 package io.cairn.spi.plugin;
+
+import org.jspecify.annotations.NullMarked;

@@ -29,4 +29,7 @@
  *       continues.
  * </ul>
  */
+@NullMarked
 package io.cairn.spi.route;
+
+import org.jspecify.annotations.NullMarked;

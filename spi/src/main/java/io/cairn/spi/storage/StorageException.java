@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.spi.storage;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The storage device or the engine failed. The message is for operators: what failed, in which file
  * or table, and what to do.
@@ -12,7 +14,7 @@ public abstract sealed class StorageException extends RuntimeException {
     super(message);
   }
 
-  private StorageException(String message, Throwable cause) {
+  private StorageException(String message, @Nullable Throwable cause) {
     super(message, cause);
   }
 
@@ -77,7 +79,7 @@ public abstract sealed class StorageException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     /** Creates the exception. The message should say which operation failed, and where. */
-    public Failed(String message, Throwable cause) {
+    public Failed(String message, @Nullable Throwable cause) {
       super(message, cause);
     }
   }

@@ -51,4 +51,7 @@
  * objects can use {@link io.cairn.spi.storage.EngineLifecycle} and {@link
  * io.cairn.spi.storage.ViewLifecycle} for S7 and S11.
  */
+@NullMarked
 package io.cairn.spi.storage;
+
+import org.jspecify.annotations.NullMarked;

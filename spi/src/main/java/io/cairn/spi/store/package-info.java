@@ -27,4 +27,7 @@
  *   <li>V10 An unknown numeric value of an enumeration is passed as {@code UNKNOWN}.
  * </ul>
  */
+@NullMarked
 package io.cairn.spi.store;
+
+import org.jspecify.annotations.NullMarked;

@@ -33,4 +33,7 @@
  *
  * <p>Start reading at {@link io.cairn.spi.tls.TlsProvider}. This package knows no transport.
  */
+@NullMarked
 package io.cairn.spi.tls;
+
+import org.jspecify.annotations.NullMarked;

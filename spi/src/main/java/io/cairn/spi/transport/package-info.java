@@ -14,4 +14,7 @@
  *   <li>T4 A malformed or hostile request ends at most its own connection.
  * </ul>
  */
+@NullMarked
 package io.cairn.spi.transport;
+
+import org.jspecify.annotations.NullMarked;

@@ -154,7 +154,9 @@ final class Peer {
       } catch (IllegalArgumentException e) {
         environment
             .log()
-            .warn("cannot use a peer URL", environment.between(id, field("error", e.getMessage())));
+            .warn(
+                "cannot use a peer URL",
+                environment.between(id, field("error", String.valueOf(e.getMessage()))));
       }
     }
     return usable;

@@ -16,8 +16,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every package has a description and is null-marked, by itself or by its module. One description
- * per module is enough: tests share the package of the tested classes.
+ * Every package has a description and is null-marked. A marked module is not enough, because its
+ * descriptor is ignored on the class path. One description per module is enough: tests share the
+ * package of the tested classes.
  */
 final class PackageDescriptionTest {
   private static final Pattern SOURCE_FILE =
@@ -54,10 +55,6 @@ final class PackageDescriptionTest {
     plant(
         "a/src/main/java/unmarked/package-info.java",
         "/** Good for nothing but this test. */\npackage unmarked;\n");
-    plant("b/src/main/java/module-info.java", "/** B. */\n@NullMarked\nmodule b {}\n");
-    plant(
-        "b/src/main/java/marked/package-info.java",
-        "/** Good for nothing but this test. */\npackage marked;\n");
 
     List<String> complaints = complaints(new SourceTree(folder));
 
@@ -65,7 +62,7 @@ final class PackageDescriptionTest {
         .containsExactly(
             "a/ missing: no package-info.java",
             "a/ silent: no description",
-            "a/ unmarked: neither the package nor the module is @NullMarked");
+            "a/ unmarked: not @NullMarked");
   }
 
   private void plant(String file, String content) throws IOException {
@@ -78,7 +75,6 @@ final class PackageDescriptionTest {
     List<String> complaints = new ArrayList<>();
     sourcesByPackage(tree)
         .forEach((name, sources) -> {
-          String module = name.substring(0, name.indexOf(' '));
           List<String> descriptions =
               sources.stream()
                   .filter(source -> source.endsWith("package-info.java"))
@@ -88,9 +84,8 @@ final class PackageDescriptionTest {
             complaints.add(name + ": no package-info.java");
           } else if (descriptions.stream().noneMatch(text -> DESCRIPTION.matcher(text).find())) {
             complaints.add(name + ": no description");
-          } else if (descriptions.stream().noneMatch(PackageDescriptionTest::isNullMarked)
-              && !isNullMarkedModule(tree, module)) {
-            complaints.add(name + ": neither the package nor the module is @NullMarked");
+          } else if (descriptions.stream().noneMatch(PackageDescriptionTest::isNullMarked)) {
+            complaints.add(name + ": not @NullMarked");
           }
         });
     return complaints;
@@ -107,11 +102,6 @@ final class PackageDescriptionTest {
       }
     }
     return found;
-  }
-
-  private static boolean isNullMarkedModule(SourceTree tree, String module) {
-    Path descriptor = tree.root().resolve(module + "src/main/java/module-info.java");
-    return Files.exists(descriptor) && isNullMarked(SourceTree.read(descriptor));
   }
 
   private static boolean isNullMarked(String source) {

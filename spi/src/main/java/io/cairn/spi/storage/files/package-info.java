@@ -10,4 +10,7 @@
  *
  * <p>Start reading at {@link io.cairn.spi.storage.files.DirectoryLock}.
  */
+@NullMarked
 package io.cairn.spi.storage.files;
+
+import org.jspecify.annotations.NullMarked;
