@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.cairn.conformancetests.explore.Contents;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.storage.Cursor;
 import io.cairn.spi.storage.Mutation;
@@ -34,6 +35,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The rules for space (S10) and for closing (S11). */
 abstract class StorageResourceRules extends StorageContentRules {
+  /** Enough entries for a reclaim to be stopped before its end. */
+  static final int STOPPED_ENTRIES = 10_007;
+
   private static final int LOOKS = 100;
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
   private static final long RUNNING_NANOS_MAX = 10_000_000_000L;
@@ -125,6 +129,36 @@ abstract class StorageResourceRules extends StorageContentRules {
 
       stopping.get();
       assertThat(returned).as("stopReclaiming returned during the commit").isTrue();
+    }
+
+    @Test
+    void reclaimThatIsStoppedHalfwayLosesNothing(TestReporter reporter) throws Exception {
+      StorageEngine engine = open();
+      List<Mutation> puts = new ArrayList<>();
+      List<Mutation> deletions = new ArrayList<>();
+      for (int i = 0; i < 2 * STOPPED_ENTRIES; i++) {
+        puts.add(new Mutation.Put(ANY, numbered(i), noise(256, i)));
+        if (i % 2 == 0) {
+          deletions.add(new Mutation.Delete(ANY, numbered(i)));
+        }
+      }
+      engine.commit(puts);
+      engine.barrier();
+      engine.commit(deletions);
+
+      Future<Void> reclaim = startWriting(engine::reclaim);
+      engine.stopReclaiming();
+      reclaim.get();
+      List<Mutation> later = List.of(put(OTHER, "later", "1"));
+      engine.commit(later);
+      engine.barrier();
+
+      if (durable(reporter)) {
+        close(engine);
+        engine = open();
+      }
+      Contents expected = Contents.EMPTY.after(puts).after(deletions).after(later);
+      assertThat(Contents.of(engine, TABLES).findDifference(expected)).isEmpty();
     }
 
     @Test
@@ -278,18 +312,6 @@ abstract class StorageResourceRules extends StorageContentRules {
       assertThat(get(open(), ANY, text("a"))).isEqualTo(durable(reporter) ? text("2") : null);
     }
 
-    /** Starts work on another thread, and returns when it has changed a file or is done. */
-    private Future<Void> startWriting(Runnable work) {
-      Path directory = directory();
-      Map<Path, Long> before = fileSizes(directory);
-      FutureTask<Void> task = new FutureTask<>(work, null);
-      Thread.ofPlatform().start(task);
-      while (!task.isDone() && fileSizes(directory).equals(before)) {
-        Thread.onSpinWait();
-      }
-      return task;
-    }
-
     private static void awaitUnlessRefused(Future<Void> work) throws InterruptedException {
       try {
         work.get();
@@ -362,6 +384,18 @@ abstract class StorageResourceRules extends StorageContentRules {
 
       assertThatThrownBy(reclaiming::get).hasCauseInstanceOf(StorageException.Refused.class);
     }
+  }
+
+  /** Starts work on another thread, and returns when it has changed a file or is done. */
+  private Future<Void> startWriting(Runnable work) {
+    Path directory = directory();
+    Map<Path, Long> before = fileSizes(directory);
+    FutureTask<Void> task = new FutureTask<>(work, null);
+    Thread.ofPlatform().start(task);
+    while (!task.isDone() && fileSizes(directory).equals(before)) {
+      Thread.onSpinWait();
+    }
+    return task;
   }
 
   /**

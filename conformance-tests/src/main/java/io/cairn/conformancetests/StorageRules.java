@@ -100,8 +100,8 @@ final class StorageRules {
                           + " work")
                   .withUntested("a reclaim that blocks for less than 20 ms on 16 MiB of data")
                   .withMistake(
-                      "the space of deleted records is not reused, or reclaim holds the "
-                          + "commit lock"),
+                      "the space of deleted records is not reused, reclaim holds the commit lock,"
+                          + " or a stopped reclaim installs an incomplete copy"),
               Rule.must(
                       S11,
                       "close waits for running work, is idempotent, and releases all resources")

@@ -7,8 +7,14 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.cairn.conformancetests.disk.Fault;
 import io.cairn.conformancetests.explore.Explorer;
+import io.cairn.conformancetests.explore.Step;
+import io.cairn.conformancetests.explore.Steps;
 import io.cairn.conformancetests.powercut.PowerCuts;
 import io.cairn.conformancetests.report.BrokenRule;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageOptions;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -16,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -103,6 +110,19 @@ final class ExplorerTest {
   }
 
   @Test
+  void recordsBehindALostOneMustNotReturn() {
+    Step[] commits =
+        IntStream.range(0, 12)
+            .mapToObj(
+                i -> Steps.commit(Steps.put(Steps.A, "%02x".formatted(i), Steps.noise(30, i))))
+            .toArray(Step[]::new);
+
+    appending(true).replayWithPowerCuts(commits);
+    assertThatThrownBy(() -> appending(false).replayWithPowerCuts(commits))
+        .hasMessageContaining("a commit takes the place of the first lost one");
+  }
+
+  @Test
   void programGetsAReportOfPowerCuts() throws IOException {
     PowerCuts.Report sound = new PowerCuts(new ModelBackend(), directory, SEED, 0).run(10);
     PowerCuts.Report flawed =
@@ -134,6 +154,22 @@ final class ExplorerTest {
 
   private Explorer explorer(@Nullable Flaw flaw) {
     return new Explorer(new ModelBackend(flaw), directory, directory);
+  }
+
+  private Explorer appending(boolean truncates) {
+    StorageBackend backend =
+        new StorageBackend() {
+          @Override
+          public PluginDescriptor descriptor() {
+            return new ModelBackend().descriptor();
+          }
+
+          @Override
+          public StorageEngine open(StorageOptions options) {
+            return new AppendingEngine(options, truncates);
+          }
+        };
+    return new Explorer(backend, directory, directory);
   }
 
   private URLClassLoader compile(String test) throws IOException {

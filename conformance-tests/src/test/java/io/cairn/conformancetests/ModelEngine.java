@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.conformancetests;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
@@ -10,6 +11,7 @@ import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.storage.Table.KeyOrder;
 import io.cairn.spi.store.Bytes;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +36,7 @@ final class ModelEngine implements StorageEngine {
   private Map<Table, NavigableMap<Bytes, Bytes>> atLastBarrier;
   private final ModelFile file;
   private final @Nullable Flaw flaw;
+  private final CountDownLatch stopped = new CountDownLatch(1);
   private volatile boolean failed;
   private volatile boolean closed;
   private long everWrittenBytes;
@@ -165,6 +169,26 @@ final class ModelEngine implements StorageEngine {
       }
       published = before;
     }
+    if (has(Flaw.S10_A_STOPPED_RECLAIM_SAVES_A_PART)) {
+      loseATableIfStopped(before);
+    }
+  }
+
+  /** Only a reclaim of many entries takes long enough to be stopped. */
+  private void loseATableIfStopped(Map<Table, NavigableMap<Bytes, Bytes>> state) {
+    for (Table table : state.keySet()) {
+      if (copyOf(table).size() == StorageResourceRules.STOPPED_ENTRIES) {
+        barrier();
+        if (Uninterruptibles.awaitUninterruptibly(stopped, Duration.ofSeconds(30))) {
+          commit(List.of(new Mutation.DeleteRange(table, Bytes.EMPTY, Bytes.EMPTY)));
+        }
+      }
+    }
+  }
+
+  @Override
+  public void stopReclaiming() {
+    stopped.countDown();
   }
 
   private synchronized void reclaimUnderLock() {

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -231,27 +232,72 @@ final class DiskTrials {
   }
 
   private Contents openImage(Run run, Cut cut, boolean endsAtGap, boolean twice) {
+    List<Contents> recoverable = run.at(cut).recoverable();
+    Contents found =
+        onImage(
+            run,
+            cut,
+            endsAtGap,
+            "the recovery fails",
+            image -> twice ? recoverWithCuts(image, recoverable) : recoverOnce(image, recoverable));
+    List<Contents> lost = recoverable.subList(recoverable.indexOf(found) + 1, recoverable.size());
+    if (cut.loss() == Cut.Loss.SOMETHING && lost.size() > 1) {
+      findReplacement(run, found, lost.getFirst())
+          .ifPresent(commit ->
+              onImage(
+                  run,
+                  cut,
+                  endsAtGap,
+                  "after the recovery, a commit takes the place of the first lost one",
+                  image ->
+                      new Execution(subject, image, recoverable, null, null)
+                          .run(List.of(commit, Steps.barrier()))));
+    }
+    return found;
+  }
+
+  /**
+   * Returns a commit of the same size as the one that led to {@code lost}, but with other values.
+   * If a recovery leaves later records in a log, this commit closes the gap before them.
+   */
+  private static Optional<Step.Commit> findReplacement(Run run, Contents found, Contents lost) {
+    return run.marks().stream()
+        .filter(mark -> mark.phase() == Phase.DURING_COMMIT && mark.contents().equals(lost))
+        .map(mark -> mark.edits().stream().map(DiskTrials::withOtherValue).toList())
+        .filter(edits -> found.after(Batch.expand(edits)).findDifference(lost).isPresent())
+        .map(Step.Commit::new)
+        .findFirst();
+  }
+
+  private static Edit withOtherValue(Edit edit) {
+    return edit instanceof Edit.Put(var table, var key, int count, var value)
+        ? new Edit.Put(table, key, count, Steps.noise(value.length(), value.seed() + 1))
+        : edit;
+  }
+
+  private Contents recoverOnce(Path image, List<Contents> recoverable) {
+    return opened(new Execution(subject, image, recoverable, null, null).run(AFTER_RECOVERY));
+  }
+
+  private Contents recoverWithCuts(Path image, List<Contents> recoverable) throws IOException {
+    Run recovery = record(image, recoverable, AFTER_RECOVERY);
+    sampler
+        .pick(recovery.recording().cuts(), SECOND_CUTS, cut -> "second " + recovery.kindOf(cut))
+        .forEach(second -> recover(recovery, second, false));
+    return opened(recovery.marks());
+  }
+
+  private <T> T onImage(Run run, Cut cut, boolean endsAtGap, String failure, Subject.Work<T> work) {
     return subject.inNewDirectory(image -> {
       // Unlike the moment, this position does not depend on the JVM's other threads.
       run.recording().writeImage(cut, run.recording().cuts().indexOf(cut), endsAtGap, image);
       String files = describe(image);
       try {
-        List<Contents> recoverable = run.at(cut).recoverable();
-        if (!twice) {
-          return opened(new Execution(subject, image, recoverable, null, null).run(AFTER_RECOVERY));
-        }
-        Run recovery = record(image, recoverable, AFTER_RECOVERY);
-        sampler
-            .pick(
-                recovery.recording().cuts(),
-                SECOND_CUTS,
-                second -> "second " + recovery.kindOf(second))
-            .forEach(second -> recover(recovery, second, false));
-        return opened(recovery.marks());
+        return work.in(image);
       } catch (BrokenRule e) {
         throw new BrokenRule(
             "S4",
-            "the power is cut %s%s, and %s unsynced is lost\nthe disk holds %s\nthe recovery fails %s"
+            "the power is cut %s%s, and %s unsynced is lost\nthe disk holds %s\n%s: %s"
                 .formatted(
                     cut.call().isEmpty() ? "" : "at " + cut.call() + " ",
                     run.at(cut),
@@ -259,6 +305,7 @@ final class DiskTrials {
                         ? "file content that is"
                         : cut.loss().name().toLowerCase(Locale.ROOT),
                     files,
+                    failure,
                     e.getMessage()),
             e.getCause());
       }

@@ -42,8 +42,11 @@ final class Execution {
 
   /**
    * The start of a phase, the current state, and the states that a crash in this phase may leave.
+   *
+   * @param edits those of the latest commit
    */
-  record Mark(Phase phase, String step, Contents contents, List<Contents> recoverable) {
+  record Mark(
+      Phase phase, String step, List<Edit> edits, Contents contents, List<Contents> recoverable) {
     @Override
     public String toString() {
       return phase.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " (" + step + ")";
@@ -66,6 +69,7 @@ final class Execution {
   /** The state at the last barrier, and all later states. */
   private final List<Contents> recoverable;
 
+  private List<Edit> latestEdits = List.of();
   private Contents now = Contents.EMPTY;
   private @Nullable StorageEngine engine;
   private @Nullable StorageEngine previous;
@@ -139,7 +143,7 @@ final class Execution {
 
   private void execute(Step step) {
     switch (step) {
-      case Step.Commit commit -> commit(Batch.expand(commit.edits()));
+      case Step.Commit commit -> commit(commit.edits());
       case Step.FailCommit commit -> failCommit(Batch.expand(commit.edits()));
       case Step.Simple.BARRIER -> barrier();
       case Step.Simple.RECLAIM -> reclaim();
@@ -181,7 +185,9 @@ final class Execution {
     enter(Phase.AFTER_OPEN);
   }
 
-  private void commit(List<Mutation> mutations) {
+  private void commit(List<Edit> edits) {
+    latestEdits = edits;
+    List<Mutation> mutations = Batch.expand(edits);
     Batch batch =
         new Batch(
             mutations,
@@ -353,7 +359,7 @@ final class Execution {
 
   private void enter(Phase next) {
     phase = next;
-    marks.add(new Mark(next, position, now, List.copyOf(recoverable)));
+    marks.add(new Mark(next, position, latestEdits, now, List.copyOf(recoverable)));
     if (trace != null) {
       trace.mark();
     }
