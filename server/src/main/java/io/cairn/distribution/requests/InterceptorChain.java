@@ -9,12 +9,17 @@ import io.cairn.spi.auth.AccessView;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.Requester;
 import io.cairn.spi.auth.UserRecord;
+import io.cairn.spi.coordination.Withdrawal;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.interceptor.AsyncInterceptor;
 import io.cairn.spi.interceptor.Request;
+import io.cairn.spi.memory.MemoryCharge;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.Refusal;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +51,12 @@ final class InterceptorChain {
     }
   }
 
+  /** The memory of the futures and timers of a waiting request. */
+  private static final int WAITING_BYTES = 1024;
+
+  /** The memory of a key or value in a decoded request, excluding its bytes. */
+  private static final int PART_BYTES = 64;
+
   private final List<Link> links;
   private final Callers callers;
 
@@ -62,12 +73,15 @@ final class InterceptorChain {
   /** Returns the sender once every interceptor has allowed the request. */
   CompletableFuture<Requester> admit(Caller caller, Function<Requester, Request> request) {
     return callers.known(
-        caller, identity -> consult(0, caller, request.apply(requesterOf(caller, identity))));
+        caller, identity -> consultAll(caller, request.apply(requesterOf(caller, identity))));
   }
 
   /** Runs {@code action} if the request is allowed. */
   <R> CompletionStage<R> write(
       Caller caller, Function<Requester, Request> request, Supplier<CompletionStage<R>> action) {
+    if (caller.call() instanceof Withdrawal) {
+      return action.get();
+    }
     CompletableFuture<Requester> admitted = admit(caller, request);
     return admitted.state() == Future.State.SUCCESS
         ? action.get()
@@ -78,6 +92,37 @@ final class InterceptorChain {
   <R> CompletionStage<R> read(
       Caller caller, Function<Requester, Request> request, Supplier<CompletionStage<R>> action) {
     return isLocal(caller) ? action.get() : write(caller, request, action);
+  }
+
+  /**
+   * Charges the request for as long as an interceptor holds it. Most transports release their own
+   * charge when the client leaves, so a client could otherwise leave any number of requests behind.
+   */
+  private CompletableFuture<Requester> consultAll(Caller caller, Request request) {
+    CompletableFuture<Requester> decision = consult(0, caller, request);
+    if (decision.isDone()) {
+      return decision;
+    }
+    MemoryCharge charge = caller.call().memory().newLastingCharge();
+    charge.add(bytesOf(request));
+    CompletableFuture<Requester> released = new CompletableFuture<>();
+    StoreFutures.relay(decision.whenComplete((_, _) -> charge.close()), released);
+    return released;
+  }
+
+  /** The keys and values either have their own arrays, or are slices that keep one message. */
+  private static long bytesOf(Request request) {
+    List<Bytes> parts = new ArrayList<>();
+    request.puts().forEach(put -> Collections.addAll(parts, put.key(), put.value()));
+    request.deletes().forEach(range -> Collections.addAll(parts, range.key(), range.end()));
+    request.reads().forEach(range -> Collections.addAll(parts, range.key(), range.end()));
+    long own = 0;
+    long message = 0;
+    for (Bytes part : parts) {
+      own += PART_BYTES + part.length();
+      message = Math.max(message, part.array().length);
+    }
+    return WAITING_BYTES + Math.max(own, message);
   }
 
   private CompletableFuture<Requester> consult(int position, Caller caller, Request request) {

@@ -60,20 +60,19 @@ final class Departures {
    * Deletes {@code contender} with the permissions of {@code caller}. The deletion is sent even if
    * the original call has already ended.
    */
+  @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
   void add(Caller caller, KeyValue contender) {
     String token = caller.token();
-    // The deletion must outlive the original call, so send it with a copy of the caller that uses
-    // Call.ENDLESS. Caller.LOCAL already uses Call.ENDLESS. It must not be copied, because the copy
-    // would not have the same permissions.
+    // A copy of Caller.LOCAL would not have its permissions.
     Caller detached =
-        caller.call().equals(Caller.Call.ENDLESS)
+        caller == Caller.LOCAL
             ? caller
             : new Caller(
                 token,
                 caller.certificateName(),
                 caller.requireLeader(),
                 caller.viaGateway(),
-                Caller.Call.ENDLESS);
+                new Withdrawal(caller.call().remoteAddress()));
     KeyRange key = KeyRange.single(contender.key().compact());
     TxnRequest deletion =
         new TxnRequest(

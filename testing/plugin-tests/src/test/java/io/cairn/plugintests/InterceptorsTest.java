@@ -4,12 +4,14 @@ package io.cairn.plugintests;
 import static io.cairn.plugintests.PluginServer.await;
 import static io.cairn.plugintests.PluginServer.caller;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.cairn.distribution.StartException;
 import io.cairn.environment.JsonEventLog;
 import io.cairn.kernel.Kernel;
 import io.cairn.spi.auth.Requester;
+import io.cairn.spi.coordination.Locks;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.interceptor.Interceptor;
 import io.cairn.spi.interceptor.InterceptorPlugin;
@@ -59,6 +61,11 @@ final class InterceptorsTest {
   private static final PutRequest PUT = PutRequest.of(Bytes.utf8("/ann/a"), Bytes.EMPTY);
 
   private final List<Request> seen = new CopyOnWriteArrayList<>();
+  private final ClientMemory memory =
+      new ClientMemory(
+          1 << 20,
+          () -> 0,
+          new JsonEventLog(List.of(), EventLog.Level.FATAL, JsonEventLog.Form.CONSOLE));
 
   @TempDir Path directory;
 
@@ -240,12 +247,7 @@ final class InterceptorsTest {
   @Test
   void watchRequestsThatWaitAreLimitedByTheClientsMemory() throws Exception {
     Interceptor stuck = _ -> new CountDownLatch(1).await();
-    EventLog log = new JsonEventLog(List.of(), EventLog.Level.FATAL, JsonEventLog.Form.CONSOLE);
-    var call =
-        new ChargedCall(
-            new ClientMemory(1 << 20, () -> 0, log).open("client", 0, () -> {}),
-            AnswerRoom.UNBOUNDED,
-            false);
+    var call = new ChargedCall(memory.open("client", 0, () -> {}), AnswerRoom.UNBOUNDED, false);
     try (PluginServer server = start(new Given("stuck", 0, LONG, stuck));
         WatchStream stream =
             server.store().watch().open(new Caller(null, null, false, false, call), () -> {})) {
@@ -256,6 +258,56 @@ final class InterceptorsTest {
       assertThat(catchThrowableOfType(StoreException.class, stream::next).reason())
           .isEqualTo(new Reason.ClientMemoryExhausted());
       assertThat(call.memory().newCharge().tryAdd(300_000)).as("the memory is free again").isTrue();
+    }
+  }
+
+  @Test
+  void requestInACheckStaysChargedAfterItsConnectionHasClosed() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
+    var call = new ChargedCall(memory.open("client", 0, () -> {}), AnswerRoom.UNBOUNDED, true);
+    Bytes message = Bytes.of(new byte[200_000]);
+    try (PluginServer server = start(new Given("slow", 0, LONG, _ -> release.await()))) {
+      var result =
+          server
+              .store()
+              .kv()
+              .put(
+                  new Caller(null, null, false, false, call),
+                  PutRequest.of(message.slice(0, 1), Bytes.EMPTY));
+      call.memory().close();
+
+      assertThat(memory.usedBytes()).isGreaterThanOrEqualTo(message.length());
+
+      release.countDown();
+
+      assertThat(await(result.handle((_, thrown) -> (StoreException) thrown)).reason())
+          .isEqualTo(new Reason.RequestCanceled());
+      assertThat(memory.usedBytes()).isZero();
+    }
+  }
+
+  @Test
+  void waiterThatIsRefusedDoesNotBlockTheLock() throws Exception {
+    Interceptor onlyEntries =
+        request -> {
+          if (request.kind() != Request.Kind.LEASE_GRANT && request.puts().isEmpty()) {
+            refuse(request);
+          }
+        };
+    Semaphore wakes = new Semaphore(0);
+    try (PluginServer server = start(new Given("limit", 0, LONG, onlyEntries));
+        WatchStream deletions = server.store().watch().open(Caller.LOCAL, wakes::release)) {
+      deletions.create(
+          new WatchRequest(KeyRange.ZERO, KeyRange.ZERO, 1, false, true, false, false, 0, false));
+      assertThat(next(deletions, wakes)).isInstanceOf(WatchMessage.Created.class);
+      Locks locks = new Locks(server.store());
+      var _ = await(locks.lock(CLIENT, Bytes.utf8("lock"), 0));
+
+      assertThatThrownBy(() -> await(locks.lock(CLIENT, Bytes.utf8("lock"), 0)))
+          .hasRootCauseInstanceOf(StoreException.class);
+
+      assertThat(next(deletions, wakes)).isInstanceOf(WatchMessage.Events.class);
+      assertThat(seen).map(Request::kind).containsExactly(Request.Kind.RANGE);
     }
   }
 
