@@ -5,7 +5,6 @@ import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -53,14 +52,23 @@ final class Steps {
     }
     try {
       next.run(awaited.join());
-    } catch (CompletionException | UncheckedIOException e) {
-      if (e.getCause() instanceof Error error) {
-        throw error;
-      }
-      end(whenFailed.apply(Objects.requireNonNullElse(e.getCause(), e)));
-    } catch (IOException | StorageException | ConsensusException | IllegalStateException e) {
-      end(whenFailed.apply(e));
+    } catch (CompletionException
+        | UncheckedIOException
+        | IOException
+        | StorageException
+        | ConsensusException
+        | IllegalStateException e) {
+      end(whenFailed.apply(unwrap(e)));
     }
+  }
+
+  private static Throwable unwrap(Throwable failure) {
+    if (failure instanceof Error error) {
+      throw error;
+    }
+    boolean isWrapper =
+        failure instanceof CompletionException || failure instanceof UncheckedIOException;
+    return isWrapper && failure.getCause() != null ? unwrap(failure.getCause()) : failure;
   }
 
   /** Returns {@code work}, which is cancelled when the start ends. */
