@@ -85,10 +85,10 @@ final class AutoRepair {
   }
 
   /**
-   * Prepares the engines of an open data directory, and returns whether the member must {@link
+   * Prepares the engines of an open data directory. Returns the damage if the member must {@link
    * #fetch} a snapshot instead of opening the store.
    */
-  boolean isDue(EngineDirectories engines, Consensus consensus) throws IOException {
+  Optional<String> prepare(EngineDirectories engines, Consensus consensus) throws IOException {
     // Disable repairs under --force-new-cluster. A repair restarts the server with the same
     // options, which would remove any members that have joined since the last start.
     if (settings.upkeep().autoRepair()
@@ -102,17 +102,19 @@ final class AutoRepair {
     switch (action) {
       case USE -> {}
       case USE_DAMAGED -> rebuild.skip(cause.orElseThrow());
-      case FETCH -> rebuild.prepareFetch(engines, cause.orElseThrow());
+      case FETCH -> {
+        return cause;
+      }
       case REFILL -> rebuild.refill(engines, cause.orElseThrow());
     }
     // The leader reports a divergence too, but this member may have been the leader.
     if (repairs.findPending().map(Repair::cause).filter(DamagedStorage::isDivergence).isPresent()) {
       consensus.distrustSnapshot();
     }
-    if (action != StartAction.Engine.FETCH && !repairs.history().isEmpty()) {
+    if (!repairs.history().isEmpty()) {
       host.addCheck(CHECK, this::recentRepairs);
     }
-    return action == StartAction.Engine.FETCH;
+    return Optional.empty();
   }
 
   /** Begins to fetch a snapshot. */
@@ -120,7 +122,12 @@ final class AutoRepair {
     return rebuild.fetch(parts);
   }
 
-  /** The kernel's way to report damage; empty if {@link #isDue} has ruled out a rebuild. */
+  /** Counts the fetch as a repair, and frees space for it. No peer may be connected yet. */
+  void recordFetch(EngineDirectories engines, String damage) throws IOException {
+    rebuild.prepareFetch(engines, damage);
+  }
+
+  /** The kernel's way to report damage; empty if {@link #prepare} has ruled out a rebuild. */
   Optional<DamagedStorage.Rebuild> callbacks() {
     // Register the health check only once it has something to report. Until then, /readyz lists the
     // same checks as etcd does.

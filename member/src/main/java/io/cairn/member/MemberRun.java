@@ -130,8 +130,12 @@ public final class MemberRun implements AutoCloseable {
   }
 
   private void openEngine(Steps steps) throws IOException {
-    if (repair.isDue(parts.engines.get(), parts.consensus.get())) {
-      fetchEngine(steps);
+    if (replication.rejoins()) {
+      parts.consensus.get().whenLogIsLost(this::takeOverLoss);
+    }
+    Optional<String> damage = repair.prepare(parts.engines.get(), parts.consensus.get());
+    if (damage.isPresent()) {
+      fetchEngine(damage.get(), steps);
       return;
     }
     Kernel kernel = parts.kernel.get();
@@ -139,9 +143,6 @@ public final class MemberRun implements AutoCloseable {
     host.publish(kernel);
     archiver = parts.archiver.get();
     StoreFutures.relay(kernel.departed(), departed);
-    if (replication.rejoins()) {
-      parts.consensus.get().whenLogIsLost(this::takeOverLoss);
-    }
     host.opened(kernel);
     CompletableFuture<Void> announced = replication.start(kernel).toCompletableFuture();
     home.recordFirstStart();
@@ -166,16 +167,20 @@ public final class MemberRun implements AutoCloseable {
     network.start(self.clusterId(), self.memberId(), self.incarnation(), self.boot());
   }
 
-  private void fetchEngine(Steps steps) throws IOException {
+  private void fetchEngine(String damage, Steps steps) throws IOException {
     // No leader would send a snapshot to a removed member.
     var _ = steps.untilEnd(rejoin.watchRemoval(home.identity())).thenAccept(departed::complete);
     EngineRebuild.Fetch begun = repair.fetch(parts.rebuild.get());
     fetch = Optional.of(begun);
+    // Consensus has accepted the log by now. If the log is lost, a record of the rebuild would only
+    // displace that of a pending rejoin.
+    repair.recordFetch(parts.engines.get(), damage);
     connect();
-    CompletableFuture<?> ended = CompletableFuture.anyOf(begun.installed(), departed);
+    CompletableFuture<?> ended = CompletableFuture.anyOf(begun.installed(), departed, loss);
     steps.after(
         explained(ended, "the storage engine cannot be rebuilt"),
         _ -> {
+          requireLogKept();
           if (departed.isDone()) {
             leave(steps);
           } else {
@@ -187,9 +192,7 @@ public final class MemberRun implements AutoCloseable {
   /** Continues when the cluster has accepted or refused the member. */
   private void settle(Kernel kernel, CompletableFuture<Void> announced, Steps steps)
       throws IOException {
-    if (!loss.cancel(false)) {
-      throw loss.join();
-    }
+    requireLogKept();
     if (announced.state() == Future.State.FAILED
         && announced.exceptionNow() instanceof IdAssignedException assigned) {
       home.adopt(assigned.id());
@@ -200,6 +203,12 @@ public final class MemberRun implements AutoCloseable {
       steps.after(
           explained(announced, "the member could not publish its attributes"),
           _ -> serve(kernel, steps));
+    }
+  }
+
+  private void requireLogKept() {
+    if (!loss.cancel(false)) {
+      throw loss.join();
     }
   }
 

@@ -48,10 +48,12 @@ public final class StartRefusal extends IllegalStateException {
     return isLost ? logLost(message) : new StartRefusal(message);
   }
 
+  /** Whether {@code failure} or one of its causes reports a lost log. */
   static boolean isLogLost(Throwable failure) {
     return failure instanceof MemberDirectory.IdentityLost
         || (failure instanceof StartRefusal refusal && refusal.isLogLost)
-        || (failure instanceof ConsensusException consensus && consensus.isLogLost());
+        || (failure instanceof ConsensusException consensus && consensus.isLogLost())
+        || (failure.getCause() != null && isLogLost(failure.getCause()));
   }
 
   List<String> hints() {

@@ -124,7 +124,7 @@ public final class EngineRebuild {
     }
   }
 
-  /** Prepares a {@link #fetch}, or throws {@link Repairs.TooMany}. */
+  /** Records a {@link #fetch} and frees space for it, or throws {@link Repairs.TooMany}. */
   public void prepareFetch(EngineDirectories engines, String cause) throws IOException {
     repairs.begin(Repair.Kind.REBUILD, cause);
     repairs.freeSpaceToReplace(engines.current());

@@ -370,8 +370,12 @@ public final class SimulatedMember {
       case StartResult.Serving _, StartResult.Stopped _ -> {}
       case StartResult.Removed _ -> departed();
       case StartResult.Refused refusal -> {
+        ExitReason reason = new ExitReason(refusal.message(), refusal.cause());
+        if (cluster.rejoins().isEnabled() && reason.isRefusedByOthers()) {
+          throw new InvariantFailure("L9", name + " exits instead of rejoining: " + reason.what());
+        }
         life().kill();
-        ended(new ExitReason(refusal.message(), refusal.cause()));
+        ended(reason);
       }
       case StartResult.Restart restart -> {
         if (!(restart.rejoins() ? isDamaged() : rebuild.explains(restart))) {

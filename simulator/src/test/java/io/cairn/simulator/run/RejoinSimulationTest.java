@@ -46,6 +46,25 @@ final class RejoinSimulationTest {
         .containsEntry("members that rejoined", 1L);
   }
 
+  @Test
+  void olderCopyRejoinsWhileItRebuildsItsEngine() {
+    Outcome outcome =
+        run(
+            3,
+            "at 2900 spoil 3 500",
+            "at 3000 crash 3 process",
+            "at 3010 copy 3",
+            "at 3020 restart 3",
+            "at 6000 crash 3 process",
+            "at 6010 roll-back 3",
+            "at 6030 restart 3");
+
+    assertThat(outcome.violations()).isEmpty();
+    assertThat(outcome.reached())
+        .containsKey("log: the storage engine is damaged; restarting to rebuild it")
+        .containsEntry("members that rejoined", 1L);
+  }
+
   private static Outcome run(int members, String... faults) {
     List<String> lines =
         new ArrayList<>(

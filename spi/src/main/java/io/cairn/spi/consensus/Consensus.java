@@ -119,11 +119,11 @@ public interface Consensus {
   /**
    * Registers a handler for the case that the engine learns from other members that this member has
    * {@linkplain ConsensusException#isLogLost lost its log}. Without a handler, the engine
-   * terminates the process. Call this method before {@link #start}. If {@code takesOver} returns
-   * true, the engine sends no further message, and the caller stops the engine. An engine may
-   * ignore this registration.
+   * terminates the process. Call this method before {@link #start} or {@link #fetchSnapshot}. If
+   * {@code takesOver} returns true, the engine sends no further message, and the caller stops the
+   * engine. An engine may ignore this registration.
    *
-   * @param takesOver the handler. It is called on a lane or within {@link #start}, and must not
+   * @param takesOver the handler. It is called on a lane or within those methods, and must not
    *     block
    */
   default void whenLogIsLost(Predicate<ConsensusException> takesOver) {}
