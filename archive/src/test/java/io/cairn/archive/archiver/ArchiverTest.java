@@ -421,6 +421,39 @@ final class ArchiverTest {
   }
 
   @Test
+  void abandonedBaseDeletesItsParts() {
+    assertThat(deletedWhileBaseFails("put", ".*/parts/.*/00000001"))
+        .isNotEmpty()
+        .allMatch(name -> name.matches(".*/parts/.*/00000000"));
+  }
+
+  @Test
+  void abandonedBaseKeepsItsPartsIfItsFinalObjectMayExist() throws IOException {
+    assertThat(deletedWhileBaseFails("stored", ".*/bases/.*")).isEmpty();
+
+    member.assertRestores(member.reader(), member.moments.lastKey());
+  }
+
+  /** Empties the archive, lets one step of the new base fail, and returns the deleted objects. */
+  private List<String> deletedWhileBaseFails(String failingStep, String failingNames) {
+    member.start().work(60);
+    member.time.passMillis(MINUTE_MILLIS); // All leases expire.
+    member.put("last", "value");
+    member.settle();
+    List<String> deleted = new ArrayList<>();
+    member.store.objects().clear();
+    member.store.inject((step, name) -> {
+      if (step.equals("delete")) {
+        deleted.add(name);
+      } else if (step.equals(failingStep) && name.matches(failingNames)) {
+        throw new IOException("the connection was reset");
+      }
+    });
+    member.time.passMillis(10 * MINUTE_MILLIS);
+    return deleted;
+  }
+
+  @Test
   void emptiedArchiveIsNoticedAndFilledAgain() throws IOException {
     member.start().work(30);
     member.settle();

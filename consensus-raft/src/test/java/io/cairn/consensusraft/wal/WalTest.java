@@ -323,6 +323,19 @@ final class WalTest {
   }
 
   @Test
+  void spareFileOfAnotherSizeIsNotRecycled() throws IOException {
+    open(0).close();
+    disk.replace("wal/spare-torn", new byte[100]);
+    long last;
+    try (Wal wal = open(0)) {
+      last = fillSegments(wal);
+    }
+
+    assertThat(disk.paths()).doesNotContain("wal/spare-torn");
+    assertThat(open(0).recovered().lastIndex()).isEqualTo(last);
+  }
+
+  @Test
   void missingNeededSegmentIsNamed() throws IOException {
     try (Wal wal = open(0)) {
       fillSegments(wal);

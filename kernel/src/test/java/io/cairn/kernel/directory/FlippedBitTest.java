@@ -102,6 +102,32 @@ final class FlippedBitTest {
         .hasMessageContaining("rebuilding");
   }
 
+  @Test
+  void markThatAFlipHasCausedDoesNotCondemnALaterEngine() throws IOException {
+    VirtualDisk disk = member();
+    SmallFile.replace(disk, "member/CURRENT", "engine-7\n");
+    new DamageMarks(disk).mark("missing");
+    SmallFile.replace(disk, "member/CURRENT", "engine-3\n");
+
+    assertThat(start(disk)).isEqualTo("member/engine-3");
+    assertThat(disk.paths()).contains(DATA).doesNotContain("member/engine-7.damaged");
+  }
+
+  @Test
+  void migrationRemovesAPartialSnapshotButNotACompleteOne() throws IOException {
+    VirtualDisk disk = member();
+    EngineSwap swap = new EngineSwap(disk, new MemberDirectory(disk, "data"));
+    SmallFile.replace(disk, "member/engine-4/data", "keys");
+    SmallFile.replace(disk, COMPLETE, "applied 70\n");
+
+    assertThatThrownBy(swap::begin).hasMessageContaining("installing a snapshot");
+    assertThat(disk.paths()).contains(DATA, "member/engine-4/data");
+
+    disk.remove(COMPLETE);
+    assertThat(swap.begin()).isEqualTo("member/engine-4");
+    assertThat(disk.paths()).contains(DATA).doesNotContain("member/engine-4/data");
+  }
+
   private static VirtualDisk member() throws IOException {
     VirtualDisk disk = new VirtualDisk();
     var _ = new MemberDirectory(disk, "data").create("lmdb", 7, 1, 5);

@@ -10,6 +10,10 @@ import io.cairn.virtualtime.PowerCut;
 import io.cairn.virtualtime.VirtualDisk;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
@@ -64,6 +68,39 @@ final class SetAsideTest {
             "repairs/1/member/CURRENT",
             "repairs/1/member/CURRENT.check",
             "repairs/1/member/wal/PEERS");
+  }
+
+  @Test
+  void logOnAnotherFileSystemIsCopiedUnlessItIsUnreadable() throws IOException {
+    VirtualDisk disk = new VirtualDisk();
+    var _ = new MemberDirectory(disk, "data").create("lmdb", 7, 1, 5);
+    byte[] segment = new byte[600_000];
+    new Random(1).nextBytes(segment);
+    disk.replace("member/wal/1.wal", segment);
+    disk.replace("member/wal/2.wal", segment);
+    InvocationHandler mounted =
+        (_, method, arguments) -> {
+          String call = method.getName() + " " + (arguments == null ? "" : arguments[0]);
+          if (call.startsWith("rename member/wal/") || call.equals("open member/wal/2.wal")) {
+            throw new IOException(call);
+          }
+          try {
+            return method.invoke(disk, arguments);
+          } catch (InvocationTargetException e) {
+            throw Objects.requireNonNull(e.getCause());
+          }
+        };
+
+    setAside(
+        (Disk)
+            Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, mounted),
+        Optional.of(_ -> true));
+
+    VirtualDisk found = disk.afterPowerCut();
+    assertThat(found.content("repairs/1/member/wal/1.wal")).isEqualTo(segment);
+    assertThat(found.list("repairs/1/member/wal")).containsExactly("1.wal");
+    assertThat(found.list("member/wal")).isEmpty();
   }
 
   private void setAside(Disk disk, Optional<Predicate<String>> linkedLog) throws IOException {

@@ -76,6 +76,20 @@ final class EngineRebuildTest {
     assertThat(data.resolve("member/engine-2")).exists();
   }
 
+  @Test
+  void cancelledRebuildKeepsTheEngine() throws IOException {
+    Disk disk = FileDisk.withoutSync(data);
+    EngineRebuild rebuild =
+        new EngineRebuild(disk, new Repairs(disk, world.time, new NoLog(), 0), new NoLog());
+    var _ = rebuild.request(new StorageException.Damaged("a record is damaged"));
+
+    rebuild.cancel();
+
+    assertThat(rebuild.findCause(new EngineDirectories(disk, _ -> new CrashingEngine(), () -> 0)))
+        .isEmpty();
+    assertThat(data.resolve("member/engine-2")).exists();
+  }
+
   private void prepareFetch(Disk disk) throws IOException {
     Repairs repairs = new Repairs(disk, world.time, new NoLog(), 0);
     repairs.load();
