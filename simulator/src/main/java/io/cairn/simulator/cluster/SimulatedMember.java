@@ -369,6 +369,7 @@ public final class SimulatedMember {
     switch (result) {
       case StartResult.Serving _, StartResult.Stopped _ -> {}
       case StartResult.Removed _ -> departed();
+      case StartResult.Refused refusal when isRemovedFounder(refusal) -> departed();
       case StartResult.Refused refusal -> {
         ExitReason reason = new ExitReason(refusal.message(), refusal.cause());
         if (cluster.rejoins().isEnabled() && reason.isRefusedByOthers()) {
@@ -389,6 +390,13 @@ public final class SimulatedMember {
         restartAfter(0, Optional.of(restart));
       }
     }
+  }
+
+  /** Whether the member was removed before its first start had ended. */
+  private boolean isRemovedFounder(StartResult.Refused refusal) {
+    return isNew
+        && refusal.message().contains("has been permanently removed")
+        && !cluster.invariants().configuration().isVoter(id);
   }
 
   /** Ends the process, and starts the next one unless a fault or a repair comes first. */

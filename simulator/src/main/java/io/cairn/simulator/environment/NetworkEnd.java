@@ -134,6 +134,10 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
     forgotten.add(other);
     lose(to -> to.self == other);
     peers.remove(other);
+    // The removed member notices that its own connection has been closed too.
+    network.listeners.values().stream()
+        .filter(end -> end.self == other)
+        .forEach(end -> network.queue.after(REDIAL_NANOS, "reset", () -> end.lose(this::equals)));
   }
 
   private void dial(long other, Peer peer, long afterNanos) {

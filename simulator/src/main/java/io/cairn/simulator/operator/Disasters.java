@@ -156,6 +156,14 @@ final class Disasters {
       remedies.replace(other);
       remedies.followUntil(other + " to join", other::isServing);
     }
+    disarmKeptAlarms();
+  }
+
+  /** A new cluster keeps the alarms of the state from which it starts. */
+  private void disarmKeptAlarms() {
+    if (site.hasDiverged) {
+      remedies.disarm();
+    }
   }
 
   /** Restores a random state, with the steps of {@code cairnutl archive restore}. */
@@ -186,6 +194,7 @@ final class Disasters {
       site.riskStorm();
       founders.forEach(Machine::start);
       site.ledger.continueAt(site.pick(founders), Long.MAX_VALUE, false);
+      disarmKeptAlarms();
     }
   }
 

@@ -126,6 +126,7 @@ final class Mishaps {
     machine.isSuspect = true;
     var _ = site.request(List.of(machine), store -> store.flusher().flush().thenApply(_ -> true));
     Kernel diverged = machine.kernel();
+    site.hasDiverged = true;
     alterRecord(machine.volume.openedEngine());
     if (site.sharesLog()) {
       // A long log makes the leader store a snapshot.
@@ -135,25 +136,14 @@ final class Mishaps {
       }
     }
     if (!machine.repairs()) {
-      site.await("an alarm", () -> !alarms(Alarm.Action.GET, 0).isEmpty());
+      site.await("an alarm", () -> !remedies.alarms(Alarm.Action.GET, 0).isEmpty());
       site.pass(2_000); // The operator reads the log.
       remedies.replace(machine);
-      alarms(Alarm.Action.GET, 0)
-          .forEach(alarm -> alarms(Alarm.Action.DEACTIVATE, alarm.memberId()));
+      remedies.disarm();
     } else {
       site.await("a rebuild", () -> !machine.isServing() || machine.kernel() != diverged);
       site.riskStorm();
     }
-  }
-
-  private List<Alarm> alarms(Alarm.Action action, long member) {
-    return site.request(
-            site.machines,
-            store ->
-                store
-                    .maintenance()
-                    .alarm(Caller.LOCAL, action, new Alarm(member, Alarm.Kind.CORRUPT)))
-        .alarms();
   }
 
   /** Changes the value in the first record, which ends with its value. */

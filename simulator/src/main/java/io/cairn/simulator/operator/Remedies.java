@@ -3,6 +3,7 @@ package io.cairn.simulator.operator;
 
 import io.cairn.simulator.operator.Machine.Flag;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Member;
 import java.util.List;
@@ -119,6 +120,20 @@ final class Remedies {
     machine.url = url;
     machine.start();
     awaitServing(site.machines);
+  }
+
+  void disarm() {
+    alarms(Alarm.Action.GET, 0).forEach(alarm -> alarms(Alarm.Action.DEACTIVATE, alarm.memberId()));
+  }
+
+  List<Alarm> alarms(Alarm.Action action, long member) {
+    return site.request(
+            site.machines,
+            store ->
+                store
+                    .maintenance()
+                    .alarm(Caller.LOCAL, action, new Alarm(member, Alarm.Kind.CORRUPT)))
+        .alarms();
   }
 
   private Optional<Member> findAt(String url) {

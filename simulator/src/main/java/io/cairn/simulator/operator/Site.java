@@ -43,6 +43,9 @@ final class Site {
   /** The random choices of the current incident. */
   Rng dice;
 
+  /** Whether an earlier state of the store may contain a {@code CORRUPT} alarm. */
+  boolean hasDiverged;
+
   private long stormUntilNanos;
   private @Nullable InvariantFailure found;
 

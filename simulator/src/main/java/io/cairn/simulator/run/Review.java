@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 
 /** Checks the history of a finished run, and counts the situations that occurred in the run. */
 @OnLane("owner")
@@ -49,9 +50,10 @@ final class Review {
   /**
    * Checks a history and updates the coverage counters.
    *
-   * @param mustComplete all calls up to this number must have received a response
+   * @param mustComplete selects the calls, by number, that must have received a response
    */
-  static List<Violation> run(History history, int mustComplete, CoverageCounters reached) {
+  static List<Violation> run(
+      History history, LongPredicate mustComplete, CoverageCounters reached) {
     boolean searched = history.operations().size() <= SEARCHED_OPERATIONS_MAX;
     Checks.Found found =
         Checks.run(SimulatedCluster.CLUSTER_ID, history, searched ? SEARCH_STEPS : 0);
@@ -59,13 +61,10 @@ final class Review {
       reached.count("histories too long to search");
     }
     List<Violation> violations = new ArrayList<>(found.violations());
-    if (mustComplete > 0) {
-      reached.count("runs with healthy members");
-      history.operations().stream()
-          .filter(operation -> operation.number() <= mustComplete && hasNoResponse(operation))
-          .map(operation -> new Violation("L7", "no response to " + operation))
-          .forEach(violations::add);
-    }
+    history.operations().stream()
+        .filter(operation -> mustComplete.test(operation.number()) && hasNoResponse(operation))
+        .map(operation -> new Violation("L7", "no response to " + operation))
+        .forEach(violations::add);
     new Review(reached).count(history);
     found.components().forEach(component -> reached.count("search " + nameOf(component.verdict())));
     return violations;

@@ -74,6 +74,9 @@ public final class Simulation {
    */
   private int mustComplete;
 
+  /** The calls that were made while a founder still waited for its peers. They may time out. */
+  private int earlyCalls;
+
   private Simulation(Plan plan, Parts parts) {
     this.plan = plan;
     this.rng = new SplitMixRng(plan.seed()).split("run");
@@ -123,6 +126,7 @@ public final class Simulation {
       if (Plan.leaveMembersHealthy(plan.faults())) {
         awaitResponses("L7");
         mustComplete = recorder.operationCount();
+        cluster.reached().count("runs with healthy members");
       }
       if (repairs.canProceed()) {
         heal();
@@ -146,7 +150,9 @@ public final class Simulation {
     watchers.forEach(WatchingClient::stop);
     History history = history();
     if (violations.isEmpty()) {
-      violations.addAll(Review.run(history, mustComplete, cluster.reached()));
+      violations.addAll(
+          Review.run(
+              history, call -> call > earlyCalls && call <= mustComplete, cluster.reached()));
     }
     for (SimulatedMember member : cluster.members().values()) {
       member.crash(false);
@@ -243,7 +249,13 @@ public final class Simulation {
       administrator.start();
     }
     nemesis.schedule(plan.faults());
-    cluster.run(plan.millis() * MILLI);
+    long end = queue.now() + plan.millis() * MILLI;
+    while (queue.now() < end
+        && cluster.members().values().stream().anyMatch(SimulatedMember::isNew)) {
+      cluster.run(Math.min(MILLI, end - queue.now()));
+      earlyCalls = recorder.operationCount();
+    }
+    cluster.run(end - queue.now());
     nemesis.end();
     administrator.stop();
   }
