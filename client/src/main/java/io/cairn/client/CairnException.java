@@ -67,6 +67,10 @@ public sealed class CairnException extends RuntimeException permits OutcomeUnkno
         action, String.valueOf(refusal.getMessage()), reason, isUnknown, isTemporary(reason));
   }
 
+  CairnException withUnknownOutcome() {
+    return new OutcomeUnknownException(String.valueOf(getMessage()), reason, isRetryable);
+  }
+
   static CairnException leaseLost(String action) {
     return create(
         action, "its lease has expired or was revoked", new Reason.LeaseNotFound(), false, false);

@@ -192,9 +192,13 @@ final class Session {
           });
       return result.get();
     } catch (ExecutionException e) {
-      throw closed
-          ? CairnException.closed(action.get(), isWrite)
-          : CairnException.of(action.get(), e, isWrite);
+      if (closed) {
+        throw CairnException.closed(action.get(), isWrite);
+      }
+      CairnException failure = CairnException.of(action.get(), e, isWrite);
+      throw isWrite && isRemote() && RemoteStore.mayHideExecution(failure.reason())
+          ? failure.withUnknownOutcome()
+          : failure;
     } catch (InterruptedException e) {
       throw CairnException.interrupted(action.get(), isWrite);
     } finally {

@@ -210,7 +210,7 @@ abstract sealed class Exchange permits UnaryExchange, StreamExchange {
       // A certificate or a password is checked against the users too, which may just have changed.
       case STALE_TOKEN -> failure.reason() instanceof Reason.AuthRevisionOld;
       case BUSY, UNAVAILABLE -> true;
-      case INDEFINITE -> rpc.isRepeatable();
+      case OUT_OF_MEMORY, INDEFINITE -> rpc.isRepeatable();
     };
   }
 

@@ -14,6 +14,8 @@ record Failure(Kind kind, Reason reason, String message) {
     STALE_TOKEN,
     /** The request was not executed, and may succeed later. */
     BUSY,
+    /** The request may have been executed, but the member had no memory for the response. */
+    OUT_OF_MEMORY,
     /** The request was not executed, and may succeed at another member. */
     UNAVAILABLE,
     /** The request may have been executed. The member may have failed. */
@@ -42,7 +44,7 @@ record Failure(Kind kind, Reason reason, String message) {
     Kind kind = kindOf(reason);
     String message = String.valueOf(new StoreException(reason).getMessage());
     return switch (kind) {
-      case FINAL, STALE_TOKEN, BUSY -> new Failure(kind, reason, message);
+      case FINAL, STALE_TOKEN, BUSY, OUT_OF_MEMORY -> new Failure(kind, reason, message);
       case UNAVAILABLE -> unavailable(endpoint + " reports that " + message);
       case INDEFINITE -> indefinite(endpoint + " reports that " + message);
     };
@@ -77,8 +79,8 @@ record Failure(Kind kind, Reason reason, String message) {
       case Reason.InvalidAuthToken() -> Kind.STALE_TOKEN;
       case Reason.AuthRevisionOld() -> Kind.STALE_TOKEN;
       case Reason.TooManyRequests() -> Kind.BUSY;
-      case Reason.ResponsesExhausted() -> Kind.BUSY;
-      case Reason.ClientMemoryExhausted() -> Kind.BUSY;
+      case Reason.ResponsesExhausted() -> Kind.OUT_OF_MEMORY;
+      case Reason.ClientMemoryExhausted() -> Kind.OUT_OF_MEMORY;
       case Reason.NoLeader() -> Kind.UNAVAILABLE;
       case Reason.ProposalDropped() -> Kind.UNAVAILABLE;
       case Reason.NotPrimaryLessor() -> Kind.UNAVAILABLE;

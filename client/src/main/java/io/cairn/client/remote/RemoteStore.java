@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * The services of a cluster. The connection's credentials apply, whatever the {@code Caller} is.
  *
  * <p>A request that no member could take fails with {@code NoLeader}. A request that was sent and
- * has no response fails with {@code TimedOut}. Rule V9 therefore holds.
+ * has no response fails with {@code TimedOut}. Rule V9 holds, except for the reasons of {@link
+ * #mayHideExecution}.
  */
 @ThreadSafe
 public final class RemoteStore implements StoreService, AutoCloseable {
@@ -91,6 +92,17 @@ public final class RemoteStore implements StoreService, AutoCloseable {
    */
   public boolean isOldEtcd() {
     return connection.router().isOldEtcd();
+  }
+
+  /**
+   * Whether a member can report {@code reason} for a write that it has executed, although a local
+   * store cannot. A transport can run out of memory for the response, and etcd applies the write
+   * that exceeds its quota.
+   */
+  public static boolean mayHideExecution(Reason reason) {
+    return reason instanceof Reason.ResponsesExhausted
+        || reason instanceof Reason.ClientMemoryExhausted
+        || reason instanceof Reason.NoSpace;
   }
 
   /** Whether no branch of a transaction writes. */
