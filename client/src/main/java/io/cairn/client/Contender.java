@@ -102,6 +102,10 @@ final class Contender {
       lock =
           awaitTurn(lease, deadlineNanos)
               .map(held -> Lock.monitored(session, lease, new Key(held.key()), held.revision()));
+      // Starting the monitor takes requests, which can outlast the lease.
+      if (lock.isPresent() && !lease.isAlive()) {
+        throw CairnException.leaseLost(action);
+      }
       return lock;
     } finally {
       if (lock.isEmpty()) {

@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.junit.CairnStore;
 import io.cairn.junit.TestStore;
+import io.cairn.spi.store.StoreService;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** Leases, locks and elections on a store in this JVM, whose time and faults the tests control. */
@@ -55,6 +59,25 @@ final class ClientLocksTest extends LocksContract {
     assertThat(write.commit().succeeded()).isFalse();
     lock.lost().join();
     assertThat(lock.isHeld()).isFalse();
+  }
+
+  @Test
+  void lockThatIsLostBeforeItIsReturnedIsAcquiredAgain(TestStore store, CairnClient other) {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
+    InvocationHandler deletingAfterTheEntry =
+        (_, method, arguments) -> {
+          if (other.count(Keys.prefix("l/")) > 0 && isFirst.getAndSet(false)) {
+            other.delete(Keys.prefix("l/"));
+          }
+          return method.invoke(store.service(), arguments);
+        };
+    Class<?>[] types = {StoreService.class};
+    var service = Proxy.newProxyInstance(getClass().getClassLoader(), types, deletingAfterTheEntry);
+
+    try (CairnClient cairn = CairnClient.of((StoreService) service)) {
+      assertThat(cairn.lock("l", TTL).isHeld()).isTrue();
+      assertThat(isFirst).isFalse();
+    }
   }
 
   @Test
