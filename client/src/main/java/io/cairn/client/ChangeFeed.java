@@ -47,6 +47,9 @@ final class ChangeFeed {
   private @Nullable WatchStream stream;
   private long nextRevision;
 
+  /** The newest revision that the store has reported. */
+  private long storeRevision;
+
   /**
    * Creates a feed that starts at {@code revision}. If {@code revision} is 0, the feed starts after
    * the current revision.
@@ -86,6 +89,9 @@ final class ChangeFeed {
     } catch (StoreException refusal) {
       disconnect();
       throw CairnException.of("watch " + keys, refusal, false);
+    } catch (CairnException readFailure) {
+      disconnect();
+      throw readFailure;
     } catch (InterruptedException e) {
       throw CairnException.interrupted("watch " + keys, false);
     }
@@ -109,6 +115,10 @@ final class ChangeFeed {
   }
 
   private Watch.Batch take(WatchMessage message) {
+    if (message instanceof WatchMessage.Created) {
+      requireHistory(message.header().revision());
+    }
+    storeRevision = Math.max(storeRevision, message.header().revision());
     List<Change> changes = new ArrayList<>();
     long afterHeader = message.header().revision() + 1;
     nextRevision =
@@ -133,6 +143,22 @@ final class ChangeFeed {
                       ended.reason(), () -> new Reason.Compacted(ended.compactRevision())));
         };
     return new Watch.Batch(changes, nextRevision - 1);
+  }
+
+  /**
+   * Fails if the store has lost revisions that were delivered, as after a restore. The stream would
+   * otherwise stay silent until the store has reached them again.
+   */
+  private void requireHistory(long reported) {
+    long delivered = Math.min(storeRevision, nextRevision - 1);
+    if (reported < delivered) {
+      long current = session.revision(keys); // The member may only have been lagging.
+      if (current < delivered) {
+        throw new StoreException(
+            new Reason.FutureRevision(),
+            "the store has gone back from revision " + delivered + " to " + current);
+      }
+    }
   }
 
   /** A message never splits a revision, because the feed does not ask for fragments. */

@@ -20,8 +20,9 @@ import java.util.function.Supplier;
  *
  * <p>The copy always equals the store at some revision, so a transaction is never partly visible.
  * The copy lags behind the store. The lag is unbounded while the client reaches no member that has
- * a leader; see {@link #sync}. If changes are compacted before they arrive, the mirror lists the
- * keys again and reports the differences to its listener.
+ * a leader; see {@link #sync}. If changes are compacted before they arrive, or the store has gone
+ * back to an earlier revision, the mirror lists the keys again and reports the differences to its
+ * listener.
  *
  * <p>A mirror fails if its listener throws. Reads then throw {@link IllegalStateException} instead
  * of returning stale data.
@@ -62,7 +63,7 @@ public final class Mirror implements AutoCloseable {
               }
 
               @Override
-              public Watch.Batch recover(CairnException compacted) {
+              public Watch.Batch recover(CairnException gap) {
                 return differences();
               }
 
@@ -155,7 +156,7 @@ public final class Mirror implements AutoCloseable {
     List<Change> changes = new ArrayList<>();
     for (Entry entry : current) {
       Entry known = missing.remove(entry.rawKey());
-      if (known == null || known.modRevision() != entry.modRevision()) {
+      if (!entry.equals(known)) {
         changes.add(Change.put(entry, known));
       }
     }

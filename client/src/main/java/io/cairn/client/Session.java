@@ -94,6 +94,11 @@ final class Session {
     return read(keys, request(keys.range(), 0, revision, true));
   }
 
+  /** Reads the store's revision, with no more than the permission to read {@code keys}. */
+  long revision(Keys keys) {
+    return count(new Key(keys.range().key())).header().revision();
+  }
+
   /** Finds one of {@code keys} that was written after the revision {@code since}. */
   RangeResult writtenSince(Keys keys, long since) {
     return read(

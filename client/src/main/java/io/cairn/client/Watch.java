@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The listener runs on the watch's virtual thread and may block. Undelivered changes remain in
  * the store. The watch resumes automatically after an interruption. It fails if the listener
- * throws, or if changes are compacted before they have been delivered. The failure is passed to
- * {@link #ended} and to the uncaught exception handler, which prints it by default.
+ * throws, if changes are compacted before they have been delivered, or if it finds the store at an
+ * earlier revision, as after a restore. The failure is passed to {@link #ended} and to the uncaught
+ * exception handler, which prints it by default.
  */
 @ThreadSafe
 public final class Watch implements AutoCloseable {
@@ -62,11 +63,11 @@ public final class Watch implements AutoCloseable {
     void accept(Batch batch);
 
     /**
-     * Called when changes were compacted before they could be delivered. Returns a batch to deliver
-     * instead, or throws to make the watch fail.
+     * Called when the store lacks the history from which the watch would continue. Returns a batch
+     * to deliver instead, or throws to make the watch fail.
      */
-    default Batch recover(CairnException compacted) {
-      throw compacted;
+    default Batch recover(CairnException gap) {
+      throw gap;
     }
 
     /** The number of keys after the last batch, if the subscriber knows it. */
@@ -129,8 +130,7 @@ public final class Watch implements AutoCloseable {
     if (CURRENT.get() == this) {
       throw new IllegalStateException("a listener must not wait for its own watch");
     }
-    // The user may lack permission for any key outside the watch.
-    long wanted = session.count(new Key(keys.range().key())).header().revision();
+    long wanted = session.revision(keys);
     while (!hasDelivered(wanted)) {
       if (ended.isDone()) {
         throw new IllegalStateException("the watch of " + keys + " has stopped", failure());
@@ -252,7 +252,8 @@ public final class Watch implements AutoCloseable {
     try {
       return feed.next();
     } catch (CairnException e) {
-      if (!(e.reason() instanceof Reason.Compacted)) {
+      if (!(e.reason() instanceof Reason.Compacted
+          || e.reason() instanceof Reason.FutureRevision)) {
         throw e;
       }
       Batch replacement = subscriber.recover(e);
@@ -262,7 +263,7 @@ public final class Watch implements AutoCloseable {
   }
 
   private void advance(long revision) {
-    delivered = new Position(Math.max(delivered.revision(), revision), subscriber.keyCount());
+    delivered = new Position(revision, subscriber.keyCount());
     for (Waiter waiter : waiters) {
       if (waiter.revision() <= revision) {
         waiter.reached().countDown();

@@ -34,6 +34,9 @@ final class Router {
   private static final long HEAD_START_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
   private static final long PROBE_SECONDS_MAX = 10;
 
+  /** A name or a load balancer can stand for several members, of which only some are silent. */
+  private static final int CANDIDATES_MIN = 3;
+
   /** The versions of etcd before 3.4.34, and from 3.5.0 to 3.5.15. */
   private static final Pattern OLD_ETCD =
       Pattern.compile("3\\.([0-3]\\.\\d+|4\\.([12]?\\d|3[0-3])|5\\.(\\d|1[0-5]))(\\D.*)?");
@@ -104,6 +107,7 @@ final class Router {
     private final List<Link> opened = new ArrayList<>();
     private final Map<Endpoint, String> problems = new HashMap<>();
     private final Set<Endpoint> untrusted = new HashSet<>();
+    private int candidates = endpoints.size();
 
     void start() {
       Collections.shuffle(untried); // This spreads the clients over the members.
@@ -138,8 +142,15 @@ final class Router {
       if (race == this && !untried.isEmpty()) {
         isSuspected = true;
         dial(untried.removeFirst(), 0);
-        headStart.set(headStartNanos, this::widen);
+        headStart.set(headStartNanos, this::widenAgain);
       }
+    }
+
+    private void widenAgain() {
+      if (untried.isEmpty() && candidates < CANDIDATES_MIN) {
+        untried.add(endpoints.get(candidates++ % endpoints.size()));
+      }
+      widen();
     }
 
     private void dial(Endpoint endpoint, int failures) {

@@ -16,6 +16,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
@@ -81,6 +82,42 @@ final class ConnectionIT {
       store.newClient(used % 3 + 1).put("k", "v");
 
       assertThat(seen).succeedsWithin(LONG);
+    }
+  }
+
+  @Test
+  void silentMemberDoesNotHideTheOthersBehindOneEndpoint(URI url) throws IOException {
+    try (Relay balancer = new Relay(url)) {
+      balancer.loseResponsesOfNextConnection();
+
+      // The probe of the first connection would give up after 10 seconds.
+      builder(balancer.url()).connectTimeout(Duration.ofMillis(9900)).connect().close();
+    }
+  }
+
+  @Test
+  void storeThatHasLostRevisionsIsNoticed(URI url, CairnClient local) throws IOException {
+    try (TestStore restored = TestStore.start();
+        Relay relay = new Relay(url);
+        CairnClient cairn = builder(relay.url()).connect()) {
+      restored.put("k", "restored");
+      local.put("k", "original");
+      local.put("lost", "");
+      Lock lock = cairn.lock("l", LocksContract.TTL);
+      Watch watch = cairn.watch(Keys.all(), _ -> {});
+      Mirror mirror = cairn.mirror(Keys.all());
+
+      relay.switchTo(restored.endpoint());
+
+      assertThat(watch.ended())
+          .failsWithin(LONG)
+          .withThrowableThat()
+          .withMessageContaining("has gone back from revision 4 to 2");
+      assertThat(lock.lost()).succeedsWithin(LONG);
+      Await.until(() -> mirror.get("lost").isEmpty());
+      restored.put("new", "");
+      mirror.sync();
+      assertThat(mirror.toMap()).isEqualTo(Map.of("k", "restored", "new", ""));
     }
   }
 

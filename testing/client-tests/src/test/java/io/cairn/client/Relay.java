@@ -19,9 +19,12 @@ final class Relay implements AutoCloseable {
   private final Set<Socket> deaf = ConcurrentHashMap.newKeySet();
   private final AtomicInteger refused = new AtomicInteger();
   private volatile boolean isRefusing;
+  private volatile boolean isNextDeaf;
+  private volatile URI target;
 
   Relay(URI target) throws IOException {
-    Thread.startVirtualThread(() -> accept(target));
+    this.target = target;
+    Thread.startVirtualThread(this::accept);
   }
 
   String url() {
@@ -31,6 +34,16 @@ final class Relay implements AutoCloseable {
   /** The present connections stay open and deliver requests, but no responses. */
   void loseResponses() {
     deaf.addAll(clients);
+  }
+
+  void loseResponsesOfNextConnection() {
+    isNextDeaf = true;
+  }
+
+  /** Puts another store behind the same address. */
+  void switchTo(URI other) throws IOException {
+    target = other;
+    breakConnections();
   }
 
   void breakConnections() throws IOException {
@@ -56,7 +69,7 @@ final class Relay implements AutoCloseable {
     breakConnections();
   }
 
-  private void accept(URI target) {
+  private void accept() {
     try {
       while (true) {
         Socket client = listener.accept();
@@ -64,6 +77,10 @@ final class Relay implements AutoCloseable {
           client.close();
           refused.incrementAndGet();
           continue;
+        }
+        if (isNextDeaf) {
+          isNextDeaf = false;
+          deaf.add(client);
         }
         clients.add(client);
         Socket server = new Socket(target.getHost(), target.getPort());
