@@ -116,6 +116,12 @@ final class Replay {
     if (actual > position.revision() && actual > source.revision()) {
       throw Divergence.foreignWrite(actual);
     }
+    // A revision that the target has compacted cannot be read back, and is left to the hashes.
+    while (!pending.isEmpty()
+        && pending.getFirst().number() < actual
+        && target.isCompacted(pending.getFirst().number())) {
+      position.advance(pending.removeFirst().number());
+    }
     List<Revision> written =
         pending.stream().takeWhile(revision -> revision.number() <= actual).toList();
     for (Optional<KeyValue> found :

@@ -14,7 +14,6 @@ import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.wrong.Fault;
 import io.cairn.spi.store.Bytes;
-import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.TxnRequest;
@@ -226,7 +225,7 @@ final class FollowIT {
     Tool follower = test.follow(test.behind(etcd, recorder), cairn, "--verify-interval=50ms");
     follower.replays(cairn, 23);
 
-    etcd.etcdctl("compact 23");
+    etcd.compact(23);
 
     follower.await(Integer.toUnsignedString(etcd.hash().hash()));
     assertThat(cairn.hash().compactRevision()).isEqualTo(23);
@@ -241,7 +240,7 @@ final class FollowIT {
   void compactionAtTheFirstMissingRevisionIsRefused() throws Exception {
     followAndStop();
     etcd.write(delete("first9", ""), put("next", 0));
-    etcd.etcdctl("compact --physical 22");
+    etcd.compact(22);
 
     assertRefused("compacted", "revision 21");
     assertThat(cairn.revision()).isEqualTo(21);
@@ -253,12 +252,7 @@ final class FollowIT {
         new Fault() {
           @Override
           public Message asked(Message request) {
-            var _ =
-                etcd.service()
-                    .kv()
-                    .compact(LOCAL, new CompactRequest(10, true))
-                    .toCompletableFuture()
-                    .join();
+            etcd.compact(10);
             return request;
           }
         };
@@ -267,9 +261,32 @@ final class FollowIT {
   }
 
   @Test
+  void writesWithLostResponsesMayBeCompactedBeforeTheyAreReadBack() throws Exception {
+    Fault lost =
+        new Fault() {
+          @Override
+          public synchronized Message answer(Message request, Right right) {
+            if (!name(request).equals("TxnRequest")) {
+              return right.ask(request);
+            }
+            if (cairn.revision() == 1) {
+              cairn.fill("first", 20);
+              etcd.compact(21);
+              cairn.compact(21);
+            }
+            throw Status.UNAVAILABLE.asRuntimeException();
+          }
+        };
+
+    test.switchOver(etcd, test.behind(cairn, lost)).succeeds();
+
+    assertThat(cairn.state()).isEqualTo(etcd.state());
+  }
+
+  @Test
   void targetThatCompactsItselfIsRefused() throws Exception {
     followAndStop();
-    cairn.etcdctl("compact 5");
+    cairn.compact(5);
 
     assertRefused("--auto-compaction-retention");
   }
@@ -333,7 +350,7 @@ final class FollowIT {
 
   @Test
   void unrelatedTargetIsNotChanged() throws Exception {
-    etcd.etcdctl("compact 3");
+    etcd.compact(3);
     cairn.fill("unrelated", 3);
 
     assertRefused("not a copy");

@@ -6,6 +6,7 @@ import static io.cairn.spi.store.Caller.LOCAL;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.LeaseService;
@@ -49,6 +50,10 @@ record Store(int port, StoreService service) {
   /** Creates one revision for each key. */
   void fill(String prefix, int keys) {
     IntStream.range(0, keys).forEach(i -> write(put(prefix + i, 0)));
+  }
+
+  void compact(long revision) {
+    var _ = get(service.kv().compact(LOCAL, new CompactRequest(revision, true)));
   }
 
   RangeResult all() {
