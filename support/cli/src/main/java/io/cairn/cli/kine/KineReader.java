@@ -76,7 +76,7 @@ record KineReader(KvService kv) {
     long revision = send(KEYS, 0, true).header().revision();
     if (revision != expected) {
       throw new ToolException(
-          "kine has moved from revision %d to %d during the copy. Stop all API servers, and repeat the command; an expiring key also creates a revision"
+          "kine has moved from revision %d to %d during the copy. Stop all API servers, and repeat the command. An expiring key also creates a revision; a restart of kine renews all TTLs"
               .formatted(expected, revision));
     }
   }
