@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 final class Follower {
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(3);
-  private static final Duration SWITCH_LAG_MAX = Duration.ofMillis(250);
+  private static final Duration SWITCH_LAG_MAX = Duration.ofSeconds(1);
 
   record Settings(
       boolean targetIsCopy,
@@ -116,6 +116,7 @@ final class Follower {
    */
   private Set<Long> switchOver(Tasks tasks) throws ToolException, InterruptedException {
     tasks.run(users::requireEqualPasswords);
+    log.info("the switch waits for a small lag", field("at-most-ms", SWITCH_LAG_MAX.toMillis()));
     tasks.run(this::catchUp);
     tasks.run(() -> leases.copyAll(log));
     tasks.run(this::catchUp);
