@@ -79,7 +79,11 @@ final class FailureContainment {
   /** Stops a server, but does not wait for one that has failed or fails meanwhile. */
   void stop(Server server) {
     if (!failed.isDone()) {
-      awaitUnlessFailed(CompletableFuture.runAsync(server::stop, THREADS));
+      CompletableFuture<Void> stopped = CompletableFuture.runAsync(server::stop, THREADS);
+      awaitUnlessFailed(stopped);
+      if (stopped.isCompletedExceptionally()) {
+        throw new IllegalStateException("the server failed to stop", stopped.exceptionNow());
+      }
     }
   }
 

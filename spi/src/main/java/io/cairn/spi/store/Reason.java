@@ -57,7 +57,10 @@ public sealed interface Reason {
   /** A range stream does not support filters. */
   record StreamCannotFilter() implements Reason {}
 
-  /** The caller's connection has reached its memory limit. The request was not executed. */
+  /**
+   * The caller's connection has reached its memory limit. A store has not executed such a request,
+   * but a transport also gives this reason for the calls in flight of a connection that it evicts.
+   */
   record ClientMemoryExhausted() implements Reason {}
 
   /** There is not enough memory for the response. */
