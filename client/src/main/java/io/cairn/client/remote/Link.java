@@ -118,6 +118,8 @@ final class Link {
     void cancel() {
       isCancelled = true;
       grpc.cancel("the client has ended the call", null);
+      // After a connection has broken, gRPC frees the unread responses only by delivering them.
+      grpc.request(Integer.MAX_VALUE);
     }
 
     Failure failure(Status status) {

@@ -7,6 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.cairn.junit.CairnStore;
 import io.cairn.junit.TestStore;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.WatchRequest;
+import io.cairn.spi.store.WatchStream;
+import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.sdk.testing.junit5.OpenTelemetryExtension;
@@ -63,6 +67,31 @@ final class ConnectionIT {
       assertThat(cairn.atomically(Op.get("k")).revision()).isEqualTo(during);
       watch.sync();
       assertThat(seen).containsExactly(before, during);
+    }
+  }
+
+  @Test
+  void unreadEventsOfABrokenConnectionAreReleased(URI url, CairnClient local) throws Exception {
+    var find =
+        Class.forName("io.grpc.netty.shaded.io.grpc.netty.Utils")
+            .getDeclaredMethod("getByteBufAllocator", boolean.class);
+    find.setAccessible(true);
+    var buffers = (PooledByteBufAllocator) find.invoke(null, false);
+    long threshold = buffers.pinnedDirectMemory() + (256 << 10);
+    try (Relay relay = new Relay(url);
+        CairnClient cairn = builder(relay.url()).connect()) {
+      WatchStream unread = cairn.store().watch().open(Caller.LOCAL, () -> {});
+      unread.create(
+          new WatchRequest(KeyRange.ZERO, KeyRange.ZERO, 0, false, false, false, false, 0, false));
+      Await.until(() -> unread.next() != null);
+      IntStream.range(0, 20).forEach(_ -> local.put("k", "x".repeat(100_000)));
+      Await.until(() -> buffers.pinnedDirectMemory() > threshold);
+      relay.breakConnections();
+      assertThat(cairn.get("absent")).isEmpty();
+
+      unread.close();
+
+      Await.until(() -> buffers.pinnedDirectMemory() < threshold);
     }
   }
 
