@@ -52,6 +52,12 @@ public final class Http2Stream {
   private static final int WRITABLE_BYTES_MAX = 32 << 10;
 
   /**
+   * With its header, such a frame fills one TLS record, and four fill one buffer. A record that
+   * spans two buffers would cost a copy.
+   */
+  private static final int QUEUED_PAYLOAD_BYTES_MAX = (16 << 10) - Frames.HEADER_BYTES;
+
+  /**
    * The memory charged for the Java objects that represent a stream and its call, excluding headers
    * and messages.
    */
@@ -298,7 +304,7 @@ public final class Http2Stream {
   /** Writes one frame of queued data; called when it is this stream's turn. */
   void writeQueuedFrame() {
     ArrayDeque<Queued> waiting = queue;
-    int permitted = Math.min(sendWindow(), Frames.PAYLOAD_BYTES_MAX);
+    int permitted = Math.min(sendWindow(), QUEUED_PAYLOAD_BYTES_MAX);
     if (waiting == null || permitted <= 0) {
       return;
     }
