@@ -4,6 +4,7 @@ package io.cairn.archive.archiver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.archive.format.Segment;
+import io.cairn.archive.format.Timeline;
 import io.cairn.archive.replay.ArchiveReader;
 import io.cairn.spi.store.Bytes;
 import java.io.IOException;
@@ -119,6 +120,26 @@ final class LostObjectsTest {
     writeForMinutes(9);
 
     assertThat(member.assertRestoresAllListed(1)).isEqualTo(20);
+  }
+
+  @Test
+  void backlogOfSeveralBatchesExpiresInOneCheck() throws IOException {
+    member.retentionMillis = 10 * MINUTE_MILLIS;
+    member.start();
+    Timeline timeline = member.timeline();
+    for (int millis = 1; millis <= 4_500; millis++) {
+      member.store.put(timeline.path(new Segment.Id(millis, 7).partName(0)), Bytes.utf8("orphan"));
+      timeline.markVerified(millis, 1);
+    }
+
+    for (int i = 0; i < 1_200 && member.store.objects().size() >= 9_000; i++) {
+      member.time.passMillis(1_000);
+    }
+    member.time.passMillis(1_000);
+
+    assertThat(member.store.objects()).hasSizeLessThan(20);
+    assertThat(timeline.verifiedMillis()).isEqualTo(4_500);
+    member.assertRestores(member.reader(), 1);
   }
 
   @Test

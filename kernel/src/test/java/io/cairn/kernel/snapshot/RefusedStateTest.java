@@ -161,6 +161,32 @@ final class RefusedStateTest {
   }
 
   @Test
+  void stateThatLacksASurvivorOfCompactionIsDiscarded() {
+    for (int i = 0; i < 60; i++) {
+      leader.put("key-" + i, "value", 0);
+    }
+    leader.settle();
+
+    try (SnapshotSink sink = follower.machine().receiveSnapshot();
+        SnapshotSource source =
+            leader.transfers().send(sink.resumeFrom(), TransferPair.PART_BYTES)) {
+      sink.accept(Objects.requireNonNull(source.next()));
+      source.next();
+      leader.put("key-0", "newer", 0);
+      leader.compact(leader.revision(), true);
+      leader.settle();
+
+      assertThatThrownBy(() -> TransferPair.receive(sink, source, Integer.MAX_VALUE))
+          .isInstanceOf(IllegalArgumentException.class)
+          .hasMessageContaining(new RevisionKey(3, 0, false).encode().toString());
+    }
+
+    assertThat(engines.happened).endsWith("discarded");
+    pair.transfer(leader, new RandomWrites(2));
+    pair.assertFollowerIsAsLeader();
+  }
+
+  @Test
   void onlyOneStateIsReceivedAtATime() {
     SnapshotSink sink = follower.machine().receiveSnapshot();
 
