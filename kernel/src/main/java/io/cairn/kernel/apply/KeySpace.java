@@ -76,6 +76,7 @@ public final class KeySpace {
   private final RecentLog recent;
   private final EngineFlusher flush;
   private final RecordReader records;
+  private final IndexWriter.Replaced replaced;
   private final LeaseRegistry leases;
   private long revision;
   private long compactRevision;
@@ -119,6 +120,7 @@ public final class KeySpace {
     this.recent = recent;
     this.flush = flush;
     this.records = records;
+    this.replaced = records::replaced;
     this.leases = leases;
     this.revision = revision;
     this.compactRevision = compactRevision;
@@ -247,7 +249,7 @@ public final class KeySpace {
       }
     }
     int sub = nextSub++;
-    KeyRecord record = index.put(key, revision + 1, sub, lease);
+    KeyRecord record = index.put(key, revision + 1, sub, lease, replaced);
     puts++;
     putBytes += key.length() + value.length();
     recent.appendPut(
@@ -353,9 +355,11 @@ public final class KeySpace {
 
   /** Deletes a key if it exists. */
   private boolean delete(Bytes key) {
-    if (index.tombstone(key, revision + 1, nextSub) == null) {
+    KeyRecord deleted = index.tombstone(key, revision + 1, nextSub);
+    if (deleted == null) {
       return false;
     }
+    records.replaced(deleted.modRevision(), deleted.sub());
     recent.appendTombstone(key, revision + 1, nextSub);
     nextSub++;
     deletions++;

@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("apply")
 public final class IndexWriter implements IndexReader {
+  /** Receives the revision of a value that a put replaces. */
+  @FunctionalInterface
+  public interface Replaced {
+    void revision(long main, int sub);
+  }
 
   private final KeyIndex index;
   private final PageSlab slab;
@@ -89,6 +94,11 @@ public final class IndexWriter implements IndexReader {
    * lease and attached to {@code lease}. A {@code lease} of 0 means no lease.
    */
   public KeyRecord put(Bytes key, long main, int sub, long lease) {
+    return put(key, main, sub, lease, (_, _) -> {});
+  }
+
+  /** Records a put, and reports the revision of the key's previous value, if it had one. */
+  public KeyRecord put(Bytes key, long main, int sub, long lease, Replaced replaced) {
     InvariantViolation.check(!key.isEmpty(), "the key is not empty");
     newest = Math.max(newest, main);
     byte[] array = key.array();
@@ -103,6 +113,9 @@ public final class IndexWriter implements IndexReader {
     }
     long row = Page.row(s, b, i);
     long version = Page.version(s, b, row);
+    if (version != 0) {
+      replaced.revision(Page.mod(s, b, row), Page.sub(s, b, row));
+    }
     leased.move(key, Page.lease(s, b, row), lease);
     int older = supersede(s, b, row, main, sub);
     long create = version == 0 ? main : Page.create(s, b, row);

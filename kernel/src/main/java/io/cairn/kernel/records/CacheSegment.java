@@ -9,8 +9,8 @@ import java.nio.ByteOrder;
 
 /**
  * A 1 MiB block of off-heap memory that holds records of a {@link CacheShard}, back to back. A
- * record has its main revision (8 bytes), its sub revision (4), its length and a read flag (4
- * together), then its bytes, padded to a multiple of eight.
+ * record has its main revision (8 bytes), its sub revision (4), its length (4), then its bytes,
+ * padded to a multiple of eight. The upper bits of the sub revision and the length are flags.
  *
  * <p><b>Threads.</b> Callers must hold the shard's lock.
  */
@@ -23,6 +23,10 @@ final class CacheSegment implements AutoCloseable {
   private static final int AT_LENGTH = 12;
   private static final int HEADER = 16;
   private static final int WAS_READ = 1 << 30;
+  private static final int IS_NEW = 1 << 29;
+
+  /** This flag is not in the word of the length, because readers write that word concurrently. */
+  private static final int IS_REPLACED = 1 << 31;
 
   private final Arena arena = Arena.ofShared();
   private final ByteBuffer bytes =
@@ -30,6 +34,7 @@ final class CacheSegment implements AutoCloseable {
 
   private int number;
   private int used;
+  private int replacedBytes;
   private long writtenNanos;
 
   /**
@@ -86,14 +91,15 @@ final class CacheSegment implements AutoCloseable {
   /** Marks the whole segment as free. The records stay readable until they are overwritten. */
   void rewind() {
     used = 0;
+    replacedBytes = 0;
   }
 
   boolean holds(int at, long main, int sub) {
-    return bytes.getLong(at) == main && bytes.getInt(at + AT_SUB) == sub;
+    return bytes.getLong(at) == main && subAt(at) == sub;
   }
 
   int hashAt(int at) {
-    return (int) CacheSlots.hash(bytes.getLong(at), bytes.getInt(at + AT_SUB));
+    return (int) CacheSlots.hash(bytes.getLong(at), subAt(at));
   }
 
   int sizeAt(int at) {
@@ -102,6 +108,26 @@ final class CacheSegment implements AutoCloseable {
 
   boolean wasRead(int at) {
     return (bytes.getInt(at + AT_LENGTH) & WAS_READ) != 0;
+  }
+
+  /** Whether the record has been neither read nor moved. */
+  boolean isNew(int at) {
+    return (bytes.getInt(at + AT_LENGTH) & IS_NEW) != 0;
+  }
+
+  boolean isReplaced(int at) {
+    return (bytes.getInt(at + AT_SUB) & IS_REPLACED) != 0;
+  }
+
+  /** Only one thread calls this method, so the read lock is enough. */
+  void markReplaced(int at) {
+    bytes.putInt(at + AT_SUB, subAt(at) | IS_REPLACED);
+    replacedBytes += sizeAt(at);
+  }
+
+  /** Whether a sweep would copy at most three bytes for each byte that it frees. */
+  boolean isWasteful() {
+    return replacedBytes >= bytes.capacity() / 4;
   }
 
   /**
@@ -123,7 +149,7 @@ final class CacheSegment implements AutoCloseable {
     int at = reserve(sizeOf(record.length()), nowNanos);
     bytes.putLong(at, main);
     bytes.putInt(at + AT_SUB, sub);
-    bytes.putInt(at + AT_LENGTH, record.length());
+    bytes.putInt(at + AT_LENGTH, record.length() | IS_NEW);
     bytes.put(at + HEADER, record.array(), record.offset(), record.length());
     return place(at);
   }
@@ -153,6 +179,10 @@ final class CacheSegment implements AutoCloseable {
   }
 
   private int lengthAt(int at) {
-    return bytes.getInt(at + AT_LENGTH) & ~WAS_READ;
+    return bytes.getInt(at + AT_LENGTH) & ~(WAS_READ | IS_NEW);
+  }
+
+  private int subAt(int at) {
+    return bytes.getInt(at + AT_SUB) & ~IS_REPLACED;
   }
 }

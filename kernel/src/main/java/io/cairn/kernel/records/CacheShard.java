@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.records;
 
+import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
@@ -9,6 +10,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Records are appended to the newest segment. The oldest segment is swept when space is needed
  * or when it has grown old. A sweep evicts the segment's unread records. Records that have been
- * read get a second chance and move to the end of the queue.
+ * read get a second chance and move to the end of the queue. A segment with many replaced records
+ * is swept early. Its new records then get a second chance too, because they have had little time.
  *
  * <p><b>Threads.</b> Readers copy a record under the read lock, so a writer never overwrites or
  * frees memory that is being read. Readers never wait: a reader gets a cache miss while a writer
@@ -80,6 +83,25 @@ final class CacheShard implements AutoCloseable {
   }
 
   /**
+   * Marks a record for the next sweep. While the shard is being changed, it is left to grow old.
+   */
+  @OnLane("apply")
+  void replaced(long main, int sub) {
+    long stamp = bytes == 0 ? 0 : lock.tryReadLock();
+    if (stamp == 0) {
+      return;
+    }
+    try {
+      int place = placeOf(main, sub);
+      if (place != 0) {
+        segmentOf(place).markReplaced(CacheSegment.offsetOf(place));
+      }
+    } finally {
+      lock.unlockRead(stamp);
+    }
+  }
+
+  /**
    * Copies a record into the shard if there is space for it.
    *
    * @param mayEvict whether records may be evicted from one segment to free space
@@ -98,7 +120,7 @@ final class CacheShard implements AutoCloseable {
 
   /**
    * Sets the shard's memory limit. Then sweeps the oldest segment (evicts records from it) if the
-   * shard exceeds the limit or the segment is too old.
+   * shard exceeds the limit or the segment is too old. Otherwise it sweeps a wasteful segment.
    *
    * @return whether a segment was swept, in which case another call may have more to do
    */
@@ -109,11 +131,15 @@ final class CacheShard implements AutoCloseable {
       this.nowNanos = nowNanos;
       boolean isOver = bytes > limitBytes;
       CacheSegment oldest = queue.peekFirst();
-      if (oldest == null || (!isOver && !isOld(oldest))) {
+      boolean isDue = oldest != null && (isOver || isOld(oldest));
+      CacheSegment swept =
+          isDue ? oldest : queue.stream().filter(CacheSegment::isWasteful).findFirst().orElse(null);
+      if (swept == null) {
         return false;
       }
-      if (!sweep(queue.removeFirst(), !isOver)) {
-        free(oldest);
+      queue.remove(swept);
+      if (!sweep(swept, at -> !isOver && (swept.wasRead(at) || (!isDue && swept.isNew(at))))) {
+        free(swept);
       }
       return true;
     } finally {
@@ -165,7 +191,7 @@ final class CacheShard implements AutoCloseable {
     }
     if (mayEvict && !queue.isEmpty()) {
       CacheSegment oldest = queue.removeFirst();
-      if (!sweep(oldest, true)) {
+      if (!sweep(oldest, oldest::wasRead)) {
         queue.addLast(oldest);
       }
     }
@@ -221,7 +247,7 @@ final class CacheShard implements AutoCloseable {
    *
    * @return whether the segment is in the queue again
    */
-  private boolean sweep(CacheSegment swept, boolean keepsRead) {
+  private boolean sweep(CacheSegment swept, IntPredicate isWanted) {
     ShardTable slots = table();
     boolean isQueued = false;
     int end = swept.used();
@@ -229,7 +255,7 @@ final class CacheShard implements AutoCloseable {
     for (int at = 0; at < end; ) {
       int size = swept.sizeAt(at);
       int hash = swept.hashAt(at);
-      if (keepsRead && swept.wasRead(at)) {
+      if (!swept.isReplaced(at) && isWanted.test(at)) {
         if (!newestHasRoom(size) || isOld(queue.getLast())) {
           queue.addLast(swept);
           isQueued = true;

@@ -3,6 +3,7 @@ package io.cairn.kernel.records;
 
 import io.cairn.kernel.options.SpareMemory;
 import io.cairn.spi.environment.Lane;
+import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The cache is empty until the same records are read repeatedly ({@link CacheAdmission}), and
  * writes never add records to it. While the cache is in use, a lane queries the memory limit once a
  * second and releases any excess memory. The lane also evicts records that have not been read for
- * five to ten minutes. So the cache is only as large as the working set, and holds compacted
- * records for ten minutes at most.
+ * five to ten minutes, and those that writes have replaced. So the size of the cache follows the
+ * working set, not the rate of writes.
  *
  * <p><b>Ownership.</b> Readers get copies. Call {@link #close} after the last use of the cache.
  */
@@ -107,6 +108,12 @@ public final class SecondaryCache implements AutoCloseable {
     if (limitBytes > 0) {
       shardOf(main).insert(main, sub, record, mayEvict);
     }
+  }
+
+  /** Reports that the key of a record has been changed or deleted. Never blocks. */
+  @OnLane("apply")
+  public void replaced(long main, int sub) {
+    shardOf(main).replaced(main, sub);
   }
 
   /** The memory that the cache takes. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.state;
 
+import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,10 @@ public interface RecordReader {
    * @return null if a compaction has removed the record
    */
   @Nullable Bytes readUncached(long main, int sub);
+
+  /** Reports that the key of a record has been changed or deleted, so that caches can drop it. */
+  @OnLane("apply")
+  void replaced(long main, int sub);
 
   /**
    * Works like {@link #read}, but copies at most {@code bytesMax} bytes of records.

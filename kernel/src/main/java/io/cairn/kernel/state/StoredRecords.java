@@ -105,6 +105,11 @@ public final class StoredRecords implements RecordReader {
     return into[0];
   }
 
+  @Override
+  public void replaced(long main, int sub) {
+    secondary.replaced(main, sub);
+  }
+
   /** Returns the action that caches the {@code misses} of a read of {@code count} records. */
   private BiConsumer<Miss, Bytes> caching(int misses, int count) {
     boolean isFull = cache.isFull();

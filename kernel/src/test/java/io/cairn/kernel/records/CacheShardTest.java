@@ -74,6 +74,9 @@ final class CacheShardTest {
         } else {
           assertThat(found).isEqualTo(record(main, sub, lengthMax));
           hits++;
+          if (random.nextInt(4) == 0) {
+            shard.replaced(main, sub);
+          }
         }
         assertThat(shard.bytes()).isLessThanOrEqualTo(limit);
       }
@@ -100,6 +103,46 @@ final class CacheShardTest {
     for (long main = 0; main < records; main++) {
       assertThat(shard.find(main, 0)).isEqualTo(main % 5 == 0 ? record(main, 0, 200) : null);
     }
+  }
+
+  @Test
+  void replacedRecordsAreEvictedEarlyEvenIfTheyWereRead() {
+    Bytes record = Bytes.of(new byte[1008]);
+    int records = 8 * 1024;
+    tidy(100 * MIB, 0);
+    insert(0, 0, record, false); // Asks for the first segments.
+    LongStream.range(0, records).forEach(main -> insert(main, 0, record, false));
+    for (long main = 1; main < records; main += 2) {
+      shard.replaced(main, 0);
+      assertThat(shard.find(main, 0)).as("a watcher's previous value").isEqualTo(record);
+    }
+
+    tidy(100 * MIB, 1);
+
+    assertThat(shard.bytes()).isLessThan(5 * MIB);
+    for (long main = 0; main < records; main++) {
+      assertThat(shard.find(main, 0)).isEqualTo(main % 2 == 0 ? record : null);
+    }
+  }
+
+  /** Each move resets the age of a record, so it would never grow old. */
+  @Test
+  void unreadRecordSurvivesOnlyOneEarlySweep() {
+    Bytes record = Bytes.of(new byte[1000]);
+    tidy(100 * MIB, 0);
+    insert(0, 0, record, false); // Asks for the first segments.
+    insert(0, 0, record, false);
+
+    for (int sub = 1; sub <= 2; sub++) {
+      assertThat(shard.bytes()).isPositive();
+      for (long main = 0; main < 500; main++) {
+        insert(main, sub, record, false);
+        shard.replaced(main, sub);
+      }
+      tidy(100 * MIB, 1);
+    }
+
+    assertThat(shard.bytes()).isZero();
   }
 
   @Test

@@ -9,13 +9,17 @@ import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class StoredRecordsTest {
   private static final Bytes FIRST = RevisionKey.encode(2, 0, false);
@@ -77,6 +81,39 @@ final class StoredRecordsTest {
       world.engine().commit(removals);
 
       assertThat(read(world)).hasSize(400).isEqualTo(stored);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void borrowedMemoryDoesNotGrowWithWritesToTheSameKeys(boolean deletes) {
+    try (KernelWorld world = new KernelWorld()) {
+      AtomicLong borrowedBytes = new AtomicLong();
+      world.spareMemory(bytes -> {
+        borrowedBytes.set(bytes);
+        return 1L << 30;
+      });
+      world.crash(world.engine().commits());
+
+      for (int round = 0; round < 6; round++) {
+        if (deletes) {
+          world.done(
+              world.kernel().kv().delete(Caller.LOCAL, new DeleteRequest(KeyRange.ALL, false)));
+        }
+        for (int i = 0; i < 400; i++) {
+          put(world, "key" + i, Bytes.of(new byte[20_000]));
+        }
+        world.time.passMillis(200);
+        put(world, "key0", Bytes.EMPTY); // The flushed records leave the recent log.
+        for (int i = 0; i < 4; i++) {
+          assertThat(read(world)).hasSize(400);
+        }
+        world.time.passMillis(3000);
+      }
+
+      assertThat(borrowedBytes)
+          .as("8 MB in partly filled segments")
+          .hasValueBetween(4 << 20, 24 << 20);
     }
   }
 
