@@ -4,8 +4,10 @@ package io.cairn.client.remote;
 import io.cairn.spi.environment.ThreadSafe;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.SingleThreadIoEventLoop;
+import io.grpc.netty.shaded.io.netty.channel.WriteBufferWaterMark;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -36,7 +38,10 @@ final class ShadedTransport implements Transport {
     var builder =
         NettyChannelBuilder.forAddress(address)
             .eventLoopGroup(loop)
-            .channelType(NioSocketChannel.class);
+            .channelType(NioSocketChannel.class)
+            .withOption(
+                ChannelOption.WRITE_BUFFER_WATER_MARK,
+                new WriteBufferWaterMark(WRITE_BUFFER_BYTES / 2, WRITE_BUFFER_BYTES));
     if (tls == null) {
       return builder.usePlaintext();
     }

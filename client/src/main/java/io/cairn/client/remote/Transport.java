@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 interface Transport {
+  /**
+   * The bytes that HTTP/2 passes to the socket's buffer at a time. A request that crosses this
+   * limit is continued after all other queued requests, so a low limit reorders every burst.
+   */
+  int WRITE_BUFFER_BYTES = 1 << 20;
+
   /** Uses grpc-netty-shaded, or grpc-netty if the shaded artifact was excluded. */
   static Transport create() {
     try {

@@ -4,8 +4,10 @@ package io.cairn.client.remote;
 import io.cairn.spi.environment.ThreadSafe;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SingleThreadIoEventLoop;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -36,7 +38,10 @@ final class UnshadedTransport implements Transport {
     var builder =
         NettyChannelBuilder.forAddress(address)
             .eventLoopGroup(loop)
-            .channelType(NioSocketChannel.class);
+            .channelType(NioSocketChannel.class)
+            .withOption(
+                ChannelOption.WRITE_BUFFER_WATER_MARK,
+                new WriteBufferWaterMark(WRITE_BUFFER_BYTES / 2, WRITE_BUFFER_BYTES));
     if (tls == null) {
       return builder.usePlaintext();
     }

@@ -18,6 +18,8 @@ final class Follower {
   private static final Duration TICK = Duration.ofSeconds(1);
   private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(3);
   private static final Duration SWITCH_LAG_MAX = Duration.ofSeconds(1);
+  private static final Duration SWITCH_LAG_WANTED = Duration.ofMillis(100);
+  private static final int SWITCH_LAG_ATTEMPTS = 50;
 
   record Settings(
       boolean targetIsCopy,
@@ -120,6 +122,7 @@ final class Follower {
     tasks.run(this::catchUp);
     tasks.run(() -> leases.copyAll(log));
     tasks.run(this::catchUp);
+    tasks.run(this::awaitQuietMoment);
     boolean isComplete = false;
     try {
       long beganNanos = System.nanoTime();
@@ -149,6 +152,16 @@ final class Follower {
       var _ = histories.copyCompaction();
       leases.revokeDropped();
     } while (!position.await(source.revision(), SWITCH_LAG_MAX));
+  }
+
+  /** The lag lengthens the pause. The wait is limited, because a distant target always lags. */
+  private void awaitQuietMoment() throws ToolException, InterruptedException {
+    for (int i = 0; i < SWITCH_LAG_ATTEMPTS; i++) {
+      if (position.await(source.revision(), SWITCH_LAG_WANTED)) {
+        return;
+      }
+    }
+    catchUp();
   }
 
   private Set<Long> drain(long beganNanos) throws ToolException, InterruptedException {

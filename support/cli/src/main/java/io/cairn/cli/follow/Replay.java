@@ -30,12 +30,12 @@ import java.util.concurrent.CompletionStage;
 final class Replay {
   private static final int WINDOW_MIN = 2;
   private static final int WINDOW_MAX = 256;
-  private static final long WINDOW_BYTES_MAX = 4 << 20;
 
-  /** HTTP/2 interleaves the requests that are queued beyond one frame, which reorders them. */
-  private static final long BURST_BYTES = 16 << 10;
+  /** A window must fit into the client's write buffer of 1 MiB to be sent in order. */
+  private static final long WINDOW_BYTES_MAX = 768 << 10;
 
-  private static final long REQUEST_OVERHEAD_BYTES = 256;
+  /** HTTP/2 interleaves the frames of a larger request with its successors, if they are queued. */
+  private static final long ONE_FRAME_BYTES_MAX = 15 << 10;
 
   /** A larger request waits for flow control, so its successors would overtake it. */
   private static final long PIPELINED_BYTES_MAX = 60 << 10;
@@ -169,13 +169,10 @@ final class Replay {
       }
       requests.add(send(first.notApplied(), large.operations()));
     } else {
-      long burstBytes = 0;
       for (int i = 0; i < window.size(); i++) {
-        if (burstBytes >= BURST_BYTES) {
+        if (i > 0 && window.get(i - 1).bytes() > ONE_FRAME_BYTES_MAX) {
           target.roundTrip();
-          burstBytes = 0;
         }
-        burstBytes += window.get(i).bytes() + REQUEST_OVERHEAD_BYTES;
         List<Compare> guards = new ArrayList<>(window.get(i).notApplied());
         if (i > 0) {
           guards.add(window.get(i - 1).applied());

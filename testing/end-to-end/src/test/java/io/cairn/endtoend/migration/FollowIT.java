@@ -100,7 +100,8 @@ final class FollowIT {
   @Test
   void fewRequestsToCairnAreSentTwice() throws Exception {
     for (int i = 0; i < 500; i++) {
-      etcd.write(PutRequest.of(Bytes.utf8("pod" + i), Bytes.of(new byte[i * 7919 % 9000])));
+      int bytes = i * 7919 % (i % 50 == 0 ? 90_000 : 9000);
+      etcd.write(PutRequest.of(Bytes.utf8("pod" + i), Bytes.of(new byte[bytes])));
     }
 
     test.switchOver(etcd, cairn).succeeds();

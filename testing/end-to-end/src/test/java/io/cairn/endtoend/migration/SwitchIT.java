@@ -9,6 +9,7 @@ import com.google.protobuf.Message;
 import io.cairn.apiprotos.etcdserverpb.AlarmRequest;
 import io.cairn.apiprotos.etcdserverpb.AlarmRequest.AlarmAction;
 import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
+import io.cairn.apiprotos.etcdserverpb.TxnRequest;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
@@ -23,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,6 +78,32 @@ final class SwitchIT {
     assertThat(cairn.state()).isEqualTo(etcd.state());
     assertThat(test.switchOver(etcd, cairn).fails()).contains("already complete");
     assertThat(etcd.isFenced()).isTrue();
+  }
+
+  @Test
+  void switchBeginsAlthoughADistantTargetAlwaysLags() throws Exception {
+    try (Tool follower = test.follow(etcd, cairn)) {
+      follower.replays(cairn, etcd.revision());
+    }
+    Semaphore writable = new Semaphore(1);
+    Fault distance =
+        Fault.answering((request, right) -> {
+          if (request instanceof TxnRequest && writable.tryAcquire()) {
+            etcd.write(put("busy", 0));
+            writable.release();
+            var _ =
+                new CompletableFuture<>()
+                    .completeOnTimeout(true, 150, TimeUnit.MILLISECONDS)
+                    .join();
+          }
+          return right.ask(request);
+        });
+    etcd.write(put("busy", 0));
+
+    test.switchOver(beforeTheFence(writable::acquireUninterruptibly), test.behind(cairn, distance))
+        .succeeds();
+
+    assertThat(cairn.state()).isEqualTo(etcd.state());
   }
 
   @Test
