@@ -155,7 +155,7 @@ final class Http2ConnectionTest {
     second.write(new byte[10]);
 
     assertThat(client.read())
-        .containsExactly("DATA 1 16384", "DATA 3 10", "DATA 1 16384", "DATA 1 7232");
+        .containsExactly("DATA 1 16375", "DATA 3 10", "DATA 1 16375", "DATA 1 7250");
     assertThat(first.events).containsExactly("writable", "taken");
   }
 
@@ -177,10 +177,12 @@ final class Http2ConnectionTest {
 
     request.write(new byte[1 << 20]);
     client.passMillis(0);
-    assertThat(request.stream.sentBytes()).isEqualTo(FrameWriter.DATA_BYTES_MAX);
+    assertThat(request.stream.sentBytes())
+        .as("eight frames fill eight TLS records")
+        .isEqualTo(FrameWriter.DATA_BYTES_MAX - 8 * Frames.HEADER_BYTES);
 
     client.socketFull(false);
-    assertThat(client.read()).hasSize(64);
+    assertThat(client.read()).hasSize(65);
   }
 
   @Test
