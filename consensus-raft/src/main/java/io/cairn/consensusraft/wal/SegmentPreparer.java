@@ -12,7 +12,6 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
@@ -150,12 +149,18 @@ final class SegmentPreparer {
   /** Recycles obsolete segments. The log and all readers must have stopped using them. */
   void recycle(List<Segment> obsolete) {
     background.execute(() -> {
-      try {
-        synchronized (making) {
-          retire(obsolete);
+      for (Segment segment : obsolete) {
+        try {
+          synchronized (making) {
+            retire(segment);
+          }
+        } catch (IOException e) {
+          // The other segments still free their space. Recovery accepts the gap that they leave.
+          log.warn(
+              "cannot recycle a log segment; it occupies space until the next start",
+              field("path", segment.path()),
+              field("error", String.valueOf(e)));
         }
-      } catch (IOException e) {
-        log.warn("cannot recycle log segments", field("error", String.valueOf(e)));
       }
       refillLater();
     });
@@ -198,33 +203,27 @@ final class SegmentPreparer {
     }
   }
 
-  private void retire(List<Segment> obsolete) throws IOException {
-    List<String> renamed = new ArrayList<>();
-    for (Segment segment : obsolete) {
-      segment.file().close();
-      if (closed) {
-        continue; // The next start recycles this segment during recovery.
-      }
-      // Limit the number of spare files to {@code readyMin + 1}. More are not needed, because
-      // compaction frees old segments about as fast as the log fills new ones.
-      if (spares.size() + renamed.size() > options.readyMin()) {
-        disk.remove(segment.path());
-      } else {
-        String spare = path(SPARE_PREFIX + Long.toHexString(segment.sequence()));
-        disk.rename(segment.path(), spare);
-        renamed.add(spare);
-        if (segment.sequence() >= firstAdvised) {
-          advisedSpares.add(spare);
-        }
-      }
-      // Sync the directory after each rename or removal. Otherwise a crash could bring back an old
-      // segment without the segment that follows it, which would leave a gap in the log.
-      disk.syncDirectory(options.directory());
+  private void retire(Segment segment) throws IOException {
+    segment.file().close();
+    if (closed) {
+      return; // The next start recycles this segment during recovery.
     }
-    // Make the files available for reuse only after the renames are durable. Reusing a file
-    // overwrites its headers. If a crash then undid the rename, the log would contain a segment
-    // without headers.
-    spares.addAll(renamed);
+    // Limit the number of spare files to {@code readyMin + 1}. More are not needed, because
+    // compaction frees old segments about as fast as the log fills new ones.
+    if (spares.size() > options.readyMin()) {
+      disk.remove(segment.path());
+      disk.syncDirectory(options.directory());
+      return;
+    }
+    String spare = path(SPARE_PREFIX + Long.toHexString(segment.sequence()));
+    disk.rename(segment.path(), spare);
+    // Reusing a file overwrites its headers. If a crash then undid the rename, the log would
+    // contain a segment without headers.
+    disk.syncDirectory(options.directory());
+    spares.add(spare);
+    if (segment.sequence() >= firstAdvised) {
+      advisedSpares.add(spare);
+    }
   }
 
   private Segment make() throws IOException {

@@ -323,6 +323,23 @@ final class WalTest {
   }
 
   @Test
+  void failedRecyclingLeavesNoOtherSegmentBehind() throws IOException {
+    long last;
+    try (Wal wal = open(0)) {
+      last = fillSegments(wal);
+      wal.cut(last, votersOf(2));
+      wal.sync();
+      disk.failSyncs(true);
+      background.runAll();
+      disk.failSyncs(false);
+    }
+
+    assertThat(disk.openFiles()).isZero();
+    assertThat(disk.paths()).doesNotContain("wal/0000000000000002.wal");
+    assertThat(open(last).recovered().lastIndex()).isEqualTo(last);
+  }
+
+  @Test
   void spareFileOfAnotherSizeIsNotRecycled() throws IOException {
     open(0).close();
     disk.replace("wal/spare-torn", new byte[100]);
