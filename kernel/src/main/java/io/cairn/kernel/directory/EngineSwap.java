@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>CURRENT names the new engine and its backend</td>
  *       <td>the directory belongs to the new backend; the next start or swap completes the steps</td></tr>
  *   <tr><td>FORMAT names the new backend</td><td>as in the previous row</td></tr>
- *   <tr><td>CURRENT names the new engine, without its backend</td><td>as in the previous
- * row</td></tr>
- *   <tr><td>the old engine and {@code .migrating} are removed</td><td>the swap is
- * complete</td></tr>
+ *   <tr><td>CURRENT names the new engine, without its backend</td>
+ *       <td>as in the previous row</td></tr>
+ *   <tr><td>the old engine and {@code .migrating} are removed</td>
+ *       <td>the swap is complete</td></tr>
  * </table>
  *
  * <p><b>Failure.</b> {@link IllegalStateException} for a directory whose engine cannot be replaced;

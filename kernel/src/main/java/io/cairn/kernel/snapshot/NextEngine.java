@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>in use</td><td>left over</td><td>the transfer was interrupted; the next one resumes
  * </td></tr>
  *   <tr><td>in use</td><td>nothing</td><td>the snapshot was installed, cannot be used, or has
- *   filled
- * the
- *       disk</td></tr>
+ *       filled the disk</td></tr>
  *   <tr><td>left over</td><td>in use</td><td>a transfer begins</td></tr>
  *   <tr><td>left over</td><td>nothing</td><td>a leader has brought the member up to date by log
  *       entries, so no transfer will follow</td></tr>
@@ -129,15 +127,12 @@ final class NextEngine {
    * ends.
    */
   Opened begin() {
-    @Nullable StorageEngine left;
     long needed;
     synchronized (this) {
       if (busy) {
         throw new IllegalStateException("another snapshot is already being received");
       }
       busy = true;
-      left = open;
-      open = null;
       needed = tookBytes + tookBytes / 100 * HEADROOM_PERCENT;
     }
     boolean begun = false;
@@ -152,7 +147,7 @@ final class NextEngine {
                 .formatted(freeBytes >> 20, needed >> 20));
       }
       long committedIndex = committed.getAsLong();
-      Opened opened = open(left);
+      Opened opened = open(takeOpen());
       synchronized (this) {
         begunAt = committedIndex;
         freeBytesAtBegin = freeBytes;
@@ -165,6 +160,13 @@ final class NextEngine {
         release();
       }
     }
+  }
+
+  /** Returns the engine that an interrupted transfer left open. The caller must close it. */
+  private synchronized @Nullable StorageEngine takeOpen() {
+    StorageEngine left = open;
+    open = null;
+    return left;
   }
 
   private synchronized void refused() {
@@ -251,17 +253,14 @@ final class NextEngine {
   }
 
   private void removeRemains() {
-    @Nullable StorageEngine left;
     synchronized (this) {
       if (busy) {
         return; // Another transfer has begun meanwhile.
       }
       busy = true;
-      left = open;
-      open = null;
     }
     try {
-      discard(left);
+      discard(takeOpen());
       log.info(
           "removed an interrupted snapshot transfer, because the member has caught up from"
               + " the log");
@@ -297,11 +296,7 @@ final class NextEngine {
    * again at the next startup.
    */
   void close() {
-    @Nullable StorageEngine left;
-    synchronized (this) {
-      left = open;
-      open = null;
-    }
+    StorageEngine left = takeOpen();
     if (left != null) {
       left.barrier();
       left.close();

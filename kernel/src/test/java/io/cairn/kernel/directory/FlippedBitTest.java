@@ -102,6 +102,29 @@ final class FlippedBitTest {
         .hasMessageContaining("rebuilding");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"member/FORMAT", "member/CURRENT"})
+  void oversizedIdentityIsDamageThatRemovesNothing(String path) throws IOException {
+    VirtualDisk disk = member();
+    List<String> before = disk.paths();
+    disk.replace(path, new byte[2 << 20]);
+
+    assertThatThrownBy(() -> start(disk))
+        .isInstanceOf(MemberDirectory.IdentityLost.class)
+        .hasMessageContaining(path);
+    assertThat(disk.paths()).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"member/CURRENT.check", COMPLETE})
+  void oversizedMarkerLeavesTheEngineInUse(String path) throws IOException {
+    VirtualDisk disk = member();
+    disk.replace(path, new byte[2 << 20]);
+
+    assertThat(start(disk)).isEqualTo("member/engine-3");
+    assertThat(disk.paths()).contains(DATA);
+  }
+
   @Test
   void markThatAFlipHasCausedDoesNotCondemnALaterEngine() throws IOException {
     VirtualDisk disk = member();

@@ -98,6 +98,17 @@ final class ImageTest {
   }
 
   @Test
+  void damagedImageIsIgnoredEvenIfItsRemovalFails() {
+    VirtualDisk disk = new VirtualDisk();
+    disk.replace(ImageLocation.PATH, new byte[100]);
+    disk.failSyncs(true);
+    ImageLocation location = new ImageLocation(disk, OWNER);
+
+    assertThat(ImageLoader.load(location, new CrashingEngine(), Long.MAX_VALUE, new Reasons()))
+        .isNull();
+  }
+
+  @Test
   void startAfterAPowerFailureUsesTheImage() {
     with(member -> {
       member.fill("a");

@@ -2,6 +2,7 @@
 package io.cairn.kernel.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.cairn.kernel.directory.EngineDirectories;
 import io.cairn.kernel.virtual.CrashingEngine;
@@ -10,21 +11,22 @@ import io.cairn.kernel.virtual.MemoryEngines;
 import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
+import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.MaintenanceService;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.Random;
 import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The power fails at every step of receiving and installing a snapshot. */
+/** The power or the disk fails at every step of receiving and installing a snapshot. */
 final class InstallCrashTest {
   private static final int PART_BYTES = 1500;
 
@@ -62,8 +64,15 @@ final class InstallCrashTest {
         AppliedPoint point = sink.complete();
         home.step();
         recorded = point.index();
-        home.step();
         sink.install();
+      }
+    }
+
+    /** Begins a transfer, and abandons it. */
+    void receiveParts(int count) {
+      try (SnapshotSink sink = life.machine().receiveSnapshot();
+          SnapshotSource source = leader.transfers().send(sink.resumeFrom(), PART_BYTES)) {
+        assertThat(TransferPair.receive(sink, source, count)).isFalse();
       }
     }
 
@@ -126,6 +135,53 @@ final class InstallCrashTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, false", "1, true", "1000, false", "1000, true"})
+  void installSurvivesDiskErrorsAtAnyStep(int errors, boolean isFull) throws IOException {
+    new RandomWrites(1).run(leader, 60);
+    leader.settle();
+    StorageException error =
+        isFull
+            ? new StorageException.Full("injected", new IOException())
+            : new StorageException.Failed("injected", null);
+    boolean hasFailed = true;
+    for (int steps = 0; hasFailed; steps++) {
+      Receiver receiver = new Receiver(data.resolve("error-" + steps));
+      receiver.receiveParts(2);
+      receiver.home.failAfter(steps, errors, error);
+
+      StorageException failure = catchThrowableOfType(StorageException.class, receiver::receive);
+      receiver.life.time.run();
+      hasFailed = receiver.home.heal() < errors;
+
+      // A member stops only if its log has recorded the snapshot. Otherwise the leader tries again.
+      if (failure != null && receiver.recorded == 0) {
+        receiver.receive();
+      }
+      receiver.restart(CrashingEngine::durableCommits);
+      assertThat(receiver.life.content(0)).as("step %d", steps).isEqualTo(leader.content(0));
+      assertThat(receiver.home.names()).filteredOn(name -> name.startsWith("engine-")).hasSize(1);
+      receiver.life.close();
+    }
+  }
+
+  @Test
+  void remainsThatCannotBeRemovedDoNotBlockTheNextTransfer() throws IOException {
+    new RandomWrites(1).run(leader, 60);
+    leader.settle();
+    Receiver receiver = new Receiver(data);
+    receiver.receiveParts(2);
+    receiver.home.failAfter(0, 1, new StorageException.Failed("injected", null));
+
+    receiver.life.following().follow(leader.leading().log(), 1);
+    receiver.life.time.run();
+
+    assertThat(receiver.home.names()).contains("engine-2");
+    receiver.receive();
+    assertThat(receiver.life.content(0)).isEqualTo(leader.content(0));
+    receiver.life.close();
+  }
+
   @Test
   void transferResumesAfterRestart() throws IOException {
     for (int i = 0; i < 300; i++) {
@@ -133,14 +189,7 @@ final class InstallCrashTest {
     }
     leader.settle();
     Receiver receiver = new Receiver(data.resolve("resumed"));
-    int accepted = 0;
-    try (SnapshotSink sink = receiver.life.machine().receiveSnapshot();
-        SnapshotSource source = leader.transfers().send(sink.resumeFrom(), PART_BYTES)) {
-      while (accepted < 5) {
-        sink.accept(Objects.requireNonNull(source.next()));
-        accepted++;
-      }
-    }
+    receiver.receiveParts(5);
 
     receiver.restart(CrashingEngine::commits);
 

@@ -187,6 +187,29 @@ final class RefusedStateTest {
   }
 
   @Test
+  void receivedRecordsAfterTheLastSurvivorOfCompactionAreRemoved() {
+    for (int i = 0; i < 60; i++) {
+      leader.put("key", "value", 0);
+    }
+    leader.settle();
+
+    try (SnapshotSink sink = follower.machine().receiveSnapshot();
+        SnapshotSource source =
+            leader.transfers().send(sink.resumeFrom(), TransferPair.PART_BYTES)) {
+      sink.accept(Objects.requireNonNull(source.next()));
+      sink.accept(Objects.requireNonNull(source.next()));
+      leader.put("key", "newer", 0);
+      leader.compact(leader.revision(), true);
+      leader.settle();
+
+      assertThat(TransferPair.receive(sink, source, Integer.MAX_VALUE)).isTrue();
+    }
+
+    assertThat(TransferPair.records(engines.installed())).isOne();
+    pair.assertFollowerIsAsLeader();
+  }
+
+  @Test
   void onlyOneStateIsReceivedAtATime() {
     SnapshotSink sink = follower.machine().receiveSnapshot();
 

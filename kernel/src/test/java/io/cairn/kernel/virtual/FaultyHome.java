@@ -9,18 +9,22 @@ import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
 /**
  * A data directory that simulates power failures. The power can fail before or after any file
- * change, commit or barrier. Later operations have no effect.
+ * change, commit or barrier. Later operations have no effect. The same steps can also fail with an
+ * I/O error.
  */
 public final class FaultyHome {
   /** The power has failed. */
@@ -38,6 +42,9 @@ public final class FaultyHome {
   private final Map<String, CrashingEngine> engines = new TreeMap<>();
   private long stepsLeft = Long.MAX_VALUE;
   private boolean cut;
+  private long errorsLeft;
+  private StorageException error = new StorageException.Failed("no error was injected", null);
+  private final Set<String> opened = new TreeSet<>();
 
   /** The directory of a new member below {@code root}. */
   public FaultyHome(Path root, LongSupplier recorded) throws IOException {
@@ -51,8 +58,27 @@ public final class FaultyHome {
     stepsLeft = steps;
   }
 
-  /** Counts a step, and fails if the power is off. */
+  /** Makes {@code count} steps fail after {@code steps} steps. Engines throw {@code error}. */
+  public void failAfter(long steps, long count, StorageException error) {
+    stepsLeft = steps;
+    errorsLeft = count;
+    this.error = error;
+  }
+
+  /** Ends the errors, and returns how many of them have not occurred. */
+  public long heal() {
+    long unused = errorsLeft;
+    errorsLeft = 0;
+    stepsLeft = Long.MAX_VALUE;
+    return unused;
+  }
+
+  /** Counts a step, and fails if the power is off or an error is due. */
   public void step() {
+    if (stepsLeft == 0 && errorsLeft > 0) {
+      stepsLeft = --errorsLeft > 0 ? 0 : Long.MAX_VALUE;
+      throw error;
+    }
     if (cut) {
       throw new PowerCut();
     }
@@ -65,6 +91,7 @@ public final class FaultyHome {
   /** Restores the power; {@code kept} chooses how many commits of each engine survive. */
   public void restore(ToIntFunction<CrashingEngine> kept) {
     cut = false;
+    opened.clear();
     stepsLeft = Long.MAX_VALUE;
     engines.replaceAll((folder, engine) -> engine.crash(kept.applyAsInt(engine)));
   }
@@ -97,8 +124,13 @@ public final class FaultyHome {
   /** After a power failure only closing works, and changes nothing. */
   private final class FaultyEngine implements ForwardingEngine {
     private final CrashingEngine engine;
+    private final String folder;
 
     FaultyEngine(String folder) {
+      if (!opened.add(folder)) {
+        throw new StorageException.InUse(folder + " is open");
+      }
+      this.folder = folder;
       this.engine = engine(folder);
     }
 
@@ -123,7 +155,7 @@ public final class FaultyHome {
 
     @Override
     public void close() {
-      // The restart reads the content again.
+      opened.remove(folder); // The restart reads the content again.
     }
   }
 
@@ -134,6 +166,14 @@ public final class FaultyHome {
   /** Moving the directory of an engine moves its content. */
   private final class FaultyDisk implements Disk {
     private final Disk disk = FileDisk.withoutSync(root);
+
+    private void step() throws IOException {
+      try {
+        FaultyHome.this.step();
+      } catch (StorageException injected) {
+        throw new IOException(injected);
+      }
+    }
 
     private void change(Change change) throws IOException {
       step();
@@ -218,6 +258,7 @@ public final class FaultyHome {
 
     @Override
     public long freeBytes() throws IOException {
+      step();
       return disk.freeBytes();
     }
   }

@@ -43,6 +43,17 @@ final class DirectoryStoreTest extends ArchiveConformance {
   }
 
   @Test
+  void failedDeletionNamesTheFile() throws IOException {
+    DirectoryStore store = new DirectoryStore(directory);
+    store.put("a/1", Bytes.utf8("x"));
+
+    assertThatThrownBy(() -> store.delete("a"))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(directory.resolve("a").toString());
+    assertThat(store.get("a/1")).contains(Bytes.utf8("x"));
+  }
+
+  @Test
   void replacedDirectoryFailsOneCall() throws IOException {
     Path mount = Files.createDirectory(directory.resolve("mount"));
     DirectoryStore store = new DirectoryStore(mount);
