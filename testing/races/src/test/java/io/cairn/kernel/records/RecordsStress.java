@@ -73,7 +73,7 @@ public final class RecordsStress {
     }
   }
 
-  /** The writer fills, sweeps and frees memory outside the heap that the reader copies from. */
+  /** The writer fills, marks, sweeps and frees off-heap memory that the reader copies from. */
   @JCStressTest
   @State
   @Outcome(id = "true", expect = ACCEPTABLE)
@@ -88,6 +88,7 @@ public final class RecordsStress {
       long revision = NEWEST.incrementAndGet();
       var _ = SHARD.tidy(4 << 20, revision);
       SHARD.insert(revision, 0, recordOf(revision), true);
+      SHARD.replaced(revision - ThreadLocalRandom.current().nextInt(8192), 0);
     }
 
     @Actor
