@@ -68,7 +68,8 @@ final class SimulatedRebuild {
    * deletes the engine.
    */
   boolean spoil(int perMille) {
-    if (!isPossible || member.isNew()) {
+    // There is no engine after a wipe, or while a rejoin or a repeated first start replaces files.
+    if (!isPossible || member.isNew() || !directory.disk().exists("member/CURRENT")) {
       return false;
     }
     String current = directory.currentEngine();
