@@ -44,7 +44,7 @@ public final class CairnSim {
                                      many clients with watchers, a quarter of which never read
       explore [states]               every order of events in small clusters of cores
       mutants [--all|name...]        plants bugs, one at a time, and checks that they are found
-      hunt from to                   runs these seeds until one fails
+      hunt from to [from to]...      runs the seeds of each range until one fails
       hash seed...                   the hashes of runs, for comparing builds and machines
 
       Options for ci, soak, replay, minimize, hunt and hash:
@@ -113,7 +113,7 @@ public final class CairnSim {
       case "check" -> check(word(args, 1));
       case "explore" -> explore(args.size() > 1 ? number(args, 1) : STATES_MAX);
       case "mutants" -> new Mutants(out).run(args.subList(1, args.size()));
-      case "hunt" -> hunt(number(args, 1), number(args, 2));
+      case "hunt" -> hunt(args);
       case "help", "--help", "-h" -> {
         out.print(USAGE);
         yield 0;
@@ -183,7 +183,7 @@ public final class CairnSim {
       long seed = seeds.nextLong(Long.MAX_VALUE);
       long cpu = cpuNanos();
       Outcome outcome =
-          parts.run(
+          runNamingSeed(
               parts.areOfCairn() && batch.runs() % 3 == 2 ? OperatorRun.plan(seed) : planOf(seed));
       batch.add(outcome, cpuNanos() - cpu);
       if (!outcome.isGood()) {
@@ -192,13 +192,25 @@ public final class CairnSim {
     }
     batch.report(processNanos() - process).forEach(out::println);
     // A batch of many runs must cover every tracked situation. This check is skipped for other
-    // consensus
-    // engines, in which some situations cannot occur. It is also skipped for real storage engines,
-    // which do not report lost commits.
+    // consensus engines, in which some situations cannot occur. It is also skipped for real storage
+    // engines, which do not report lost commits.
     boolean enough =
         operates || !parts.areOfCairn() || batch.runs() < 750 || batch.unreached().isEmpty();
     boolean decided = !batch.leavesTooMuchUndecided();
     return batch.failures().isEmpty() && enough && decided ? 0 : 1;
+  }
+
+  /** Without the seed, an exception could only be repeated by repeating its whole batch. */
+  private Outcome runNamingSeed(Plan plan) {
+    try {
+      return parts.run(plan);
+    } catch (RuntimeException | Error e) {
+      out.println(
+          "FAILED with an exception: cairn-sim replay "
+              + plan.seed()
+              + (plan.hasIncidents() ? " --operator" : ""));
+      throw e;
+    }
   }
 
   private static long cpuNanos() {
@@ -275,6 +287,14 @@ public final class CairnSim {
     return 0;
   }
 
+  private int hunt(List<String> args) {
+    int code = hunt(number(args, 1), number(args, 2));
+    for (int at = 3; at < args.size(); at += 2) {
+      code |= hunt(number(args, at), number(args, at + 1));
+    }
+    return code;
+  }
+
   private int hunt(long from, long to) {
     for (long seed = from; seed <= to; seed++) {
       // Simulate the Raft cores on their own first, because that is much faster than simulating
@@ -288,7 +308,7 @@ public final class CairnSim {
         }
       }
 
-      Outcome outcome = parts.run(planOf(seed));
+      Outcome outcome = runNamingSeed(planOf(seed));
       if (!outcome.isGood()) {
         out.println("found " + seed + " " + outcome.violations().getFirst());
         return 1;

@@ -3,7 +3,6 @@ package io.cairn.simulator.command;
 
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,9 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -29,18 +26,11 @@ import javax.tools.ToolProvider;
  * its class path.
  */
 final class Mutants {
-  /**
-   * Each planted bug has a budget, which is the number of seeds that the simulator may try. A
-   * normal run skips bugs whose budget exceeds this value.
-   */
-  private static final int CHEAP_SEEDS = 500;
+  /** The bugs of a normal run. Nearly every seed finds them, however the code changes. */
+  private static final List<String> QUICK = List.of("canary", "m01", "m03");
 
-  /**
-   * A normal run tries only bugs that are easy to find, namely those last found within this many
-   * seeds. A rarer bug could be missed by chance, because any code change alters what each seed
-   * does.
-   */
-  private static final int QUICK_SEEDS = 3;
+  /** In a hunt of fewer seeds, the optimizing JIT compiler takes more time than it saves. */
+  private static final int OPTIMIZED_SEEDS_MIN = 250;
 
   private static final int RANGES = 3;
 
@@ -58,11 +48,7 @@ final class Mutants {
    * @param foundIn the number of seeds that were needed to find the bug last time; 0 if it was
    *     never found
    */
-  private record Mutant(String name, int seeds, int foundIn, List<String> patch) {
-    boolean isQuick() {
-      return seeds <= CHEAP_SEEDS && foundIn > 0 && foundIn <= QUICK_SEEDS;
-    }
-  }
+  private record Mutant(String name, int seeds, int foundIn, List<String> patch) {}
 
   /**
    * Plants bugs and checks that each is found.
@@ -72,31 +58,23 @@ final class Mutants {
    */
   int run(List<String> names) throws IOException, InterruptedException {
     boolean all = names.contains("--all");
-    List<Mutant> mutants = readAll();
+    List<String> prefixes = names.isEmpty() ? QUICK : names;
     List<Mutant> chosen =
-        all || names.isEmpty()
-            ? choose(all, mutants)
-            : mutants.stream()
-                .filter(mutant -> names.stream().anyMatch(mutant.name()::startsWith))
-                .toList();
+        readAll().stream()
+            .filter(mutant -> all || prefixes.stream().anyMatch(mutant.name()::startsWith))
+            .toList();
     if (chosen.isEmpty()) {
       throw new IllegalArgumentException(
           "no planted bug has a name that begins with one of " + names);
     }
-    Set<String> survivors = new TreeSet<>();
+    int survivors = 0;
     for (Mutant mutant : chosen) {
-      Path classes = compile(mutant);
-      for (int range = 0; range < (all ? RANGES : 1); range++) {
-        long from = 1 + 1_000_000L * range;
-        String found = hunt(mutant, classes, from, names.isEmpty());
-        out.println(mutant.name() + ": " + found);
-        if (!found.startsWith("found")) {
-          survivors.add(mutant.name());
-        }
+      if (!hunt(mutant, compile(mutant), all ? RANGES : 1)) {
+        survivors++;
       }
     }
-    out.println(survivors.size() + " of " + chosen.size() + " survived");
-    return survivors.isEmpty() ? 0 : 1;
+    out.println(survivors + " of " + chosen.size() + " survived");
+    return survivors == 0 ? 0 : 1;
   }
 
   /**
@@ -108,52 +86,6 @@ final class Mutants {
     for (Mutant mutant : readAll()) {
       var _ = apply(mutant);
     }
-  }
-
-  private List<Mutant> choose(boolean all, List<Mutant> mutants) throws IOException {
-    if (all) {
-      return mutants;
-    }
-    List<Mutant> cheap = new ArrayList<>();
-    List<Mutant> chosen = new ArrayList<>();
-    for (Mutant mutant : mutants) {
-      if (mutant.name().startsWith("canary")) {
-        chosen.add(mutant);
-      } else if (mutant.isQuick()) {
-        cheap.add(mutant);
-      }
-    }
-    // The choice of bugs is derived from the Git commit, so all runs of one commit try the same
-    // bugs.
-    int first = Math.floorMod(commit().hashCode(), Math.max(1, cheap.size()));
-    for (int i = 0; i < Math.min(2, cheap.size()); i++) {
-      chosen.add(cheap.get((first + i) % cheap.size()));
-    }
-    return chosen;
-  }
-
-  /** Returns the Git commit that is checked out, or an empty string if there is none. */
-  private String commit() throws IOException {
-    Path git = root.resolve(".git");
-    if (Files.isRegularFile(git)) {
-      // In a linked worktree, .git is a file that contains the path of the actual Git directory.
-      git = root.resolve(Files.readString(git).substring("gitdir:".length()).strip());
-    }
-    Path head = git.resolve("HEAD");
-    if (!Files.exists(head)) {
-      return "";
-    }
-    String named = Files.readString(head).strip();
-    if (!named.startsWith("ref:")) {
-      return named;
-    }
-    String ref = named.substring("ref:".length()).strip();
-    Path common = git.resolve("commondir");
-    Path shared = Files.exists(common) ? git.resolve(Files.readString(common).strip()) : git;
-    Path loose = shared.resolve(ref);
-    // If the ref has no file of its own, Git has moved it to packed-refs. Such a ref rarely
-    // changes, so use its name instead of the commit hash.
-    return Files.exists(loose) ? Files.readString(loose).strip() : named;
   }
 
   private static Path root() {
@@ -294,35 +226,39 @@ final class Mutants {
     return text.substring(0, at) + String.join("\n", after) + text.substring(at + from.length());
   }
 
-  private static String hunt(Mutant mutant, Path classes, long from, boolean isShort)
+  /** Returns whether each range of seeds finds the bug. */
+  private boolean hunt(Mutant mutant, Path classes, int ranges)
       throws IOException, InterruptedException {
     ProcessBuilder hunter =
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx1g",
             "-XX:+UseSerialGC",
-            // In a short run, the optimizing JIT compiler takes more time than it saves.
-            "-XX:TieredStopAtLevel=" + (isShort ? 1 : 4),
+            "-XX:TieredStopAtLevel=" + (ranges * mutant.foundIn() < OPTIMIZED_SEEDS_MIN ? 1 : 4),
             "--enable-native-access=ALL-UNNAMED",
             "-cp",
             classes + System.getProperty("path.separator") + System.getProperty("java.class.path"),
             CairnSim.class.getName(),
-            "hunt",
-            Long.toString(from),
-            Long.toString(from + mutant.seeds() - 1));
+            "hunt");
+    for (int range = 0; range < ranges; range++) {
+      long before = 1_000_000L * range;
+      hunter.command().add(Long.toString(before + 1));
+      hunter.command().add(Long.toString(before + mutant.seeds()));
+    }
     if (mutant.patch().contains("needs the operator")) {
       hunter.command().add("--operator");
     }
     Process process = hunter.redirectErrorStream(true).start();
-    String last = "no output";
-    try (BufferedReader reader =
-        new BufferedReader(
-            new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+    int found = 0;
+    try (BufferedReader reader = process.inputReader(StandardCharsets.UTF_8)) {
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-        last = line.length() > 300 ? line.substring(0, 300) : line;
+        out.println("%s: %.300s".formatted(mutant.name(), line));
+        if (line.startsWith("found ")) {
+          found++;
+        }
       }
     }
     process.waitFor();
-    return last;
+    return found == ranges;
   }
 }
