@@ -82,12 +82,12 @@ record JoinChecks(
 
   /**
    * Returns the message for a join that is refused because {@code member} runs without {@code
-   * --auto-rejoin}.
+   * --auto-rejoin}. The leader logs it too, so it must not speak of "this member".
    */
   static String manual(String member) {
-    return ("member %s runs without --auto-rejoin; set that option on all members, or use 'etcdctl"
-            + " member remove' and 'member add', and start this member with an empty data directory"
-            + " and --initial-cluster-state existing")
+    return ("member %s runs without --auto-rejoin; set that option on all members, or replace"
+            + " the joining member with 'etcdctl member remove' and 'member add', and start it"
+            + " with an empty data directory and --initial-cluster-state existing")
         .formatted(member);
   }
 

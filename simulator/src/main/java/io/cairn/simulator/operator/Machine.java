@@ -414,7 +414,10 @@ final class Machine implements SimulatedServer.Owner {
       values.put(field.name(), String.valueOf(field.value()));
     }
     String line = message + " " + values;
-    said.add(line);
+    // The advice in a refusal concerns the caller, unless it says otherwise.
+    if (!message.equals("refused a request to join") || line.contains("this member")) {
+      said.add(line);
+    }
     if (line.contains(Bucket.SECRET)) {
       site.fail("V4", this + " logs the archive's key: " + message);
     } else if (message.equals("archiving")) {
