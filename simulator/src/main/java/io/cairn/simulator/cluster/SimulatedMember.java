@@ -566,6 +566,9 @@ public final class SimulatedMember {
           new InvariantFailure(
               "I7", name + " reports that members have different data: " + List.of(fields)));
     }
+    if (message.startsWith("the first start of this member failed")) {
+      isNew = true;
+    }
     if (message.equals("opened the log") && !isDamaged()) {
       statusObserver.recovered(fields);
     }
