@@ -8,6 +8,7 @@ import io.cairn.consensuspostgres.journal.Response;
 import io.cairn.consensuspostgres.journal.Response.Verdict;
 import io.cairn.consensuspostgres.journal.StoredSnapshot;
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ final class JournalTables {
   private record MemberRow(
       Request.Sender sender, long sequence, long held, Response.Receipt receipt) {}
 
+  private final Rng ids;
   private final long cluster;
 
   /** The batches in the log, keyed by the index of their last entry. */
@@ -46,7 +48,8 @@ final class JournalTables {
   /** Whether the tables are on another server than the one on which the epoch began. */
   private boolean hasMoved;
 
-  JournalTables(long cluster, long index, long term, long epoch) {
+  JournalTables(long cluster, long index, long term, long epoch, Rng ids) {
+    this.ids = ids;
     this.cluster = cluster;
     this.index = index;
     this.start = index;
@@ -57,7 +60,7 @@ final class JournalTables {
 
   /** Returns the same tables on another server. */
   JournalTables copy() {
-    JournalTables copy = new JournalTables(cluster, index, term, epoch);
+    JournalTables copy = new JournalTables(cluster, index, term, epoch, ids);
     copy.log.putAll(log);
     copy.members.putAll(members);
     copy.formerEpochs.putAll(formerEpochs);
@@ -80,9 +83,15 @@ final class JournalTables {
 
   private void beginEpoch(boolean isFollowed) {
     hasMoved = false;
-    branch += isFollowed ? 0 : 1;
-    formerEpochs.put(epoch++, index);
+    branch = isFollowed ? branch : drawId();
+    formerEpochs.put(epoch, index);
+    epoch = drawId();
     upload = 0;
+  }
+
+  /** As in PostgreSQL, ids are random. Two copies that counted would reach the same id. */
+  private long drawId() {
+    return 1 + (ids.next() >>> 2);
   }
 
   /**

@@ -91,7 +91,7 @@ public final class SimulatedDatabase {
   /** Creates the journal immediately, unless it exists. */
   public void create(long cluster, long index, long term, long epoch) {
     if (primary == null) {
-      primary = new JournalTables(cluster, index, term, epoch);
+      primary = new JournalTables(cluster, index, term, epoch, rng.split("ids"));
     }
   }
 
