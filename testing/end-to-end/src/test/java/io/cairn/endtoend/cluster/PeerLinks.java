@@ -112,7 +112,8 @@ final class PeerLinks implements AutoCloseable {
     while (!listener.isClosed()) {
       try {
         Socket accepted = listener.accept();
-        Thread.ofVirtual().start(() -> connect(accepted, member, target));
+        // Reading /proc would block a carrier thread, and with it the traffic of other links.
+        Thread.ofPlatform().daemon().start(() -> connect(accepted, member, target));
       } catch (IOException e) {
         // The listener was closed, or the dialer has already disconnected.
       }

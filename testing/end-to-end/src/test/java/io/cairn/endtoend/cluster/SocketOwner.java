@@ -32,6 +32,10 @@ final class SocketOwner {
     String remote = String.format(":%04X", ourPort);
     for (Path table : TABLES) {
       for (String line : Files.readAllLines(table)) {
+        // Closed connections stay listed, so splitting every line would slow each retry further.
+        if (!line.contains(local)) {
+          continue;
+        }
         // sl, local address, remote address, state, queues, timer, retransmits, uid, timeout, inode
         String[] fields = line.strip().split("\\s+", -1);
         if (fields.length > 9 && fields[1].endsWith(local) && fields[2].endsWith(remote)) {
