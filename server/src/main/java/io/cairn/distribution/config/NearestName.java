@@ -20,6 +20,9 @@ final class NearestName {
     String nearest = null;
     int least = 2 + name.length() / LETTERS_PER_TYPO;
     for (String candidate : known) {
+      if (Math.abs(candidate.length() - name.length()) >= least) {
+        continue;
+      }
       int distance = distance(name, candidate);
       if (distance < least) {
         least = distance;

@@ -2,7 +2,7 @@
 package io.cairn.distribution.config;
 
 import io.cairn.environment.TypedText;
-import io.cairn.spi.plugin.Option;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -42,6 +42,22 @@ final class Protection {
   private static final int LETTERS_PER_TYPO = 5;
   private static final int TYPOS_MAX = 2;
 
+  private static final Pattern SEPARATOR = Pattern.compile("[-_.]");
+
+  /** A name without its case and separators. The words are sorted. */
+  private record Spelling(String name, String letters, List<String> words) {
+    static Spelling of(String name) {
+      String[] words = SEPARATOR.split(name.toLowerCase(Locale.ROOT));
+      return new Spelling(name, String.join("", words), Stream.of(words).sorted().toList());
+    }
+
+    /** Counts the typing errors. The order of words does not matter. */
+    int distance(Spelling other) {
+      return words.equals(other.words) ? 0 : NearestName.distance(letters, other.letters);
+    }
+  }
+
+  private final List<Spelling> options = new ArrayList<>();
   private final OptionTable table;
   private final Map<String, String> given;
 
@@ -55,7 +71,7 @@ final class Protection {
     String name = variable.replaceFirst("(?i)^\\s*(etcd|cairn)[-_]", "");
     String what = "the variable " + TypedText.name(variable);
     if (name.equals(variable)) {
-      if (letters(name).endsWith(letters(ARCHIVE_KEY))) {
+      if (Spelling.of(name).letters().endsWith(Spelling.of(ARCHIVE_KEY).letters())) {
         checkArchiveKey(what);
       }
     } else if (!FOREIGN.matcher(variable).matches()) {
@@ -65,21 +81,28 @@ final class Protection {
 
   /** Checks an ignored name, to which the message refers as {@code what}. */
   void check(String name, String what) {
-    String typed = letters(name);
-    if (MEANS_ARCHIVE_KEY.matcher(typed).matches()) {
+    Spelling typed = Spelling.of(name);
+    if (MEANS_ARCHIVE_KEY.matcher(typed.letters()).matches()) {
       checkArchiveKey(what);
     }
-    String nearest =
-        table.all().stream()
-            .map(Option::name)
-            .min(Comparator.comparingInt(each -> distance(name, each)))
-            .orElseThrow();
-    if (distance(name, nearest) <= Math.min(TYPOS_MAX, typed.length() / LETTERS_PER_TYPO)
-        && (SecurityOptions.contains(nearest)
-            || PROTECTING.matcher(nearest).matches()
-            || table.sections().stream().anyMatch(section -> section.isProtecting(nearest)))) {
-      require(nearest, what);
+    if (options.isEmpty()) { // Most starts have no ignored name.
+      table.all().forEach(option -> options.add(Spelling.of(option.name())));
     }
+    int length = typed.letters().length();
+    int typosMax = Math.min(TYPOS_MAX, length / LETTERS_PER_TYPO);
+    options.stream()
+        .filter(option -> Math.abs(option.letters().length() - length) <= typosMax)
+        .filter(option -> typed.distance(option) <= typosMax)
+        .min(Comparator.comparingInt(typed::distance))
+        .map(Spelling::name)
+        .filter(this::isProtecting)
+        .ifPresent(option -> require(option, what));
+  }
+
+  private boolean isProtecting(String option) {
+    return SecurityOptions.contains(option)
+        || PROTECTING.matcher(option).matches()
+        || table.sections().stream().anyMatch(section -> section.isProtecting(option));
   }
 
   /** Refuses to archive without a key, although {@code what} was meant to set one. */
@@ -91,21 +114,6 @@ final class Protection {
 
   private boolean isSet(String option) {
     return !given.getOrDefault(option, "").isEmpty();
-  }
-
-  /** Counts the typing errors. Case, separators and the order of words do not matter. */
-  private static int distance(String name, String option) {
-    return words(name).equals(words(option))
-        ? 0
-        : NearestName.distance(letters(name), letters(option));
-  }
-
-  private static List<String> words(String name) {
-    return Stream.of(name.toLowerCase(Locale.ROOT).split("[-_.]")).sorted().toList();
-  }
-
-  private static String letters(String name) {
-    return name.toLowerCase(Locale.ROOT).replace("-", "").replace("_", "").replace(".", "");
   }
 
   /** Refuses to run without an option that {@code what} was meant to set. */
