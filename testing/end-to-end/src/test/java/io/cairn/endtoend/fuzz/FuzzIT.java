@@ -147,7 +147,9 @@ final class FuzzIT {
   }
 
   private static List<String> command(Target target) {
-    Path tests = Path.of("../..", target.module(), "target", "test-classes").toAbsolutePath();
+    // Other modules' tests use the fixtures of the kernel.
+    String classPath =
+        String.join(File.pathSeparator, CLASS_PATH, testsOf(target.module()), testsOf("kernel"));
     String instrumented = "io.cairn.**" + (target.guides().isEmpty() ? "" : ":" + target.guides());
     List<String> command =
         new ArrayList<>(
@@ -162,12 +164,7 @@ final class FuzzIT {
                 // An empty hosts file keeps generated host names away from DNS.
                 "-Djdk.net.hosts.file=hosts",
                 "-D" + FuzzDriver.TARGET_PROPERTY + "=io.cairn." + target.type(),
-                "-D"
-                    + FuzzDriver.CLASS_PATH_PROPERTY
-                    + "="
-                    + CLASS_PATH
-                    + File.pathSeparator
-                    + tests,
+                "-D" + FuzzDriver.CLASS_PATH_PROPERTY + "=" + classPath,
                 "-cp",
                 driverClassPath(),
                 Jazzer.class.getName(),
@@ -192,6 +189,10 @@ final class FuzzIT {
       command.add("-seed=1");
     }
     return command;
+  }
+
+  private static String testsOf(String module) {
+    return Path.of("../..", module, "target", "test-classes").toAbsolutePath().toString();
   }
 
   /** Returns Jazzer's jars and the directory of {@link FuzzDriver}. */
