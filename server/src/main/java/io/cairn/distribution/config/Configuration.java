@@ -217,9 +217,10 @@ public final class Configuration implements Settings {
     Map<String, String> unknown = new TreeMap<>(environment);
     table.all().forEach(option -> unknown.remove(option.variable()));
     ConfigErrors errors = new ConfigErrors();
+    Protection protection = new Protection(table, values);
     unknown.forEach((variable, value) -> {
       if (!value.isEmpty()) {
-        errors.check(() -> new Protection(table, values).checkVariable(variable));
+        errors.check(() -> protection.checkVariable(variable));
       }
       if (variable.startsWith("ETCD_")) {
         String option =
