@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends snapshots of this member's state, and receives other members' snapshots into the {@link
@@ -49,6 +50,9 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
 
   // The transfers to other members that are in progress. Guarded by this.
   private final Set<OutgoingSnapshot> sending = new LinkedHashSet<>();
+
+  // The latest transfer to this member. The snapshot lane writes it, and close reads it.
+  private volatile @Nullable IncomingSnapshot receiving;
 
   /**
    * Manages the transfers of member {@code self}.
@@ -118,8 +122,11 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
   @Override
   public SnapshotSink receive(ReplicatedState machine) {
     NextEngine.Opened opened = next.begin();
-    return new IncomingSnapshot(
-        this, received -> install(machine, received), opened.engine(), opened.progress());
+    IncomingSnapshot sink =
+        new IncomingSnapshot(
+            this, received -> install(machine, received), opened.engine(), opened.progress());
+    receiving = sink;
+    return sink;
   }
 
   /**
@@ -135,7 +142,7 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
     return next.isBusy();
   }
 
-  /** Closes all transfers; no new ones are started. */
+  /** Closes all transfers; the lanes must have stopped. */
   @Override
   public void close() {
     List<OutgoingSnapshot> open;
@@ -143,6 +150,10 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
       open = List.copyOf(sending);
     }
     open.forEach(OutgoingSnapshot::close);
+    IncomingSnapshot sink = receiving;
+    if (sink != null) {
+      sink.release();
+    }
     next.close();
   }
 
@@ -184,7 +195,13 @@ public final class EngineSnapshots implements Snapshots, Destination, AutoClosea
     InvariantViolation.check(
         received.point().appliedIndex() > statePublisher.state().appliedIndex(),
         "an installed snapshot is newer than the applied state");
-    Runnable removal = home.switchToNext();
+    Runnable removal;
+    try {
+      removal = home.switchToNext();
+    } catch (RuntimeException | Error failure) {
+      received.store().close();
+      throw failure;
+    }
     StateStore former = machine.install(received);
     retirement.closeWhenUnused(former, () -> remove(removal));
     next.installed();

@@ -71,7 +71,8 @@ final class IncomingSnapshot implements SnapshotSink {
 
   private NextEngine.Remains remains = NextEngine.Remains.KEPT;
 
-  private boolean installed;
+  /** Whether the engine has been installed or given up. */
+  private boolean hasEnded;
 
   /**
    * Continues a snapshot transfer into {@code engine}. The data already in the engine is described
@@ -178,22 +179,42 @@ final class IncomingSnapshot implements SnapshotSink {
     if (complete == null) {
       throw new IllegalStateException("cannot install an incomplete snapshot");
     }
-    installed = true;
+    hasEnded = true;
+    received = null;
     installation.accept(complete);
   }
 
   @Override
   public void close() {
-    if (installed) {
-      return;
+    if (endOnce()) {
+      transfers.abandon(engine, remains);
     }
+  }
+
+  /**
+   * Ends a transfer that a failed member has left open. The files stay, because the log may have
+   * recorded the snapshot.
+   */
+  @OnLane("caller")
+  void release() {
+    if (endOnce()) {
+      engine.close();
+    }
+  }
+
+  /** Frees the index. Returns false if the transfer had already ended. */
+  private boolean endOnce() {
+    if (hasEnded) {
+      return false;
+    }
+    hasEnded = true;
     ReceivedState built = received;
     received = null;
     if (built != null) {
       built.store().index().close();
     }
     discardIndex();
-    transfers.abandon(engine, remains);
+    return true;
   }
 
   private void begin(PartFormat.Begin begin) {

@@ -158,7 +158,9 @@ final class InstallCrashTest {
       if (failure != null && receiver.recorded == 0) {
         receiver.receive();
       }
-      receiver.restart(CrashingEngine::durableCommits);
+      // An embedded member restarts in the same process, so all of its engines must be closed.
+      receiver.life.kill();
+      receiver.life = receiver.open();
       assertThat(receiver.life.content(0)).as("step %d", steps).isEqualTo(leader.content(0));
       assertThat(receiver.home.names()).filteredOn(name -> name.startsWith("engine-")).hasSize(1);
       receiver.life.close();
@@ -178,6 +180,22 @@ final class InstallCrashTest {
 
     assertThat(receiver.home.names()).contains("engine-2");
     receiver.receive();
+    assertThat(receiver.life.content(0)).isEqualTo(leader.content(0));
+    receiver.life.close();
+  }
+
+  /** Consensus cannot close its transfer if its lanes have stopped first. */
+  @Test
+  void closingReleasesTheEngineOfAnOpenTransfer() throws IOException {
+    new RandomWrites(1).run(leader, 60);
+    leader.settle();
+    Receiver receiver = new Receiver(data);
+    var _ = receiver.life.machine().receiveSnapshot();
+
+    receiver.life.kill();
+    receiver.life = receiver.open();
+    receiver.receive();
+
     assertThat(receiver.life.content(0)).isEqualTo(leader.content(0));
     receiver.life.close();
   }
