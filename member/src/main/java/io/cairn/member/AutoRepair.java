@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,9 @@ final class AutoRepair {
 
   // Guarded by this.
   private boolean isRequested;
+
+  // Only the steps of the start use this field.
+  private CompletableFuture<Void> reported = CompletableFuture.allOf();
 
   private interface Source {
     boolean mayExist() throws IOException;
@@ -109,7 +113,7 @@ final class AutoRepair {
     }
     // The leader reports a divergence too, but this member may have been the leader.
     if (repairs.findPending().map(Repair::cause).filter(DamagedStorage::isDivergence).isPresent()) {
-      consensus.distrustSnapshot();
+      reported = consensus.distrustSnapshot().toCompletableFuture();
     }
     if (!repairs.history().isEmpty()) {
       host.addCheck(CHECK, this::recentRepairs);
@@ -134,6 +138,14 @@ final class AutoRepair {
     Runnable whenFound = () -> host.addCheck(CHECK, () -> List.of(AWAITS_REBUILD));
     return Optional.ofNullable(source)
         .map(_ -> new DamagedStorage.Rebuild(whenFound, this::repairsAtNextStart));
+  }
+
+  /**
+   * Completes when consensus has recorded this member's divergence, if there was one. The repair
+   * must stay pending until then, so that the start after a crash reports it again.
+   */
+  CompletableFuture<Void> reported() {
+    return reported;
   }
 
   /** Marks a pending rebuild as finished. Call this method once the member is up to date. */

@@ -217,8 +217,16 @@ public final class MemberRun implements AutoCloseable {
     boolean compares = settings.start().comparesData() && home.identity().boot() > 1;
     steps.after(
         compares ? requireEqualData(kernel) : CompletableFuture.allOf(),
+        _ -> finishRepair(kernel, steps));
+  }
+
+  private void finishRepair(Kernel kernel, Steps steps) {
+    steps.after(
+        CompletableFuture.anyOf(repair.reported(), departed),
         _ -> {
-          repair.finish(kernel);
+          if (repair.reported().isDone()) {
+            repair.finish(kernel);
+          }
           awaitUsers(kernel, steps);
         });
   }

@@ -9,6 +9,9 @@ import io.cairn.consensuspostgres.journal.JournalException;
 import io.cairn.consensuspostgres.journal.StoredSnapshot;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
@@ -51,7 +54,7 @@ final class Housekeeping {
    */
   private long nextStoreNanos;
 
-  private int unreportedDivergences;
+  private final List<CompletableFuture<Void>> unreportedDivergences = new ArrayList<>();
 
   /** Whether the next head may have been read before the snapshot was marked as distrusted. */
   private boolean mayBeStale;
@@ -81,8 +84,8 @@ final class Housekeeping {
   }
 
   /** Marks the journal's snapshot as distrusted before any other step. */
-  void distrustSnapshot() {
-    unreportedDivergences++;
+  void distrustSnapshot(CompletableFuture<Void> marked) {
+    unreportedDivergences.add(marked);
   }
 
   /**
@@ -99,14 +102,15 @@ final class Housekeeping {
     // This threshold keeps their total below three times the size of the state.
     boolean full =
         head.segmentBytes() > Math.max(policy.segmentBytesMin(), head.snapshot().bytes() / 4 * 3);
-    if (unreportedDivergences > 0) {
-      int reported = unreportedDivergences;
+    if (!unreportedDivergences.isEmpty()) {
+      List<CompletableFuture<Void>> reported = List.copyOf(unreportedDivergences);
       run(
           "mark the snapshot as distrusted",
           journal.distrustSnapshot(),
           _ -> {
-            unreportedDivergences -= reported;
+            unreportedDivergences.removeAll(reported);
             mayBeStale = true;
+            reported.forEach(marked -> marked.complete(null));
           });
     } else if (mayBeStale) {
       mayBeStale = false;

@@ -237,8 +237,10 @@ public final class JournalConsensus implements Consensus, MetricSource, HealthCh
   }
 
   @Override
-  public void distrustSnapshot() {
-    var _ = started.thenRun(() -> onLoop(running -> running.housekeeping.distrustSnapshot()));
+  public CompletionStage<Void> distrustSnapshot() {
+    CompletableFuture<Void> marked = new CompletableFuture<>();
+    var _ = started.thenRun(() -> onLoop(running -> running.housekeeping.distrustSnapshot(marked)));
+    return marked;
   }
 
   private boolean isAvailable() {

@@ -404,12 +404,12 @@ public final class HistoryComparison {
                       context
                           .consensus()
                           .transferLeadership(successor)
-                          .thenRun(context.consensus()::distrustSnapshot);
+                          .thenCompose(_ -> context.consensus().distrustSnapshot());
                 }
               });
     } else if (!atFault.isEmpty() && !atFault.contains(UNKNOWN_MEMBER) && term != distrustedTerm) {
       distrustedTerm = term;
-      context.consensus().distrustSnapshot();
+      var _ = context.consensus().distrustSnapshot();
     }
   }
 

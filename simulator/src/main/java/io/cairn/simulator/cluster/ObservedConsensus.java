@@ -149,8 +149,8 @@ final class ObservedConsensus implements Consensus {
   }
 
   @Override
-  public void distrustSnapshot() {
-    consensus.distrustSnapshot();
+  public CompletionStage<Void> distrustSnapshot() {
+    return consensus.distrustSnapshot();
   }
 
   @Override

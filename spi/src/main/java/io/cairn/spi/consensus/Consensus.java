@@ -2,6 +2,7 @@
 package io.cairn.spi.consensus;
 
 import io.cairn.spi.environment.ThreadSafe;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -113,8 +114,12 @@ public interface Consensus {
    * Reports that the data of a member has diverged. If a shared log holds a snapshot, that member
    * may have stored it, so the leader must replace the snapshot before any member loads one. This
    * method may be called before {@link #start}. Other engines ignore the call.
+   *
+   * @return a stage that completes when the report would survive a crash of this member
    */
-  default void distrustSnapshot() {}
+  default CompletionStage<Void> distrustSnapshot() {
+    return CompletableFuture.allOf();
+  }
 
   /**
    * Registers a handler for the case that the engine learns from other members that this member has
