@@ -566,6 +566,9 @@ public final class SimulatedMember {
           new InvariantFailure(
               "I7", name + " reports that members have different data: " + List.of(fields)));
     }
+    if (message.equals("now serving peer traffic") && isRolledBack() && !directory.needsWitness()) {
+      cluster.found(new InvariantFailure("L5", name + " has forgotten that it was refused"));
+    }
     if (message.startsWith("the first start of this member failed")) {
       isNew = true;
     }

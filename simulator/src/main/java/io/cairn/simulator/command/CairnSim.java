@@ -43,7 +43,7 @@ public final class CairnSim {
       watchers [minutes [clients [seed]]]
                                      many clients with watchers, a quarter of which never read
       explore [states]               every order of events in small clusters of cores
-      mutants [--all|name...]        plants bugs, one at a time, and checks that they are found
+      mutants [--all] [name...]      plants bugs, one at a time, and checks that they are found
       hunt from to [from to]...      runs the seeds of each range until one fails
       hash seed...                   the hashes of runs, for comparing builds and machines
 

@@ -53,15 +53,17 @@ final class Mutants {
   /**
    * Plants bugs and checks that each is found.
    *
-   * @param names selects bugs by name prefix; each bug is tried once. {@code --all} tries every bug
-   *     three times, with different seeds. An empty list selects the canary bug and two others
+   * @param names selects bugs by name prefix; each bug is tried once. {@code --all} tries them
+   *     three times, with different seeds, and alone it selects every bug. An empty list selects
+   *     the canary bug and two others
    */
   int run(List<String> names) throws IOException, InterruptedException {
     boolean all = names.contains("--all");
     List<String> prefixes = names.isEmpty() ? QUICK : names;
+    boolean isUnfiltered = all && names.size() == 1;
     List<Mutant> chosen =
         readAll().stream()
-            .filter(mutant -> all || prefixes.stream().anyMatch(mutant.name()::startsWith))
+            .filter(mutant -> isUnfiltered || prefixes.stream().anyMatch(mutant.name()::startsWith))
             .toList();
     if (chosen.isEmpty()) {
       throw new IllegalArgumentException(
