@@ -4,9 +4,9 @@ package io.cairn.simulator.postgres;
 import io.cairn.conformancetests.consensus.SharedSurroundings;
 import io.cairn.consensuspostgres.journal.Journal;
 import io.cairn.consensuspostgres.journal.JournalContract;
+import io.cairn.environment.SplitMixRng;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Rng;
-import io.cairn.virtualtime.ZeroRng;
 import java.util.Set;
 
 /** The model keeps the same rules as PostgreSQL. It runs without delays and faults here. */
@@ -32,7 +32,7 @@ final class SimulatedJournalTest extends JournalContract {
 
     @Override
     public Rng newRng() {
-      return new ZeroRng();
+      return new SplitMixRng(1);
     }
 
     @Override
