@@ -551,7 +551,7 @@ public final class SimulatedMember {
    */
   private void loseWitnesses() {
     for (SimulatedMember witness : cluster.witnesses(this, directory.bootOfCopy())) {
-      if (witness.isUp()) {
+      if (witness.isUp() && !cluster.rejoins().areFaultsOver()) {
         cluster.reached().count("crashes of members that had detected an older copy");
         witness.crash(false);
       }
