@@ -8,6 +8,7 @@ import io.cairn.consensusraft.wal.Wal;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.TimeSource;
 import java.util.BitSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,10 @@ public final class LogSyncs {
    * The sync covers all writes that are queued before it starts.
    */
   private long beginsAt;
+
+  // The scheduled syncs that have not taken the queue. The log lane decrements this number. The
+  // clock alone cannot tell, because a timer may fire while the clock stands still.
+  private final AtomicInteger scheduled = new AtomicInteger();
 
   /** Whether queued writes are waiting because the maximum number of syncs is already in flight. */
   private boolean waitsForSlot;
@@ -66,7 +71,7 @@ public final class LogSyncs {
 
   private void overlap() {
     long now = time.nanos();
-    if (!busySlots.isEmpty() && beginsAt - now > 0) {
+    if (scheduled.get() > 0 && beginsAt - now > 0) {
       return; // The scheduled sync has not taken the queue yet, so it will cover this persist.
     }
     int slot = busySlots.nextClearBit(0);
@@ -76,7 +81,14 @@ public final class LogSyncs {
       long known = durableToken;
       beginsAt = now + delay;
       busySlots.set(slot);
-      pipeline.sync(slot, delay, () -> log.beginSync(slot, known));
+      scheduled.incrementAndGet();
+      pipeline.sync(
+          slot,
+          delay,
+          () -> {
+            scheduled.decrementAndGet();
+            return log.beginSync(slot, known);
+          });
     }
   }
 
