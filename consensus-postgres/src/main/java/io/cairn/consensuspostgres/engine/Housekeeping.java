@@ -108,7 +108,7 @@ final class Housekeeping {
           "mark the snapshot as distrusted",
           journal.distrustSnapshot(),
           _ -> {
-            unreportedDivergences.removeAll(reported);
+            unreportedDivergences.subList(0, reported.size()).clear();
             mayBeStale = true;
             reported.forEach(marked -> marked.complete(null));
           });
