@@ -29,6 +29,7 @@ final class PeerLinks implements AutoCloseable {
   private static final int BACKLOG = 100;
 
   private final Supplier<Map<Long, String>> membersByPid;
+  private final SocketOwner owners = new SocketOwner();
   private final Map<Pair, Link> links = new ConcurrentHashMap<>();
   private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
   private final List<ServerSocket> listeners = new CopyOnWriteArrayList<>();
@@ -143,8 +144,7 @@ final class PeerLinks implements AutoCloseable {
 
   private Optional<String> dialer(Socket accepted) throws IOException {
     Map<Long, String> members = membersByPid.get();
-    OptionalLong pid =
-        SocketOwner.pidOf(accepted.getPort(), accepted.getLocalPort(), members.keySet());
+    OptionalLong pid = owners.pidOf(accepted.getPort(), accepted.getLocalPort(), members.keySet());
     return pid.isEmpty() ? Optional.empty() : Optional.ofNullable(members.get(pid.getAsLong()));
   }
 
