@@ -472,7 +472,10 @@ public final class SimulatedMember {
     powerCut.callOff();
     rebuild.endFaults();
     machine(MemberLife.Machine.HEALTHY);
-    if (isUp() && life().isPaused()) {
+    // A process that has met an error on a slow disk may exit only after the repair.
+    boolean exitsLate =
+        disk().failures() > failuresAtStart && disk().slowUntilNanos() > queue.now();
+    if ((isUp() && life().isPaused()) || (isRunning() && exitsLate)) {
       crash(false);
     }
     if (!removed) {
