@@ -367,6 +367,8 @@ final class StreamDelivery {
       }
     }
     rights.settle(access);
+    // Queued requests add and remove watchers, so they must not run during the loop.
+    resumeRequests();
     return true;
   }
 
@@ -381,7 +383,6 @@ final class StreamDelivery {
     // Drop the pending progress request, just as when a compaction cancels a watcher. The client
     // has to repeat the request.
     sweep = null;
-    resumeRequests();
   }
 
   private void takeSignals() {

@@ -133,6 +133,27 @@ final class WatchRightsTest {
   }
 
   @Test
+  void queuedRequestsRunAfterAllRevocations() {
+    change(new AuthRequest.Enable());
+    Client ann = new Client("ann").watch("a1").watch("a2");
+    assertThat(ann.heard()).containsExactly("#0 created", "#1 created");
+    put("a1");
+    // Later requests are queued until the progress notification is sent.
+    ann.stream.requestProgress();
+    assertThat(ann.stream.next()).isInstanceOf(WatchMessage.Events.class);
+    ann.stream.cancel(1);
+    ann.stream.create(WatchClient.withId(WatchClient.watching("b", "c", 0), 1));
+
+    change(new AuthRequest.UserRevokeRole("ann", "a"));
+
+    assertThat(ann.heard())
+        .containsExactly(
+            "#0 canceled PermissionDenied[]", "#1 canceled PermissionDenied[]", "#1 created");
+    put("b1");
+    assertThat(ann.heard()).containsExactly("#1 events b1=1");
+  }
+
+  @Test
   void nothingIsToldThatWasWrittenAfterTheRightHadGone() {
     change(new AuthRequest.Enable());
     Client ann = new Client("ann").watch("a");
