@@ -111,7 +111,7 @@ final class AutoRepair {
       }
       case REFILL -> rebuild.refill(engines, cause.orElseThrow());
     }
-    // The leader reports a divergence too, but this member may have been the leader.
+    // The member may have stopped before its report of the divergence was stored.
     if (repairs.findPending().map(Repair::cause).filter(DamagedStorage::isDivergence).isPresent()) {
       reported = consensus.distrustSnapshot().toCompletableFuture();
     }

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 public final class DamagedStorage implements Consumer<StorageException.Damaged> {
   private static final long RESPONSE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int RETRIES_PER_REMINDER = 30;
   private static final String DIVERGENCE =
       "this member's data differs from the majority's at revision ";
@@ -186,7 +187,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
 
   private void attempt(StorageException.Damaged damage, long retries) {
     if (!consensus.needsMajority()) {
-      leave(damage);
+      var _ = distrustSnapshotIfDiverged(damage).whenComplete((_, _) -> leave(damage));
       return;
     }
     var _ =
@@ -203,6 +204,19 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
                     var _ = scheduler.after(RETRY_NANOS, lane, () -> attempt(damage, retries + 1));
                   }
                 }));
+  }
+
+  /**
+   * A diverged leader may have stored the snapshot of a shared log, and no other member knows of
+   * the divergence. The wait is limited, because the next start repeats the report.
+   */
+  private CompletionStage<Void> distrustSnapshotIfDiverged(StorageException.Damaged damage) {
+    if (!isDivergence(String.valueOf(damage.getMessage()))) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> reported = consensus.distrustSnapshot().toCompletableFuture().copy();
+    var _ = scheduler.after(REPORT_NANOS, lane, () -> reported.complete(null));
+    return reported;
   }
 
   private void logStay(StorageException.Damaged damage, Census census) {

@@ -55,6 +55,8 @@ final class DamagedStorageTest {
   private final List<Runnable> tasks = new ArrayList<>();
   private final List<Long> successors = new ArrayList<>();
   private final List<StorageException.Damaged> recorded = new ArrayList<>();
+  private final CompletableFuture<Void> distrusted = new CompletableFuture<>();
+  private boolean sharesLog;
 
   private DamagedStorage member(long leader) {
     return member(leader, Optional.empty());
@@ -141,6 +143,29 @@ final class DamagedStorageTest {
 
     assertThat(recorded).hasSize(1);
     assertThat(recorded.getFirst()).hasMessageContaining("revision 7");
+  }
+
+  @Test
+  void divergedMemberStopsAfterTheSharedSnapshotIsDistrusted() {
+    sharesLog = true;
+    rebuildingMember(SELF).contradicted(7);
+    runTasks();
+    assertThat(status.rejectionWithoutLeader(Caller.LOCAL)).isEqualTo(new Reason.Stopped());
+
+    distrusted.complete(null);
+
+    assertThatThrownBy(this::runTasks).isSameAs(recorded.getFirst());
+  }
+
+  @Test
+  void divergedMemberStopsEvenIfTheSharedLogDoesNotRespond() {
+    sharesLog = true;
+    rebuildingMember(SELF).contradicted(7);
+    runTasks();
+
+    time.passMillis(5_000);
+
+    assertThatThrownBy(this::runTasks).isSameAs(recorded.getFirst());
   }
 
   @Test
@@ -281,7 +306,7 @@ final class DamagedStorageTest {
     }
   }
 
-  /** Three voters and a learner; only transfers of leadership work. */
+  /** Three voters and a learner; nothing can be proposed or read. */
   private final class Transfers implements Consensus {
     private final long leader;
 
@@ -293,6 +318,16 @@ final class DamagedStorageTest {
     public CompletionStage<Void> transferLeadership(long member) {
       successors.add(member);
       return new CompletableFuture<>();
+    }
+
+    @Override
+    public boolean needsMajority() {
+      return !sharesLog;
+    }
+
+    @Override
+    public CompletionStage<Void> distrustSnapshot() {
+      return distrusted;
     }
 
     @Override
