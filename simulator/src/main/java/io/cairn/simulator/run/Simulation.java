@@ -295,11 +295,9 @@ public final class Simulation {
         60,
         i -> new Call.Put(PutRequest.of(Bytes.utf8("probe"), Bytes.utf8("p" + i))));
     for (SimulatedMember member : List.copyOf(repairs.core())) {
-      if (!repairs.newestConfiguration().isVoter(member.id())) {
-        continue; // The member's removal was already in progress.
-      }
+      // A removal that was requested during the faults may take effect at any time.
       probeUntilOk(
-          () -> List.of(member),
+          () -> repairs.newestConfiguration().isVoter(member.id()) ? List.of(member) : List.of(),
           probe,
           "L3",
           80,
@@ -320,7 +318,7 @@ public final class Simulation {
     Call number(int i);
   }
 
-  /** Retries a call on each member in turn, until the call succeeds. */
+  /** Retries a call on each member in turn, until the call succeeds or no member is left. */
   private void probeUntilOk(
       Supplier<List<SimulatedMember>> at,
       LoadClient probe,
@@ -332,6 +330,9 @@ public final class Simulation {
     long time = elections * electionNanos() + 2L * plan.knobs().requestMillis() * MILLI;
     long until = repairs.effectiveNanos() + time;
     for (int i = 0; queue.now() < until; i++) {
+      if (at.get().isEmpty()) {
+        return;
+      }
       if (repairs.repairMoreIfNeeded()) {
         until = repairs.effectiveNanos() + time;
       }
