@@ -114,7 +114,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   @Override
   public void accept(StorageException.Damaged damage) {
     if (rebuild.isPresent() && !otherVoters().isEmpty()) {
-      leaveWhenPossible(damage);
+      leaveWhenPossible(damage, /* diverged= */ false);
       return;
     }
     found.compareAndSet(null, damage);
@@ -141,7 +141,7 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
                 member.withdraw();
                 StorageException.Damaged damage = divergence(revision);
                 lane.execute(() -> rebuild.orElseThrow().whenDiverged().accept(damage));
-                leaveWhenPossible(damage);
+                leaveWhenPossible(damage, /* diverged= */ true);
               }
             });
   }
@@ -178,18 +178,22 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     return found.get() == null ? new PeerResponse.Sound() : new PeerResponse.NotNow();
   }
 
-  private void leaveWhenPossible(StorageException.Damaged damage) {
+  private void leaveWhenPossible(StorageException.Damaged damage, boolean diverged) {
     if (found.compareAndSet(null, damage)) {
       rebuild.orElseThrow().whenFound().run();
-      lane.execute(() -> attempt(damage, 0));
+      lane.execute(() -> {
+        if (consensus.needsMajority()) {
+          attempt(damage, 0);
+        } else if (diverged) {
+          distrustSnapshotAndLeave(damage);
+        } else {
+          leave(damage);
+        }
+      });
     }
   }
 
   private void attempt(StorageException.Damaged damage, long retries) {
-    if (!consensus.needsMajority()) {
-      var _ = distrustSnapshotIfDiverged(damage).whenComplete((_, _) -> leave(damage));
-      return;
-    }
     var _ =
         takeCensus()
             .thenAccept(census ->
@@ -210,13 +214,23 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
    * A diverged leader may have stored the snapshot of a shared log, and no other member knows of
    * the divergence. The wait is limited, because the next start repeats the report.
    */
-  private CompletionStage<Void> distrustSnapshotIfDiverged(StorageException.Damaged damage) {
-    if (!isDivergence(String.valueOf(damage.getMessage()))) {
-      return CompletableFuture.completedFuture(null);
-    }
+  private void distrustSnapshotAndLeave(StorageException.Damaged damage) {
     CompletableFuture<Void> reported = consensus.distrustSnapshot().toCompletableFuture().copy();
-    var _ = scheduler.after(REPORT_NANOS, lane, () -> reported.complete(null));
-    return reported;
+    var _ =
+        scheduler.after(
+            REPORT_NANOS,
+            lane,
+            () -> reported.completeExceptionally(new TimeoutException("no response")));
+    var _ =
+        reported.whenComplete((_, failure) -> {
+          if (failure != null) {
+            log.warn(
+                "this member has diverged and could not mark the shared snapshot as distrusted; its"
+                    + " next start tries again. Do not add or rebuild other members until then",
+                field("error", String.valueOf(StoreFutures.cause(failure).getMessage())));
+          }
+          leave(damage);
+        });
   }
 
   private void logStay(StorageException.Damaged damage, Census census) {

@@ -16,7 +16,6 @@ import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.Tables;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.LocalNetwork;
-import io.cairn.kernel.virtual.NoLog;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
@@ -25,6 +24,7 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.Proposal;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageException;
@@ -56,6 +56,7 @@ final class DamagedStorageTest {
   private final List<Long> successors = new ArrayList<>();
   private final List<StorageException.Damaged> recorded = new ArrayList<>();
   private final CompletableFuture<Void> distrusted = new CompletableFuture<>();
+  private final List<EventLog.Level> logged = new ArrayList<>();
   private boolean sharesLog;
 
   private DamagedStorage member(long leader) {
@@ -64,7 +65,7 @@ final class DamagedStorageTest {
 
   private DamagedStorage member(long leader, Optional<DamagedStorage.Rebuild> rebuild) {
     return new DamagedStorage(
-        status, new Transfers(leader), network, time, new Recorder(), new NoLog(), rebuild);
+        status, new Transfers(leader), network, time, new Recorder(), new Levels(), rebuild);
   }
 
   private void report(long leader) {
@@ -155,6 +156,7 @@ final class DamagedStorageTest {
     distrusted.complete(null);
 
     assertThatThrownBy(this::runTasks).isSameAs(recorded.getFirst());
+    assertThat(logged).isEmpty();
   }
 
   @Test
@@ -166,6 +168,7 @@ final class DamagedStorageTest {
     time.passMillis(5_000);
 
     assertThatThrownBy(this::runTasks).isSameAs(recorded.getFirst());
+    assertThat(logged).containsExactly(EventLog.Level.WARN);
   }
 
   @Test
@@ -303,6 +306,18 @@ final class DamagedStorageTest {
     @Override
     public void execute(Runnable task) {
       tasks.add(task);
+    }
+  }
+
+  private final class Levels implements EventLog {
+    @Override
+    public boolean writes(Level level) {
+      return true;
+    }
+
+    @Override
+    public void log(Level level, String message, Field... fields) {
+      logged.add(level);
     }
   }
 
