@@ -71,6 +71,7 @@ final class IdlePingsTest {
       throws StartException {
     String url = scheme + "://" + HOST + ":0";
     List<String> options = new ArrayList<>(List.of(more));
+    options.add("--data-dir=" + directory.resolve("data"));
     options.add("--log-outputs=" + directory.resolve("log"));
     options.add("--unsafe-no-fsync");
     options.add("--transport=" + transport);
