@@ -67,6 +67,9 @@ public final class SimulatedMember {
   private boolean refused;
   private long failuresAtStart;
 
+  /** Whether the process met a disk error before its repair. If it exits, it is started again. */
+  private boolean mayExitLate;
+
   SimulatedMember(SimulatedCluster cluster, long id, SimulatedDirectory directory, Rng rng) {
     this.cluster = cluster;
     this.queue = cluster.queue();
@@ -328,6 +331,7 @@ public final class SimulatedMember {
     statusObserver.begins();
     lastApplied = 0;
     failuresAtStart = disk().failures();
+    mayExitLate = false;
     ObservedProcess started =
         new ObservedProcess(cluster, this, machine, rng.split("life " + boots));
     process = started;
@@ -472,10 +476,8 @@ public final class SimulatedMember {
     powerCut.callOff();
     rebuild.endFaults();
     machine(MemberLife.Machine.HEALTHY);
-    // A process that has met an error on a slow disk may exit only after the repair.
-    boolean exitsLate =
-        disk().failures() > failuresAtStart && disk().slowUntilNanos() > queue.now();
-    if ((isUp() && life().isPaused()) || (isRunning() && exitsLate)) {
+    mayExitLate = disk().failures() > failuresAtStart;
+    if (isUp() && life().isPaused()) {
       crash(false);
     }
     if (!removed) {
@@ -535,6 +537,9 @@ public final class SimulatedMember {
         () -> {
           if (life == ended) {
             crash(false);
+            if (mayExitLate && !removed) {
+              start();
+            }
           }
         });
   }
