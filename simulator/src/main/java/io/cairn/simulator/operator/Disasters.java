@@ -18,6 +18,7 @@ import io.cairn.spi.consensus.AppliedPoint;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.environment.Disk;
+import io.cairn.spi.environment.DiskFile;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.storage.StorageEngine;
 import java.io.IOException;
@@ -125,6 +126,7 @@ final class Disasters {
       throws IOException {
     abandonCluster(sharesLog);
     long seen = seed.revision();
+    writeBackProgress(seed.volume.disk());
     if (startForced(seed)) {
       growFrom(seed, seen);
       return;
@@ -138,6 +140,20 @@ final class Disasters {
       restore(archived);
     } else {
       site.fail("V1", "the refusal names no revision or no option: " + seed.describe());
+    }
+  }
+
+  /**
+   * Syncs a killed member's record of its progress, as the operating system does before an operator
+   * arrives. An earlier power cut may hide the loss of the last second, which is a documented
+   * limit.
+   */
+  private static void writeBackProgress(Disk disk) throws IOException {
+    String path = "member/SEEN";
+    if (disk.exists(path)) {
+      try (DiskFile file = disk.open(path)) {
+        file.sync();
+      }
     }
   }
 
