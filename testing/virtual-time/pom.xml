@@ -15,7 +15,7 @@
   <artifactId>cairn-virtual-time</artifactId>
 
   <name>Cairn virtual time</name>
-  <description>A clock, lanes, disks and a network for tests that run whole members in one thread.</description>
+  <description>A clock, lanes, disks, a network and a log for tests that run whole members in one thread.</description>
 
   <properties>
     <java.module.name>io.cairn.virtualtime</java.module.name>

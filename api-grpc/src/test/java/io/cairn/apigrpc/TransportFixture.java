@@ -9,6 +9,7 @@ import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.transport.TransportOptions;
+import io.cairn.virtualtime.VirtualLog;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
@@ -18,7 +19,6 @@ import io.grpc.stub.ClientCalls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -32,17 +32,7 @@ public final class TransportFixture implements AutoCloseable {
   private final CopyOnWriteArrayList<String> logged = new CopyOnWriteArrayList<>();
 
   private final EventLog log =
-      new EventLog() {
-        @Override
-        public boolean writes(Level level) {
-          return true;
-        }
-
-        @Override
-        public void log(Level level, String message, Field... fields) {
-          logged.add(level + " " + message + " " + Arrays.toString(fields));
-        }
-      };
+      new VirtualLog(event -> logged.add(event.level() + " " + event.text()));
 
   /** The clock of {@link #memory}, which stands still unless a test moves it. */
   final AtomicLong memoryNanos = new AtomicLong();

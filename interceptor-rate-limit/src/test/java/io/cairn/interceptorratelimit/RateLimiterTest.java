@@ -16,6 +16,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.TxnRequest;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -153,18 +154,7 @@ final class RateLimiterTest extends InterceptorConformance {
   }
 
   private Optional<AsyncInterceptor> create(Map<String, String> options) {
-    EventLog log =
-        new EventLog() {
-          @Override
-          public boolean writes(EventLog.Level level) {
-            return true;
-          }
-
-          @Override
-          public void log(EventLog.Level level, String message, EventLog.Field... fields) {
-            warnedAbout.add(fields[0].value());
-          }
-        };
+    EventLog log = new VirtualLog(event -> warnedAbout.add(event.fields().getFirst().value()));
     var plugin = new RateLimitPlugin();
     return plugin.create(PluginContext.of(FixedSettings.of(plugin, options), time, log));
   }

@@ -3,25 +3,14 @@ package io.cairn.apigrpc.conformance;
 
 import io.cairn.apigrpc.GrpcTransport;
 import io.cairn.conformancetests.transport.TransportFixture;
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.transport.Transport;
+import io.cairn.virtualtime.VirtualLog;
 import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
 /** The transport as distributions create it, without log output. */
 public final class GrpcFixture implements TransportFixture {
-  private static final EventLog NO_LOG =
-      new EventLog() {
-        @Override
-        public boolean writes(EventLog.Level level) {
-          return false;
-        }
-
-        @Override
-        public void log(EventLog.Level level, String message, Field... fields) {}
-      };
-
   /**
    * Silences the log for connections that the kit breaks. The reference keeps the logger and its
    * level from being garbage collected.
@@ -37,6 +26,6 @@ public final class GrpcFixture implements TransportFixture {
 
   @Override
   public Transport transport() {
-    return new GrpcTransport(NO_LOG, Optional.empty());
+    return new GrpcTransport(VirtualLog.SILENT, Optional.empty());
   }
 }

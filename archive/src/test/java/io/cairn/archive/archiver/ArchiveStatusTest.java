@@ -3,7 +3,7 @@ package io.cairn.archive.archiver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.kernel.virtual.NoLog;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ final class ArchiveStatusTest {
   /** A request to the object store can fail long after the member has stopped leading. */
   @Test
   void onlyTheLeaderReportsFailures() {
-    ArchiveStatus status = new ArchiveStatus(new VirtualTime(), new NoLog(), 500);
+    ArchiveStatus status = new ArchiveStatus(new VirtualTime(), VirtualLog.SILENT, 500);
     status.leading(true);
     status.failed(ArchiveStatus.Activity.RETENTION, new IOException("timeout"));
     assertThat(status.problems()).hasSize(1);

@@ -29,7 +29,6 @@ import io.cairn.restore.Restoration;
 import io.cairn.spi.auth.AccessTable;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.auth.RoleRecord;
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Probe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricSink;
@@ -46,6 +45,7 @@ import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.tracing.RequestTracer;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualObjectStore;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
@@ -486,7 +486,7 @@ final class ArchivingMember implements AutoCloseable {
             new BlockingLanes(life),
             new WallClock(),
             new SplitMixRng(random.nextLong()),
-            new Log(),
+            new VirtualLog(event -> logged.add(event.text())),
             Probe.NONE,
             RequestTracer.OFF,
             KernelOptions.Warnings.NONE,
@@ -503,18 +503,6 @@ final class ArchivingMember implements AutoCloseable {
     @Override
     public long wallMillis() {
       return time.wallMillis() + clockErrorMillis;
-    }
-  }
-
-  private final class Log implements EventLog {
-    @Override
-    public boolean writes(Level level) {
-      return true;
-    }
-
-    @Override
-    public void log(Level level, String message, Field... fields) {
-      logged.add(message + " " + List.of(fields));
     }
   }
 }

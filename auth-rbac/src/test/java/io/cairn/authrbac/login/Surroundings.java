@@ -10,6 +10,7 @@ import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
+import io.cairn.virtualtime.VirtualLog;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -22,18 +23,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class Surroundings implements Scheduler, TimeSource {
   final List<String> logged = new ArrayList<>();
-  final EventLog log =
-      new EventLog() {
-        @Override
-        public boolean writes(Level level) {
-          return true;
-        }
-
-        @Override
-        public void log(Level level, String message, Field... fields) {
-          logged.add(message + " " + List.of(fields));
-        }
-      };
+  final EventLog log = new VirtualLog(event -> logged.add(event.text()));
 
   final Deque<Runnable> held = new ArrayDeque<>();
   boolean holds;

@@ -5,8 +5,8 @@ import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.DropReason;
-import io.cairn.spi.environment.EventLog;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualNetwork;
 import io.cairn.virtualtime.VirtualTime;
 import java.time.Duration;
@@ -18,17 +18,6 @@ import org.jspecify.annotations.Nullable;
 final class Member {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(1);
   private static final int LOOKS_MAX = 20_000;
-
-  private static final EventLog NO_LOG =
-      new EventLog() {
-        @Override
-        public boolean writes(Level level) {
-          return false;
-        }
-
-        @Override
-        public void log(Level level, String message, Field... fields) {}
-      };
 
   /** The components that exist only while the member's process is running. */
   private record Running(
@@ -109,7 +98,8 @@ final class Member {
             .fixture()
             .member(
                 options(),
-                new Surroundings(disk, life, world, world.newRng(), NO_LOG, this::fail, endpoint));
+                new Surroundings(
+                    disk, life, world, world.newRng(), VirtualLog.SILENT, this::fail, endpoint));
     RecordingMachine machine = new RecordingMachine(id, storage, cluster.ledger(), world);
     if (cluster.sharesLog()) {
       machine.allowRestartedTransfers();

@@ -4,16 +4,16 @@ package io.cairn.kernel.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.records.ValueCache;
-import io.cairn.kernel.virtual.NoLog;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.store.Bytes;
+import io.cairn.virtualtime.VirtualLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class HeapSharesTest {
   private static final int MIB = 1 << 20;
 
-  private final ClientMemory clients = new ClientMemory(4 * MIB, () -> 0, new NoLog());
+  private final ClientMemory clients = new ClientMemory(4 * MIB, () -> 0, VirtualLog.SILENT);
   private final ValueCache cache = new ValueCache(4 * MIB);
   private final HeapShares shares = new HeapShares(clients, cache);
 

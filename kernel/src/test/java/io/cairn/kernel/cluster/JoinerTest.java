@@ -7,6 +7,7 @@ import io.cairn.kernel.virtual.LocalNetwork;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.store.Member;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,17 +151,7 @@ final class JoinerTest {
 
   private CompletableFuture<Joiner.Ids> start(Joiner.Candidate candidate) {
     EventLog log =
-        new EventLog() {
-          @Override
-          public boolean writes(Level level) {
-            return true;
-          }
-
-          @Override
-          public void log(Level level, String message, Field... fields) {
-            logged.add(String.valueOf(fields[0].value()));
-          }
-        };
+        new VirtualLog(event -> logged.add(String.valueOf(event.fields().getFirst().value())));
     Joiner.Environment environment =
         new Joiner.Environment(
             network.join(3, url(3)),

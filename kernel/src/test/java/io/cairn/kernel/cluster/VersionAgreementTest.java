@@ -11,11 +11,11 @@ import io.cairn.kernel.request.Proposer;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Leadership;
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,8 @@ final class VersionAgreementTest implements Proposer {
   private boolean refuses;
 
   private final VersionAgreement agreement =
-      new VersionAgreement(members, memberStatus, this, time, time.lane("background"), silent());
+      new VersionAgreement(
+          members, memberStatus, this, time, time.lane("background"), VirtualLog.SILENT);
 
   @BeforeEach
   void threeMembers() {
@@ -137,19 +138,5 @@ final class VersionAgreementTest implements Proposer {
   @Override
   public <R> CompletableFuture<R> proposeChange(ConfigurationChange change, Class<R> answer) {
     throw new AssertionError("versions change no configuration");
-  }
-
-  private static EventLog silent() {
-    return new EventLog() {
-      @Override
-      public boolean writes(Level level) {
-        return false;
-      }
-
-      @Override
-      public void log(Level level, String message, Field... fields) {
-        // No test reads the log.
-      }
-    };
   }
 }

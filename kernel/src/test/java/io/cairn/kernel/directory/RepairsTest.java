@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.virtual.FullDisk;
-import io.cairn.kernel.virtual.NoLog;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ final class RepairsTest {
             return nowMillis;
           }
         };
-    Repairs repairs = new Repairs(disk, time, new NoLog(), limit);
+    Repairs repairs = new Repairs(disk, time, VirtualLog.SILENT, limit);
     repairs.load();
     return repairs;
   }

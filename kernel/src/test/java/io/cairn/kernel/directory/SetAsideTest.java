@@ -4,10 +4,10 @@ package io.cairn.kernel.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.kernel.virtual.NoLog;
 import io.cairn.spi.environment.Disk;
 import io.cairn.virtualtime.PowerCut;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
@@ -104,7 +104,7 @@ final class SetAsideTest {
   }
 
   private void setAside(Disk disk, Optional<Predicate<String>> linkedLog) throws IOException {
-    Repairs repairs = new Repairs(disk, time, new NoLog(), 0);
+    Repairs repairs = new Repairs(disk, time, VirtualLog.SILENT, 0);
     repairs.load();
     repairs.begin(Repair.Kind.REJOIN, "test");
     new MemberDirectory(disk, "data").setAside(repairs, linkedLog);

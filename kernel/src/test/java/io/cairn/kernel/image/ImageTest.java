@@ -31,6 +31,7 @@ import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,6 +57,12 @@ final class ImageTest {
 
   /** The reasons for which the loader has ignored an image. */
   private final List<String> reasons = new ArrayList<>();
+
+  private final EventLog log =
+      new VirtualLog(event ->
+          event.fields().stream()
+              .filter(field -> field.name().equals("reason"))
+              .forEach(field -> reasons.add(String.valueOf(field.value()))));
 
   @ParameterizedTest(name = "-Dcairn.seed={0}")
   @MethodSource("io.cairn.conformancetests.Seeds#ofThisRun")
@@ -104,8 +111,7 @@ final class ImageTest {
     disk.failSyncs(true);
     ImageLocation location = new ImageLocation(disk, OWNER);
 
-    assertThat(ImageLoader.load(location, new CrashingEngine(), Long.MAX_VALUE, new Reasons()))
-        .isNull();
+    assertThat(ImageLoader.load(location, new CrashingEngine(), Long.MAX_VALUE, log)).isNull();
   }
 
   @Test
@@ -262,8 +268,7 @@ final class ImageTest {
               new ImageLocation.Owner(1, 2, 9, 1),
               new ImageLocation.Owner(1, 2, 3, 9))) {
         ImageLocation location = new ImageLocation(member.disk.files.copy(), other);
-        assertThat(ImageLoader.load(location, member.engine(), Long.MAX_VALUE, new Reasons()))
-            .isNull();
+        assertThat(ImageLoader.load(location, member.engine(), Long.MAX_VALUE, log)).isNull();
       }
 
       assertThat(reasons).hasSize(4).containsOnly("it describes another storage engine");
@@ -278,7 +283,7 @@ final class ImageTest {
 
       ImageLocation location = new ImageLocation(member.disk.files.copy(), OWNER);
 
-      assertThat(ImageLoader.load(location, member.engine(), 12_000, new Reasons())).isNull();
+      assertThat(ImageLoader.load(location, member.engine(), 12_000, log)).isNull();
       assertThat(reasons).containsExactly("it exceeds the memory limit of the key index");
     });
   }
@@ -419,7 +424,7 @@ final class ImageTest {
   private boolean load(VirtualDisk original, CrashingEngine engine) {
     VirtualDisk disk = original.copy();
     ImageLoader.Loaded loaded =
-        ImageLoader.load(new ImageLocation(disk, OWNER), engine, Long.MAX_VALUE, new Reasons());
+        ImageLoader.load(new ImageLocation(disk, OWNER), engine, Long.MAX_VALUE, log);
     assertThat(disk.exists(ImageLocation.PATH)).isEqualTo(loaded != null);
     assertThat(disk.openFiles()).isZero();
     if (loaded == null) {
@@ -470,21 +475,5 @@ final class ImageTest {
     assertThat(writer.compaction(state.revision() + 1).step(1_000_000, listing)).isFalse();
     content.addAll(older);
     return content;
-  }
-
-  private final class Reasons implements EventLog {
-    @Override
-    public boolean writes(Level level) {
-      return true;
-    }
-
-    @Override
-    public void log(Level level, String message, Field... fields) {
-      for (Field field : fields) {
-        if (field.name().equals("reason")) {
-          reasons.add(String.valueOf(field.value()));
-        }
-      }
-    }
   }
 }

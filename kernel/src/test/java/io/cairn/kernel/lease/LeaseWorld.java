@@ -17,7 +17,6 @@ import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateStore;
 import io.cairn.kernel.virtual.LocalNetwork;
-import io.cairn.kernel.virtual.NoLog;
 import io.cairn.kernel.virtual.Stores;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Identity;
@@ -38,6 +37,7 @@ import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -115,7 +115,7 @@ final class LeaseWorld implements Proposer, Consensus {
             time,
             time.lane("background"),
             time,
-            new NoLog());
+            VirtualLog.SILENT);
     this.leases =
         new LeaseFacade(
             context,

@@ -13,11 +13,11 @@ import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateStore;
-import io.cairn.kernel.virtual.NoLog;
 import io.cairn.kernel.virtual.Stores;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,7 +147,7 @@ final class AutoCompactionTest {
             time,
             time,
             time.lane("background"),
-            new NoLog());
+            VirtualLog.SILENT);
     compaction.start();
     time.run();
     return compaction;

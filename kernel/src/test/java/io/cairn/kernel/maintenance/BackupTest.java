@@ -12,7 +12,6 @@ import io.cairn.kernel.command.Command;
 import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.state.Tables;
-import io.cairn.kernel.virtual.NoLog;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.BackupStream;
@@ -23,6 +22,7 @@ import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +42,8 @@ import org.junit.jupiter.api.Test;
 final class BackupTest {
   private final VirtualTime time = new VirtualTime();
   private final MemoryStore store = new MemoryStore();
-  private final EngineScans reads = new EngineScans(store, time.lane("background"), new NoLog());
+  private final EngineScans reads =
+      new EngineScans(store, time.lane("background"), VirtualLog.SILENT);
 
   @AfterEach
   void close() {

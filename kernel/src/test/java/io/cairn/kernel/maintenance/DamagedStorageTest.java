@@ -34,6 +34,7 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +66,13 @@ final class DamagedStorageTest {
 
   private DamagedStorage member(long leader, Optional<DamagedStorage.Rebuild> rebuild) {
     return new DamagedStorage(
-        status, new Transfers(leader), network, time, new Recorder(), new Levels(), rebuild);
+        status,
+        new Transfers(leader),
+        network,
+        time,
+        new Recorder(),
+        new VirtualLog(event -> logged.add(event.level())),
+        rebuild);
   }
 
   private void report(long leader) {
@@ -306,18 +313,6 @@ final class DamagedStorageTest {
     @Override
     public void execute(Runnable task) {
       tasks.add(task);
-    }
-  }
-
-  private final class Levels implements EventLog {
-    @Override
-    public boolean writes(Level level) {
-      return true;
-    }
-
-    @Override
-    public void log(Level level, String message, Field... fields) {
-      logged.add(level);
     }
   }
 

@@ -7,11 +7,11 @@ import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.virtual.KernelWorld;
-import io.cairn.kernel.virtual.NoLog;
 import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
@@ -174,6 +174,6 @@ final class EngineQuotaTest {
             defaults.memory(),
             defaults.flush());
     return new EngineQuota(
-        options, alarms, engine, proposer, time, time.lane("background"), new NoLog());
+        options, alarms, engine, proposer, time, time.lane("background"), VirtualLog.SILENT);
   }
 }

@@ -10,13 +10,13 @@ import io.cairn.kernel.directory.Repairs;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.FullDisk;
 import io.cairn.kernel.virtual.KernelWorld;
-import io.cairn.kernel.virtual.NoLog;
 import io.cairn.spi.consensus.Configuration;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.environment.Disk;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
+import io.cairn.virtualtime.VirtualLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ final class EngineRebuildTest {
   @Test
   void rebuildOfALearnerIsPendingUntilItsAlarmIsCleared() throws IOException {
     Disk disk = FileDisk.withoutSync(data);
-    Repairs repairs = new Repairs(disk, world.time, new NoLog(), 0);
+    Repairs repairs = new Repairs(disk, world.time, VirtualLog.SILENT, 0);
     repairs.begin(Repair.Kind.REBUILD, "diverged");
     world.raise(new Alarm(KernelWorld.MEMBER, Alarm.Kind.CORRUPT));
     world
@@ -53,7 +53,7 @@ final class EngineRebuildTest {
         .configuration(new Configuration(List.of(1L), List.of(KernelWorld.MEMBER)));
     world.consensus().drop(DropReason.NO_LEADER);
 
-    new EngineRebuild(disk, repairs, new NoLog()).finish(world.kernel().corruptionAlarm());
+    new EngineRebuild(disk, repairs, VirtualLog.SILENT).finish(world.kernel().corruptionAlarm());
     world.time.passMillis(5_000);
     assertThat(repairs.findPending()).isPresent();
 
@@ -80,7 +80,8 @@ final class EngineRebuildTest {
   void cancelledRebuildKeepsTheEngine() throws IOException {
     Disk disk = FileDisk.withoutSync(data);
     EngineRebuild rebuild =
-        new EngineRebuild(disk, new Repairs(disk, world.time, new NoLog(), 0), new NoLog());
+        new EngineRebuild(
+            disk, new Repairs(disk, world.time, VirtualLog.SILENT, 0), VirtualLog.SILENT);
     var _ = rebuild.request(new StorageException.Damaged("a record is damaged"));
 
     rebuild.cancel();
@@ -91,9 +92,9 @@ final class EngineRebuildTest {
   }
 
   private void prepareFetch(Disk disk) throws IOException {
-    Repairs repairs = new Repairs(disk, world.time, new NoLog(), 0);
+    Repairs repairs = new Repairs(disk, world.time, VirtualLog.SILENT, 0);
     repairs.load();
-    EngineRebuild rebuild = new EngineRebuild(disk, repairs, new NoLog());
+    EngineRebuild rebuild = new EngineRebuild(disk, repairs, VirtualLog.SILENT);
     var _ = rebuild.request(new StorageException.Damaged("a record is damaged"));
     var engines = new EngineDirectories(disk, _ -> new CrashingEngine(), () -> 0);
     rebuild.prepareFetch(engines, rebuild.findCause(engines).orElseThrow());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.metrics.RequestMetrics;
-import io.cairn.kernel.virtual.NoLog;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.DropReason;
 import io.cairn.spi.memory.MemoryAccount;
@@ -14,6 +13,7 @@ import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.Arrays;
 import java.util.Map;
@@ -26,7 +26,7 @@ final class PendingCommandTest {
       "etcd_server_request_duration_seconds[type, LeaseRevoke, success, %s]";
 
   private final RequestMetrics metrics =
-      new RequestMetrics(new VirtualTime(), new NoLog(), Long.MAX_VALUE);
+      new RequestMetrics(new VirtualTime(), VirtualLog.SILENT, Long.MAX_VALUE);
 
   /**
    * Clients often revoke leases that no longer exist. Counting these requests as failures would

@@ -19,7 +19,6 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Probe;
 import io.cairn.spi.environment.Scheduler;
@@ -36,6 +35,7 @@ import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.tracing.RequestTracer;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,7 +101,7 @@ public final class TestMember implements AutoCloseable {
                 life,
                 time,
                 new SplitMixRng(id),
-                new Log(),
+                new VirtualLog(event -> logged.add(event.message())),
                 Probe.NONE,
                 RequestTracer.OFF,
                 KernelOptions.Warnings.NONE,
@@ -347,18 +347,6 @@ public final class TestMember implements AutoCloseable {
     @Override
     public Cancellable after(long delayNanos, Lane lane, Runnable task) {
       return lanes.after(delayNanos, lane, task);
-    }
-  }
-
-  private final class Log implements EventLog {
-    @Override
-    public boolean writes(Level level) {
-      return true;
-    }
-
-    @Override
-    public void log(Level level, String message, Field... fields) {
-      logged.add(message);
     }
   }
 }

@@ -19,6 +19,7 @@ import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.tracing.RequestTracer;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -192,17 +193,7 @@ public final class KernelWorld implements AutoCloseable {
   }
 
   private EventLog log() {
-    return new EventLog() {
-      @Override
-      public boolean writes(Level level) {
-        return true;
-      }
-
-      @Override
-      public void log(Level level, String message, Field... fields) {
-        logged.add(message + " " + List.of(fields));
-      }
-    };
+    return new VirtualLog(event -> logged.add(event.text()));
   }
 
   /** Raises an alarm through the log. */

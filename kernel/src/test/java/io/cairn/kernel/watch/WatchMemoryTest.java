@@ -5,13 +5,13 @@ import static io.cairn.kernel.watch.WatchClient.watching;
 import static io.cairn.kernel.watch.WatchClient.withId;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.kernel.virtual.NoLog;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.WatchMessage;
+import io.cairn.virtualtime.VirtualLog;
 import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Objects;
@@ -39,7 +39,7 @@ final class WatchMemoryTest {
   }
 
   private final WatchWorld world = new WatchWorld(1 << 20);
-  private final ClientMemory memory = new ClientMemory(CAPACITY, () -> 0, new NoLog());
+  private final ClientMemory memory = new ClientMemory(CAPACITY, () -> 0, VirtualLog.SILENT);
   private final MemoryAccount account = memory.open("client", 0, () -> {});
   private final WatchClient client =
       new WatchClient(world, new Caller(null, null, false, false, new ChargedCall(account)));

@@ -19,11 +19,11 @@ import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.consensus.SnapshotSink;
 import io.cairn.spi.consensus.SnapshotSource;
 import io.cairn.spi.consensus.StateMachine;
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.plugin.HealthCheck;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualDisk;
+import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualNetwork;
 import io.cairn.virtualtime.VirtualTime;
 import java.io.IOException;
@@ -132,7 +132,7 @@ final class PostgresFailuresTest implements SharedSurroundings {
                 time,
                 time,
                 time.newRng(),
-                new SilentLog(),
+                VirtualLog.SILENT,
                 AssertionError::new,
                 network.endpoint(id, id, 1)));
     CountingMember member = new CountingMember((JournalConsensus) engine, disk);
@@ -166,16 +166,6 @@ final class PostgresFailuresTest implements SharedSurroundings {
   @Override
   public boolean hasFaults() {
     return false;
-  }
-
-  private record SilentLog() implements EventLog {
-    @Override
-    public boolean writes(EventLog.Level level) {
-      return false;
-    }
-
-    @Override
-    public void log(EventLog.Level level, String message, EventLog.Field... fields) {}
   }
 
   /** A member whose state is only its applied index. */

@@ -4,10 +4,10 @@ package io.cairn.http2;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.http2.FrameClient.Frame;
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.Bytes;
+import io.cairn.virtualtime.VirtualLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.RecvByteBufAllocator;
@@ -25,17 +25,7 @@ import org.junit.jupiter.api.Test;
 final class ConnectionMemoryTest {
   private static final int CAPACITY = 1 << 20;
 
-  private record NoLog() implements EventLog {
-    @Override
-    public boolean writes(Level level) {
-      return false;
-    }
-
-    @Override
-    public void log(Level level, String message, Field... fields) {}
-  }
-
-  private final ClientMemory memory = new ClientMemory(CAPACITY, () -> 0, new NoLog());
+  private final ClientMemory memory = new ClientMemory(CAPACITY, () -> 0, VirtualLog.SILENT);
   private final RecordingServer server = new RecordingServer();
   private final FrameClient client =
       new FrameClient(channel -> {

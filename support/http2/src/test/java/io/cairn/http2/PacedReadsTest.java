@@ -3,36 +3,21 @@ package io.cairn.http2;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.spi.environment.EventLog;
-import io.cairn.spi.environment.EventLog.Level;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.memory.MemoryAccount;
+import io.cairn.virtualtime.VirtualLog;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class PacedReadsTest {
-  private static final EventLog SILENT =
-      new EventLog() {
-        @Override
-        public boolean writes(Level level) {
-          return false;
-        }
-
-        @Override
-        public void log(Level level, String message, Field... fields) {
-          // The eviction is expected.
-        }
-      };
-
   @Test
   @SuppressWarnings("deprecation") // Netty deprecates the handle that its transports use.
   void preparedChannelIsPacedFromTheMomentThatItGetsAnAccount() {
-    ClientMemory memory = new ClientMemory(1 << 20, () -> 0, SILENT);
+    ClientMemory memory = new ClientMemory(1 << 20, () -> 0, VirtualLog.SILENT);
     memory.open("heavy", 0, () -> {}).newCharge().add(2 << 20);
     EmbeddedChannel channel = new EmbeddedChannel();
     ConnectionMemory.prepare(channel);
@@ -55,7 +40,7 @@ final class PacedReadsTest {
   @Test
   @SuppressWarnings("deprecation") // Netty deprecates the handle that its transports use.
   void inputOfAClientThatHasClosedIsNotDrainedWhileMemoryIsReclaimed() {
-    ClientMemory memory = new ClientMemory(1 << 20, () -> 0, SILENT);
+    ClientMemory memory = new ClientMemory(1 << 20, () -> 0, VirtualLog.SILENT);
     memory.open("heavy", 0, () -> {}).newCharge().add(2 << 20);
     EmbeddedChannel channel = new EmbeddedChannel();
     ConnectionMemory.open(channel, memory, 0);
