@@ -45,6 +45,10 @@ public final class Joiner {
    */
   private static final int REQUEST_STEPS = 4;
 
+  /** A healthy cluster looks lost to a process that knows only removed members. */
+  private static final String OUTDATED_CONTACTS =
+      "If the unreachable members have been removed, name the current ones in --initial-cluster";
+
   /**
    * The cluster ID and member ID under which a process starts.
    *
@@ -327,7 +331,9 @@ public final class Joiner {
       retry(
           "a new cluster is bootstrapped only when all initial members respond; start the"
               + " members at "
-              + silent,
+              + silent
+              + ". "
+              + OUTDATED_CONTACTS,
           survey);
     }
   }
@@ -383,9 +389,10 @@ public final class Joiner {
         Stream.concat(refusals, manual)
             .findFirst()
             .orElse(
-                "no leader responds; start a majority of the members. If a majority has lost its"
-                    + " data, an operator has to decide between restoring a backup and"
-                    + " --force-new-cluster on a remaining member"),
+                "no leader responds; start a majority of the members. "
+                    + OUTDATED_CONTACTS
+                    + ". If a majority has lost its data, an operator has to decide between"
+                    + " restoring a backup and --force-new-cluster on a remaining member"),
         survey);
   }
 

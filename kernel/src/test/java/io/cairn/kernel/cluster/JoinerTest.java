@@ -38,7 +38,10 @@ final class JoinerTest {
     describe(1, ClusterDescription.UNFOUNDED);
     CompletableFuture<Joiner.Ids> result = start(EMPTY_FOUNDER);
     assertThat(result).isNotDone();
-    assertThat(logged).singleElement().asString().contains("all initial members respond", url(2));
+    assertThat(logged)
+        .singleElement()
+        .asString()
+        .contains("all initial members respond", url(2), "--initial-cluster");
 
     // This member is joining a cluster, and has not received its data yet.
     describe(2, new ClusterDescription(CLUSTER, 2, Membership.EMPTY));
@@ -54,7 +57,10 @@ final class JoinerTest {
     describe(2, running(2, started(1), started(2), started(3)));
 
     assertThat(start(EMPTY_FOUNDER)).isNotDone();
-    assertThat(logged).singleElement().asString().contains("no leader responds");
+    assertThat(logged)
+        .singleElement()
+        .asString()
+        .contains("no leader responds", "--initial-cluster");
     assertThat(replaced).containsOnly(3L);
   }
 

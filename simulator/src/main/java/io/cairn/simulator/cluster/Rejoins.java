@@ -137,6 +137,9 @@ public final class Rejoins {
           || isReplaced(member)) {
         continue;
       }
+      if (member.rejoin().hasOutdatedContacts()) {
+        member.crash(false); // The next start names the current members, as the warning advises.
+      }
       if (repaired.add(member.id()) || !member.isRunning()) {
         member.repair();
       }

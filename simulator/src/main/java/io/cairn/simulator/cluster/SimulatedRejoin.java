@@ -28,6 +28,7 @@ final class SimulatedRejoin {
 
   private boolean hasFoundLoss;
   private boolean hasPublished;
+  private List<String> contacts = List.of();
 
   SimulatedRejoin(SimulatedCluster cluster, SimulatedMember member, Rng rng) {
     this.cluster = cluster;
@@ -73,7 +74,17 @@ final class SimulatedRejoin {
   private InitialCluster initialCluster(Collection<Long> ids, boolean joins) {
     Map<String, List<String>> urls = new TreeMap<>();
     ids.forEach(id -> urls.put(nameOf(id), List.of(cluster.urlOf(id))));
+    contacts = ids.stream().map(cluster::urlOf).filter(url -> !url.equals(member.url())).toList();
     return new InitialCluster(nameOf(member.id()), urls, joins, "", List.of(member.url()));
+  }
+
+  /** Whether the process waits to join, although {@code --initial-cluster} names no other voter. */
+  boolean hasOutdatedContacts() {
+    return member.isRunning()
+        && needsNewId()
+        && cluster.invariants().configuration().voters().stream()
+            .map(cluster::urlOf)
+            .noneMatch(contacts::contains);
   }
 
   private String nameOf(long id) {
