@@ -83,6 +83,8 @@
     <short.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</short.jvm.options>
     <unit.test.jvms>1</unit.test.jvms>
     <compiler.lint>-Xlint:all,-processing,-path,-classfile,-serial,-exports,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic</compiler.lint>
+    <!-- The compiler starts a hundred times. The module spi writes a start-up cache for it, which the others read. -->
+    <javac.cache.option>-XX:AOTCache=${maven.multiModuleProjectDirectory}/spi/target/javac.aot</javac.cache.option>
     <!-- Loading Dagger costs a second per compilation. A module whose tests declare a component sets "full". -->
     <test.annotation.processing>none</test.annotation.processing>
     <!-- -DskipTests skips all tests; -DskipUnitTests still runs the *IT classes of the profile ci. -->
@@ -577,6 +579,9 @@
               <!-- A short-lived JVM uses less CPU without the optimizing compiler. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J${javac.cache.option}</arg>
+              <!-- A missing or outdated cache only makes the start slower, so it deserves no warning. -->
+              <arg>-J-Xlog:aot*=off,cds*=off</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>

@@ -18,6 +18,7 @@
 
   <properties>
     <java.module.name>io.cairn.archive</java.module.name>
+    <maven.compiler.proc>none</maven.compiler.proc>
   </properties>
 
   <dependencies>

@@ -18,6 +18,7 @@
 
   <properties>
     <java.module.name>io.cairn.client</java.module.name>
+    <maven.compiler.proc>none</maven.compiler.proc>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <shaded.netty.scope>compile</shaded.netty.scope>
   </properties>

@@ -18,6 +18,7 @@
 
   <properties>
     <java.module.name>io.cairn.conformancetests</java.module.name>
+    <maven.compiler.proc>none</maven.compiler.proc>
     <maven.javadoc.skip>false</maven.javadoc.skip>
     <!-- Other modules wait for these tests, so they use two JVMs. -->
     <unit.test.jvms>2</unit.test.jvms>

@@ -18,6 +18,7 @@
 
   <properties>
     <java.module.name>io.cairn.kernel</java.module.name>
+    <maven.compiler.proc>none</maven.compiler.proc>
   </properties>
 
   <dependencies>

@@ -19,6 +19,7 @@
 
   <properties>
     <java.module.name>io.cairn.http2</java.module.name>
+    <maven.compiler.proc>none</maven.compiler.proc>
   </properties>
 
   <dependencies>
