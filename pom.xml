@@ -36,7 +36,7 @@
     <module>client</module>
     <module>support/environment</module>
     <module>kernel</module>
-    <module>support/restore</module>
+    <module>restore</module>
     <module>archive</module>
     <module>member</module>
     <module>consensus-postgres</module>
@@ -44,15 +44,15 @@
     <module>simulator</module>
     <module>support/grpc-tls</module>
     <module>support/http2</module>
-    <module>support/network-grpc</module>
+    <module>network-grpc</module>
     <module>support/api-protos</module>
     <module>api-grpc</module>
     <module>api-http</module>
     <module>tls</module>
-    <module>support/cli</module>
+    <module>cli</module>
     <module>server</module>
-    <module>support/training</module>
-    <module>support/packaging</module>
+    <module>packaging/training</module>
+    <module>packaging/maven-plugin</module>
     <module>benchmarks</module>
     <module>distribution</module>
     <module>testing/junit</module>

@@ -116,7 +116,7 @@ final class RecipesTest {
   @ParameterizedTest
   @ValueSource(strings = {"Leader", "Settings", "Counter"})
   void manualPrintsTheTestedCode(String name) throws IOException {
-    assertThat(Files.readString(Path.of("../../docs/java-api.md")))
+    assertThat(Files.readString(Path.of("../../docs/use/from-jetcd.md")))
         .contains(classOf("main", name), classOf("test", "Jetcd" + name));
   }
 

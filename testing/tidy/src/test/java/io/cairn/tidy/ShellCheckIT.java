@@ -29,7 +29,8 @@ final class ShellCheckIT {
 
     assertThat(scripts)
         .contains(
-            ".ci/run", "support/packaging/src/main/resources/io/cairn/packaging/home/bin/cairn");
+            ".ci/run",
+            "packaging/maven-plugin/src/main/resources/io/cairn/packaging/home/bin/cairn");
     assertThat(findings(tree, scripts)).isEmpty();
   }
 

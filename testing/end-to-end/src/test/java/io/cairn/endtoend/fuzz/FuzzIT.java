@@ -75,10 +75,10 @@ final class FuzzIT {
             new Target("api-grpc", "apigrpc.wire.RequestFuzzTarget", 20_000, ""),
             new Target(
                 "api-http", "apihttp.json.JsonFuzzTarget", 20_000, "com.google.gson.stream.*"),
-            new Target("support/network-grpc", "networkgrpc.PeerFrameFuzzTarget", 30_000, ""),
+            new Target("network-grpc", "networkgrpc.PeerFrameFuzzTarget", 30_000, ""),
             new Target("consensus-raft", "consensusraft.wire.RaftMessageFuzzTarget", 30_000, ""),
             new Target("kernel", "kernel.command.CommandFuzzTarget", 30_000, ""),
-            new Target("support/restore", "restore.BackupFuzzTarget", 1_500, ""),
+            new Target("restore", "restore.BackupFuzzTarget", 1_500, ""),
             new Target("tls", "tls.ChainFuzzTarget", 2_500, ""),
             new Target("server", "distribution.config.FlagFuzzTarget", 3_000, ""),
             new Target(

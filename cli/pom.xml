@@ -9,7 +9,6 @@
     <groupId>io.cairn</groupId>
     <artifactId>cairn-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>cairn-cli</artifactId>
@@ -92,7 +91,7 @@
         <filtering>true</filtering>
       </resource>
       <resource>
-        <directory>../../examples/toy-backend</directory>
+        <directory>../examples/toy-backend</directory>
         <targetPath>io/cairn/cli/templates/backend</targetPath>
         <filtering>true</filtering>
         <includes>
@@ -101,7 +100,7 @@
         </includes>
       </resource>
       <resource>
-        <directory>../../examples/solo-consensus</directory>
+        <directory>../examples/solo-consensus</directory>
         <targetPath>io/cairn/cli/templates/consensus</targetPath>
         <filtering>true</filtering>
         <includes>
@@ -110,7 +109,7 @@
         </includes>
       </resource>
       <resource>
-        <directory>../../examples/htpasswd-login</directory>
+        <directory>../examples/htpasswd-login</directory>
         <targetPath>io/cairn/cli/templates/login</targetPath>
         <filtering>true</filtering>
         <includes>
@@ -119,7 +118,7 @@
         </includes>
       </resource>
       <resource>
-        <directory>../../examples/redis-transport</directory>
+        <directory>../examples/redis-transport</directory>
         <targetPath>io/cairn/cli/templates/transport</targetPath>
         <filtering>true</filtering>
         <includes>
@@ -128,7 +127,7 @@
         </includes>
       </resource>
       <resource>
-        <directory>../../examples/sqlfile-archive</directory>
+        <directory>../examples/sqlfile-archive</directory>
         <targetPath>io/cairn/cli/templates/archive</targetPath>
         <filtering>true</filtering>
         <includes>
@@ -137,7 +136,7 @@
         </includes>
       </resource>
       <resource>
-        <directory>../../examples/deflate-decorator</directory>
+        <directory>../examples/deflate-decorator</directory>
         <targetPath>io/cairn/cli/templates/decorator</targetPath>
         <filtering>true</filtering>
         <includes>
@@ -146,7 +145,7 @@
         </includes>
       </resource>
       <resource>
-        <directory>../../examples/space-extension</directory>
+        <directory>../examples/space-extension</directory>
         <targetPath>io/cairn/cli/templates/extension</targetPath>
         <filtering>true</filtering>
         <includes>
@@ -155,7 +154,7 @@
         </includes>
       </resource>
       <resource>
-        <directory>../../examples/json-policy</directory>
+        <directory>../examples/json-policy</directory>
         <targetPath>io/cairn/cli/templates/interceptor</targetPath>
         <filtering>true</filtering>
         <includes>
@@ -164,7 +163,7 @@
         </includes>
       </resource>
       <resource>
-        <directory>../../examples/count-route</directory>
+        <directory>../examples/count-route</directory>
         <targetPath>io/cairn/cli/templates/route</targetPath>
         <filtering>true</filtering>
         <includes>

@@ -9,7 +9,6 @@
     <groupId>io.cairn</groupId>
     <artifactId>cairn-parent</artifactId>
     <version>${revision}</version>
-    <relativePath>../../pom.xml</relativePath>
   </parent>
 
   <artifactId>cairn-restore</artifactId>
