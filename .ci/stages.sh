@@ -39,8 +39,12 @@ run_tests() {
     -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false "${built[@]}" "$@"
 }
 
-as_root() {
-  if ((EUID == 0)); then step "$@"; else step sudo --non-interactive "$@"; fi
+# Runs this script again as root, with the caller's tools, and then returns the files that it wrote to the caller.
+rerun_as_root() {
+  local status=0
+  JAVA25_HOME=$(./build jdk) sudo --preserve-env --set-home env "PATH=$PATH:/usr/sbin:/sbin" ".ci/$suite" "$@" || status=$?
+  sudo chown --recursive --from=root "$(id -u):$(id -g)" .
+  exit "$status"
 }
 
 have() {
@@ -56,11 +60,11 @@ stage_tools() {
     # This policy keeps the packages from starting their services.
     if [[ ! -e /usr/sbin/policy-rc.d ]]; then
       printf '#!/bin/sh\nexit 101\n' >"$results/policy-rc.d"
-      as_root install "$results/policy-rc.d" /usr/sbin
-      trap 'as_root rm /usr/sbin/policy-rc.d' EXIT
+      step install "$results/policy-rc.d" /usr/sbin
+      trap 'rm /usr/sbin/policy-rc.d' EXIT
     fi
-    as_root apt-get -qq update
-    as_root env DEBIAN_FRONTEND=noninteractive apt-get -qq --yes install --no-install-recommends chromium \
+    step apt-get -qq update
+    step env DEBIAN_FRONTEND=noninteractive apt-get -qq --yes install --no-install-recommends chromium \
       chromium-driver curl etcd-client etcd-server jq openssl pgbouncer postgresql prometheus shellcheck strace util-linux xz-utils >/dev/null
   fi
   have actionlint helm kube-apiserver weed ||
@@ -109,6 +113,10 @@ main() {
       exit 2
     fi
   done
+  # These stages install packages, mount file systems or create namespaces.
+  if ((EUID != 0)) && [[ " ${*:-${stages[*]}} " =~ \ (tools|integration|tagged)\  ]]; then
+    rerun_as_root "$@"
+  fi
   if (($# == 0)); then
     rm -rf "$results"
     set -- "${stages[@]}"

@@ -18,6 +18,8 @@
 
   <properties>
     <java.module.name>io.cairn.distribution.standard</java.module.name>
+    <!-- The start-up cache and the tarball take minutes, and only the *IT classes need them. -->
+    <cairn.archive>none</cairn.archive>
   </properties>
 
   <dependencies>
@@ -116,4 +118,20 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- The complete package: for the *IT classes, and for "mvn -DskipTests package", whose purpose it is. -->
+      <id>ci</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <cairn.archive>gz</cairn.archive>
+      </properties>
+    </profile>
+  </profiles>
 </project>

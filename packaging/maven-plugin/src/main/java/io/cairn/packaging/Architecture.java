@@ -2,6 +2,7 @@
 package io.cairn.packaging;
 
 import java.util.List;
+import java.util.Optional;
 
 /** The CPU architectures for which a distribution can be built. */
 enum Architecture {
@@ -30,19 +31,12 @@ enum Architecture {
     this.nativeEntries = List.of(nativeEntries);
   }
 
-  /**
-   * Returns the architecture for the system properties {@code os.name} and {@code os.arch}.
-   *
-   * @throws IllegalArgumentException if Cairn does not run on that system
-   */
-  static Architecture of(String system, String processor) {
+  /** Finds the architecture for the system properties {@code os.name} and {@code os.arch}. */
+  static Optional<Architecture> find(String system, String processor) {
     return switch (system + " " + processor) {
-      case "Linux amd64" -> AMD64;
-      case "Linux aarch64" -> ARM64;
-      default ->
-          throw new IllegalArgumentException(
-              "a distribution is built on Linux for amd64 or arm64, but this is %s on %s"
-                  .formatted(system, processor));
+      case "Linux amd64" -> Optional.of(AMD64);
+      case "Linux aarch64" -> Optional.of(ARM64);
+      default -> Optional.empty();
     };
   }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import javax.inject.Inject;
 import org.apache.maven.artifact.Artifact;
 import org.apache.maven.execution.MavenSession;
@@ -45,7 +46,7 @@ public final class PackageMojo extends AbstractMojo {
   /**
    * The output format. {@code gz} and {@code xz} produce a compressed archive. {@code directory}
    * produces only the directory. {@code none} is like {@code directory}, but omits the start-up
-   * cache.
+   * cache, and on a system other than Linux the directory too.
    */
   @Parameter(property = "cairn.archive", defaultValue = "gz")
   private String archive;
@@ -87,6 +88,20 @@ public final class PackageMojo extends AbstractMojo {
   public void execute() throws MojoExecutionException {
     try {
       requireServer();
+      String system = System.getProperty("os.name");
+      String processor = System.getProperty("os.arch");
+      Optional<Architecture> architecture = Architecture.find(system, processor);
+      if (architecture.isEmpty()) {
+        String reason =
+            "a distribution is built on Linux for amd64 or arm64, but this is %s on %s"
+                .formatted(system, processor);
+        if (format() != Format.NONE) {
+          throw new IllegalArgumentException(
+              reason + "; -Dcairn.archive=none builds only the jars");
+        }
+        getLog().warn("Only the jar is built: " + reason);
+        return;
+      }
       Dependencies dependencies = new Dependencies(project, session, projects, repositories);
       Layout layout =
           Layout.of(dependencies, dependencies.describe(project.getArtifacts()), isolatePlugins);
@@ -100,7 +115,7 @@ public final class PackageMojo extends AbstractMojo {
               layout.plugins(),
               layout.tools(),
               jdk(),
-              Architecture.of(System.getProperty("os.name"), System.getProperty("os.arch")),
+              architecture.get(),
               modules,
               trainingArguments,
               format(),

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
  * or pass a BouncyCastle type as a supertype. {@code -Xlog:aot+verification=trace} names the
  * culprit.
  */
-final class AotCacheTest {
+@Concurrent
+final class AotCacheIT {
   private static final long SECONDS_MAX = 60;
 
   @Test
