@@ -310,9 +310,11 @@ final class MemberAssembly {
   }
 
   private long indexBytes() {
-    long budget =
-        config.memoryBytes() == 0 ? 2 * Runtime.getRuntime().maxMemory() : config.memoryBytes();
-    IndexLimit limit = new IndexLimit(SystemMemory.read().totalBytes(), budget);
+    long system = SystemMemory.read().totalBytes();
+    IndexLimit limit =
+        config.memoryBytes() == 0
+            ? IndexLimit.ofHeap(system, Runtime.getRuntime().maxMemory())
+            : new IndexLimit(system, config.memoryBytes());
     limit.warnIfShort(config.get(MemoryOptions.INDEX_LIMIT), log);
     return limit.bytes(config.get(MemoryOptions.INDEX_LIMIT));
   }

@@ -78,11 +78,16 @@ public final class DatabaseUrl {
     return parse(text, Map.of());
   }
 
-  private static Map<String, String> variables(Map<String, String> environment) {
+  private Map<String, String> variables(Map<String, String> environment) {
     Map<String, String> values = new TreeMap<>();
     for (Parameter parameter : Parameter.LIBPQ) {
       String value = environment.getOrDefault(parameter.variable(), "");
-      if (!value.isEmpty()) {
+      if (value.isEmpty()) {
+        continue;
+      }
+      if (parameter.isForeign(value)) {
+        ignored.add("the variable " + parameter.variable());
+      } else {
         values.put(parameter.name(), value);
       }
     }

@@ -87,6 +87,14 @@ record Parameter(String name, String variable, String property, String values) {
           "socketTimeout",
           "targetServerType");
 
+  /** The parameters with restricted values that concern neither TLS nor the login. */
+  private static final Set<String> HARMLESS =
+      Set.of(
+          "connect_timeout",
+          "max_protocol_version",
+          "min_protocol_version",
+          "target_session_attrs");
+
   /** A password that a wrong separator has joined to another value. Errors would quote it. */
   private static final Pattern JOINED_PASSWORD =
       Pattern.compile("(?i)(password|pwd)\\s*[=:]|://.*@");
@@ -115,7 +123,7 @@ record Parameter(String name, String variable, String property, String values) {
    * @param label names the parameter and its source in the message
    */
   void check(String value, String label) {
-    if (!value.isEmpty() && !value.matches("(?is)" + values)) {
+    if (!value.isEmpty() && !supports(value)) {
       throw new IllegalArgumentException(
           values.isEmpty()
               ? label + " is not supported; remove it"
@@ -125,6 +133,18 @@ record Parameter(String name, String variable, String property, String values) {
       throw new IllegalArgumentException(
           label + " seems to include a password; check the separators");
     }
+  }
+
+  /**
+   * Whether a variable with this value is meant for another program, and can be ignored without
+   * risk.
+   */
+  boolean isForeign(String value) {
+    return HARMLESS.contains(name) && !supports(value);
+  }
+
+  private boolean supports(String value) {
+    return value.matches("(?is)" + values);
   }
 
   private static Parameter of(String name, String variable) {

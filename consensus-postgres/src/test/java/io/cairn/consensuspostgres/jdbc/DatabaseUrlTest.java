@@ -133,4 +133,17 @@ final class DatabaseUrlTest {
     assertThat(url.properties()).containsEntry("sslmode", "verify-full");
     assertThat(url.ignored()).singleElement().asString().contains("keepalives");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PGTARGETSESSIONATTRS, standby",
+    "PGCONNECT_TIMEOUT, -1",
+    "PGMINPROTOCOLVERSION, 3.2"
+  })
+  void harmlessVariableOfAnotherProgramIsIgnoredByName(String variable, String value) {
+    DatabaseUrl url = DatabaseUrl.parse("postgres://db/s", Map.of(variable, value));
+
+    assertThat(url.ignored()).singleElement().asString().contains(variable);
+    assertThat(url.properties()).doesNotContainValue(value);
+  }
 }

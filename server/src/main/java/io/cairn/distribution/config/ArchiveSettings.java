@@ -49,7 +49,10 @@ public final class ArchiveSettings {
   private static final Flag<Long> INTERVAL =
       SECTION.nanos("archive-interval", "500ms", "Time between uploads of changes.");
   private static final Flag<Boolean> MERGE =
-      SECTION.bool("archive-merge", true, "Merge old changes into fewer objects.");
+      SECTION.bool(
+          "archive-merge",
+          true,
+          "Merge old changes into fewer objects; by default off if the retention is 0.");
   private static final Flag<Boolean> ACCEPT_KEY_LOSS =
       SECTION.bool(
           "archive-accept-key-loss",
@@ -130,8 +133,13 @@ public final class ArchiveSettings {
     return new ArchiveOptions.Policy(
         TimeUnit.NANOSECONDS.toMillis(RETENTION.of(values)),
         TimeUnit.NANOSECONDS.toMillis(INTERVAL.of(values)),
-        MERGE.of(values) ? ArchiveOptions.Policy.MERGE_MILLIS : 0,
+        merges() ? ArchiveOptions.Policy.MERGE_MILLIS : 0,
         ACCEPT_KEY_LOSS.of(values));
+  }
+
+  /** Merging deletes objects, whereas a retention of 0 promises that nothing is deleted. */
+  private boolean merges() {
+    return MERGE.isGiven(values) ? MERGE.of(values) : RETENTION.of(values) != 0;
   }
 
   /**

@@ -34,10 +34,13 @@ final class Protection {
       Pattern.compile(
           ".*_(SERVICE_(HOST|PORT.*)|PORT(_\\d+_.*)?)|ETCD_((PEER|CLIENT)_)?(CA|CA_?CERT|CERT|KEY)_?FILE");
 
-  /** Other words for the archive's key. The keys that give access to S3 are not meant. */
+  /**
+   * Other words for the archive's key. The keys that give access to S3 are not meant, nor are the
+   * credentials of backup scripts.
+   */
   private static final Pattern MEANS_ARCHIVE_KEY =
       Pattern.compile(
-          "(?!.*s3).*((archiv|backup).*(key|crypt|pass|secret)|(key|crypt).*archiv|encrypt.*key).*");
+          "(?!.*s3).*(archiv.*(key|crypt|pass|secret)|backup.*crypt|(key|crypt).*archiv|encrypt.*key).*|backupkey(file)?");
 
   private static final int LETTERS_PER_TYPO = 5;
   private static final int TYPOS_MAX = 2;

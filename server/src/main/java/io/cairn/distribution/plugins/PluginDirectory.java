@@ -38,9 +38,10 @@ final class PluginDirectory {
   static PluginDirectory load(Path directory, boolean isDropIn) {
     PluginDirectory found = new PluginDirectory(isDropIn);
     PluginLoader shared = found.loadLoose(directory);
+    List<Installed> loose = found.plugins();
     for (Path entry : list(directory, "")) {
       if (Files.isDirectory(entry) && !entry.endsWith("lost+found")) {
-        found.loadSubdirectory(entry, shared);
+        found.loadSubdirectory(entry, shared).forEach(each -> found.addUnlessLoose(each, loose));
       }
     }
     if (found.plugins.isEmpty() && !found.libraries.isEmpty()) {
@@ -90,14 +91,14 @@ final class PluginDirectory {
     return shared;
   }
 
-  private void loadSubdirectory(Path directory, PluginLoader shared) {
+  private List<Installed> loadSubdirectory(Path directory, PluginLoader shared) {
     List<Jar> jars = list(directory, ".jar").stream().map(Jar::read).toList();
     List<Jar> listing = jars.stream().filter(Jar::listsPlugins).toList();
     if (listing.isEmpty()) {
       warnings.add(
           "the directory '%s' is ignored, because no jar directly in it has a file 'META-INF/services/%s'"
               .formatted(directory, Plugin.class.getName()));
-      return;
+      return List.of();
     }
     warnOfConflicts(jars);
     PluginLoader classes = open(directory, jars, shared);
@@ -106,7 +107,20 @@ final class PluginDirectory {
     // A plugin may use one of Cairn's plugins as a library. That copy is not installed.
     List<Installed> foreign =
         listed.stream().filter(each -> !each.type().getName().startsWith("io.cairn.")).toList();
-    plugins.addAll(foreign.isEmpty() ? listed : foreign);
+    return foreign.isEmpty() ? listed : foreign;
+  }
+
+  /** A loose jar wins, because operators keep its previous version in a subdirectory. */
+  private void addUnlessLoose(Installed plugin, List<Installed> loose) {
+    loose.stream()
+        .filter(each -> each.kind() == plugin.kind() && each.name().equals(plugin.name()))
+        .findFirst()
+        .ifPresentOrElse(
+            winner ->
+                warnings.add(
+                    "%s is ignored, because '%s' has the same plugin; remove one of them"
+                        .formatted(plugin, winner.source())),
+            () -> plugins.add(plugin));
   }
 
   private PluginLoader open(Path place, List<Jar> jars, @Nullable PluginLoader shared) {

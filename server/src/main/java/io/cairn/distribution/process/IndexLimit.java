@@ -33,6 +33,23 @@ public record IndexLimit(long systemBytes, long budgetBytes) {
    */
   private static final int SHARE_MIN = 16;
 
+  /** What a member without a configured budget takes between bursts. */
+  private static final long RESTING_BYTES = 384L << 20;
+
+  /**
+   * Returns the limit of a member without {@code --memory-budget}.
+   *
+   * <p>The launcher's default budget, at most a quarter of the memory, is a ceiling that only
+   * bursts reach. The index does not yield to it, because a store that fitted under a fixed budget
+   * must still accept puts. A larger heap was chosen by an operator or an application, and counts
+   * in full.
+   */
+  public static IndexLimit ofHeap(long systemBytes, long heapBytesMax) {
+    long ceiling = 2 * heapBytesMax;
+    boolean isDefault = ceiling <= systemBytes / 3; // The JVM rounds the heap's size up.
+    return new IndexLimit(systemBytes, isDefault ? Math.min(ceiling, RESTING_BYTES) : ceiling);
+  }
+
   /**
    * The limit in effect.
    *

@@ -25,7 +25,7 @@ public final class MemoryOptions {
           Option.text(
               "index-memory-limit",
               "Size of the key index at which puts are refused; by default a third of the memory"
-                  + " beyond the budget."),
+                  + " beyond --memory-budget, or beyond 384M if that is not set."),
           MemoryOptions::size);
   public static final Flag<Integer> PARALLELISM =
       SECTION.add(

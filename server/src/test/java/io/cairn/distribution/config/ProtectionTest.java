@@ -38,6 +38,8 @@ final class ProtectionTest {
 
   @ParameterizedTest
   @CsvSource({
+    "ETCD_BACKUP_KEY_FILE, archive-key-file",
+    "ETCD_BACKUP_ENCRYPTION_SECRET, archive-key-file",
     "ETCD_ARCHIVE_KEY, archive-key-file",
     "CAIRN_ARCHIVE_KEY_FILE, archive-key-file",
     "ARCHIVE_KEY_FILE, archive-key-file",
@@ -65,6 +67,9 @@ final class ProtectionTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "ETCD_BACKUP_SSH_KEY",
+        "ETCD_BACKUP_PASSWORD",
+        "ETCD_BACKUP_SECRET_NAME",
         "ETCD_PORT",
         "ETCD_CLIENT_SERVICE_HOST",
         "ETCD_PEER_PORT_2380_TCP_ADDR",

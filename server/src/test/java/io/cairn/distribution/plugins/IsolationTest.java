@@ -273,6 +273,16 @@ final class IsolationTest {
             "jdk.unsupported");
   }
 
+  @Test
+  void looseJarWinsOverTheSamePluginInASubdirectory() throws Exception {
+    jars.write("a-2.jar", reporting("a", "Library.version()"), library("current"));
+    jars.write("old/a-1.jar", reporting("a", "Library.version()"), library("previous"));
+    jars.write("other/b.jar", reporting("b", "Library.version()"), library("only here"));
+
+    assertThat(reports()).containsExactly("current", "only here");
+    assertThat(load().warnings()).singleElement().asString().contains("a-1.jar", "a-2.jar");
+  }
+
   private static String library(String version) {
     return "public class Library { public static String version() { return \"%s\"; } }"
         .formatted(version);

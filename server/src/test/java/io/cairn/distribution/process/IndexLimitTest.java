@@ -32,6 +32,12 @@ final class IndexLimitTest {
     assertThat(lines).hasSize(warns ? 1 : 0);
   }
 
+  @ParameterizedTest(name = "{0} MiB of memory, a heap of up to {1}: {2}")
+  @CsvSource({"512, 192, 42", "4096, 514, 1237", "16384, 2048, 5333", "16384, 4096, 2730"})
+  void defaultCeilingOfTheHeapDoesNotLowerTheLimit(long system, long heap, long expected) {
+    assertThat(IndexLimit.ofHeap(system << 20, heap << 20).bytes(0) >> 20).isEqualTo(expected);
+  }
+
   private record Lines(List<String> messages) implements EventLog {
     @Override
     public boolean writes(Level level) {
