@@ -95,7 +95,8 @@ final class ClientService {
   void listen(int connectionsMax, StartedParts started) throws StartException {
     Map<Installed, List<ListenAddress>> others = new LinkedHashMap<>();
     for (Installed each : parts.plugins().all(PluginDescriptor.Kind.TRANSPORT)) {
-      List<ListenAddress> addresses = ((TransportPlugin) each.plugin()).addresses(parts.settings());
+      List<ListenAddress> addresses =
+          ((TransportPlugin) each.plugin()).addresses(parts.settings().seenBy(each));
       if (!each.descriptor().offers(TransportPlugin.CLIENT_URLS)
           && (!addresses.isEmpty() || BoundParts.isBound(each.plugin()))) {
         others.put(each, addresses);

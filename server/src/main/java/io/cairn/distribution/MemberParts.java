@@ -65,7 +65,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -159,9 +159,9 @@ final class MemberParts implements PluginContext {
     if (type == Rng.class) {
       found = List.of(SplitMixRng.unpredictable()); // Each part gets its own generator.
     } else if (type == TlsProvider.class) {
-      found = parts(Kind.TLS, TlsPlugin.class, tls -> Optional.of(tls.create(this)));
+      found = parts(Kind.TLS, TlsPlugin.class, (tls, context) -> Optional.of(tls.create(context)));
     } else if (type == PasswordCheck.class) {
-      found = parts(Kind.LOGIN, LoginPlugin.class, login -> login.create(this));
+      found = parts(Kind.LOGIN, LoginPlugin.class, LoginPlugin::create);
     } else if (type == AccessControl.class) {
       found = List.of(access().control());
     } else if (type == Authenticator.class) {
@@ -185,7 +185,7 @@ final class MemberParts implements PluginContext {
       extensions =
           new Extensions(
               plugins().all(Kind.EXTENSION),
-              each -> create(each, ExtensionPlugin.class, plugin -> plugin.create(this)),
+              each -> create(each, ExtensionPlugin.class, ExtensionPlugin::create),
               log());
     }
     return extensions;
@@ -200,7 +200,9 @@ final class MemberParts implements PluginContext {
    * permissions.
    */
   AccessPlugin.Parts access() {
-    return parts(Kind.AUTH, AccessPlugin.class, access -> Optional.of(access.create(this))).stream()
+    return parts(
+            Kind.AUTH, AccessPlugin.class, (access, context) -> Optional.of(access.create(context)))
+        .stream()
         .findFirst()
         .orElseGet(() -> new AccessPlugin.Parts(AccessControl.open(), Authenticator.ANONYMOUS));
   }
@@ -209,7 +211,7 @@ final class MemberParts implements PluginContext {
     return parts(
             Kind.NETWORK,
             NetworkPlugin.class,
-            network -> Optional.of(network.create(this, networkOptions())))
+            (network, context) -> Optional.of(network.create(context, networkOptions())))
         .stream()
         .findFirst()
         .orElseThrow(() -> new PluginException("this distribution has no peer network"));
@@ -245,7 +247,8 @@ final class MemberParts implements PluginContext {
                 create(
                         chosen(Choice.CONSENSUS),
                         ConsensusPlugin.class,
-                        engine -> Optional.of(engine.create(this, consensusOptions())))
+                        (engine, context) ->
+                            Optional.of(engine.create(context, consensusOptions())))
                     .stream()
                     .toList())
         .getFirst();
@@ -255,10 +258,16 @@ final class MemberParts implements PluginContext {
   StorageBackend backend() {
     BackendStack stack = backendStack();
     return stack.decorate(
-        create(stack.backend(), StorageBackend.class, each -> Optional.of(each.configure(this)))
+        create(
+                stack.backend(),
+                StorageBackend.class,
+                (each, context) -> Optional.of(each.configure(context)))
             .orElseThrow(),
         decorator ->
-            create(decorator, StorageDecorator.class, each -> Optional.of(each.configure(this)))
+            create(
+                    decorator,
+                    StorageDecorator.class,
+                    (each, context) -> Optional.of(each.configure(context)))
                 .orElseThrow());
   }
 
@@ -272,14 +281,14 @@ final class MemberParts implements PluginContext {
             create(
                 each,
                 InterceptorPlugin.class,
-                plugin -> plugin.create(this).map(part -> all.add(each, part)));
+                (plugin, context) -> plugin.create(context).map(part -> all.add(each, part)));
       }
       for (Installed each : plugins().all(Kind.ROUTE)) {
         var _ =
             create(
                 each,
                 RoutePlugin.class,
-                plugin -> plugin.create(this).map(part -> all.add(each, part)));
+                (plugin, context) -> plugin.create(context).map(part -> all.add(each, part)));
       }
     }
     return requestPlugins;
@@ -287,7 +296,10 @@ final class MemberParts implements PluginContext {
 
   /** Creates a transport. Call this once per transport. */
   Transport transport(Installed plugin) {
-    return create(plugin, TransportPlugin.class, transport -> Optional.of(transport.create(this)))
+    return create(
+            plugin,
+            TransportPlugin.class,
+            (transport, context) -> Optional.of(transport.create(context)))
         .orElseThrow();
   }
 
@@ -295,12 +307,13 @@ final class MemberParts implements PluginContext {
   ObjectStore archive(ArchiveSettings archive) {
     return archive
         .findPlugin()
-        .flatMap(
-            plugin -> create(plugin, ArchivePlugin.class, _ -> Optional.of(archive.open(this))))
+        .flatMap(plugin ->
+            create(plugin, ArchivePlugin.class, (_, context) -> Optional.of(archive.open(context))))
         .orElseGet(() -> archive.open(this));
   }
 
-  private <P, T> List<T> parts(Kind kind, Class<P> type, Function<P, Optional<T>> creation) {
+  private <P, T> List<T> parts(
+      Kind kind, Class<P> type, BiFunction<P, PluginContext, Optional<T>> creation) {
     return once(
         kind,
         () ->
@@ -321,10 +334,11 @@ final class MemberParts implements PluginContext {
   }
 
   private <P, T> Optional<T> create(
-      Installed plugin, Class<P> type, Function<P, Optional<T>> creation) {
+      Installed plugin, Class<P> type, BiFunction<P, PluginContext, Optional<T>> creation) {
     Optional<T> part;
     try {
-      part = creation.apply(type.cast(plugin.plugin()));
+      part =
+          creation.apply(type.cast(plugin.plugin()), new Context(settings().seenBy(plugin), this));
     } catch (PluginException | ConsensusException | StorageException e) {
       throw e;
     } catch (RuntimeException | LinkageError | ServiceConfigurationError e) {
@@ -385,5 +399,18 @@ final class MemberParts implements PluginContext {
             "started plugins",
             field("running", String.valueOf(names.get(true))),
             field("not-chosen-or-not-enabled", String.valueOf(names.get(false))));
+  }
+
+  /** The member's services, with the options as one plugin sees them. */
+  private record Context(Configuration settings, PluginContext member) implements PluginContext {
+    @Override
+    public <T> List<T> all(Class<T> type) {
+      return member.all(type);
+    }
+
+    @Override
+    public long heapBytes() {
+      return member.heapBytes();
+    }
   }
 }

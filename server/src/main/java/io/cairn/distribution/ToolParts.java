@@ -90,10 +90,12 @@ final class ToolParts implements BackendSource {
     Configuration settings = configure(List.of(), pluginsDir);
     try {
       BackendStack stack = BackendStack.of(settings.plugins(), name);
-      PluginContext context = contextOf(settings);
       return stack.decorate(
-          ((StorageBackend) stack.backend().plugin()).configure(context),
-          decorator -> ((StorageDecorator) decorator.plugin()).configure(context));
+          ((StorageBackend) stack.backend().plugin())
+              .configure(contextOf(settings.seenBy(stack.backend()))),
+          decorator ->
+              ((StorageDecorator) decorator.plugin())
+                  .configure(contextOf(settings.seenBy(decorator))));
     } catch (IllegalArgumentException | IllegalStateException e) {
       throw new ToolException(e.getMessage(), e);
     }
@@ -108,7 +110,10 @@ final class ToolParts implements BackendSource {
               .orElseThrow(() -> new ToolException("required flag(s) \"archive-url\" not set"));
       ArchiveKeys keys = archive.readKeys();
       PluginContext context =
-          archive.findPlugin().isPresent() ? contextWithTls(settings) : contextOf(settings);
+          archive
+              .findPlugin()
+              .map(plugin -> contextWithTls(settings.seenBy(plugin)))
+              .orElseGet(() -> contextOf(settings));
       return new Archive(archive.url().toString(), archive.open(context), keys);
     } catch (IOException | ConfigException | IllegalArgumentException | IllegalStateException e) {
       throw new ToolException(e.getMessage(), e);
@@ -126,10 +131,12 @@ final class ToolParts implements BackendSource {
         new ThreadLanes((what, cause) -> {
           throw new IllegalStateException(what, cause);
         });
-    PluginContext withLanes = PluginContext.of(settings, basic.log(), basic.time(), lanes);
     TlsProvider tls =
         settings.plugins().all(Kind.TLS).stream()
-            .map(each -> ((TlsPlugin) each.plugin()).create(withLanes))
+            .map(each ->
+                ((TlsPlugin) each.plugin())
+                    .create(
+                        PluginContext.of(settings.seenBy(each), basic.log(), basic.time(), lanes)))
             .findFirst()
             .orElse(TlsProvider.NONE);
     return PluginContext.of(settings, basic.log(), basic.time(), tls);

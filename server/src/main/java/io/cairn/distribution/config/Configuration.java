@@ -39,8 +39,21 @@ public final class Configuration implements Settings {
   private final List<Notice> notices;
   private final boolean fromFile;
 
+  /** Whether a foreign plugin reads this object; see {@link #seenBy}. */
+  private final boolean isForeign;
+
   private Configuration(
       OptionTable table, Map<String, String> given, List<Notice> notices, boolean fromFile) {
+    this(table, given, notices, fromFile, false);
+  }
+
+  private Configuration(
+      OptionTable table,
+      Map<String, String> given,
+      List<Notice> notices,
+      boolean fromFile,
+      boolean isForeign) {
+    this.isForeign = isForeign;
     this.table = table;
     this.given = given;
     this.notices = notices;
@@ -155,6 +168,14 @@ public final class Configuration implements Settings {
   }
 
   /**
+   * Returns the values for a plugin. If a foreign plugin and Cairn have an option of the same name,
+   * the plugin gets the operator's value, and Cairn gets its default.
+   */
+  public Configuration seenBy(Installed plugin) {
+    return new Configuration(table, given, notices, fromFile, plugin.isForeign());
+  }
+
+  /**
    * Returns the text of {@code --help}. All arguments are ignored except the option that sets the
    * drop-in plugin directory.
    */
@@ -249,6 +270,7 @@ public final class Configuration implements Settings {
   /** Messages about the sources of the configuration, and about options that have no effect. */
   public List<Notice> notices() {
     List<Notice> all = new ArrayList<>(notices);
+    all.addAll(table.notices());
     ignoredByReason()
         .forEach((reason, options) ->
             all.add(
@@ -291,7 +313,7 @@ public final class Configuration implements Settings {
 
   private void check(Installed plugin) {
     try {
-      plugin.plugin().check(this);
+      plugin.plugin().check(seenBy(plugin));
     } catch (ConfigException | IllegalArgumentException e) {
       throw e;
     } catch (RuntimeException | LinkageError e) {
@@ -331,11 +353,15 @@ public final class Configuration implements Settings {
 
   @Override
   public boolean isGiven(String name) {
-    return given.containsKey(name);
+    return given.containsKey(name) && (isForeign || table.findCeded(name) == null);
   }
 
   @Override
   public String text(String name) {
+    Option ceded = table.findCeded(name);
+    if (ceded != null && !isForeign) {
+      return ceded.defaultValue();
+    }
     Option option = table.find(name);
     if (option == null) {
       throw new IllegalArgumentException("there is no option '" + name + "'");

@@ -77,7 +77,10 @@ public final class Help {
     StringBuilder text = new StringBuilder(USAGE).append(EXAMPLES);
     for (OptionSection section : table.sections()) {
       List<Option> working =
-          section.options().stream().filter(option -> option.ignoredBecause().isEmpty()).toList();
+          section.options().stream()
+              .filter(option -> option.ignoredBecause().isEmpty())
+              .filter(option -> option.equals(table.find(option.name())))
+              .toList();
       if (!working.isEmpty()) {
         text.append('\n').append(section.title()).append(":\n");
       }

@@ -16,6 +16,7 @@ import io.cairn.spi.plugin.Option;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,11 +57,14 @@ final class OptionTable {
   private final Map<String, Option> byName = new LinkedHashMap<>();
   private final Map<String, Installed> owners = new HashMap<>();
 
+  /** The options of Cairn whose names belong to foreign plugins. */
+  private final Map<String, Option> ceded = new LinkedHashMap<>();
+
   /**
    * Collects the options.
    *
-   * @throws PluginException if a plugin declares an option that already exists, or an invalid
-   *     default
+   * @throws PluginException if a plugin declares an option that is reserved or that another plugin
+   *     has, or an invalid default
    */
   OptionTable(Plugins plugins) {
     this.plugins = plugins;
@@ -82,23 +86,27 @@ final class OptionTable {
         IgnoredOptions.SECTION,
         choices());
     sections.forEach(section -> section.options().forEach(each -> byName.put(each.name(), each)));
+    plugins.all().stream()
+        .sorted(Comparator.comparing(Installed::isForeign))
+        .forEach(plugin -> plugin.options().forEach(option -> declare(option, plugin)));
     for (Installed plugin : plugins.all()) {
       OptionSection section =
           new OptionSection(
               "Plugin '" + plugin.name() + "' (" + plugin.descriptor().summary() + ")");
-      for (Option option : plugin.options()) {
-        declare(option, plugin);
-        section.add(option);
-      }
+      plugin.options().forEach(section::add);
       sections.add(section);
     }
   }
 
   private void declare(Option option, Installed plugin) {
     String name = option.name();
-    if (byName.putIfAbsent(name, option) != null
-        || SILENTLY_IGNORED.contains(name)
-        || HELP.contains(name)) {
+    Option earlier = byName.put(name, option);
+    if (earlier != null
+        && plugin.isForeign()
+        && isOwn(earlier)
+        && !ReservedOptions.contains(name)) {
+      ceded.put(name, earlier);
+    } else if (earlier != null || SILENTLY_IGNORED.contains(name) || HELP.contains(name)) {
       throw new PluginException(
           "%s declares the option --%s, which belongs to %s"
               .formatted(plugin, name, Objects.toString(owners.get(name), "the server")));
@@ -146,6 +154,26 @@ final class OptionTable {
     return byName.get(name);
   }
 
+  /** Returns Cairn's option of this name if a foreign plugin has the name, or else null. */
+  @Nullable Option findCeded(String name) {
+    return ceded.get(name);
+  }
+
+  /** Warns of each option of Cairn that cannot be set. */
+  List<Configuration.Notice> notices() {
+    return ceded.keySet().stream()
+        .map(name ->
+            new Configuration.Notice(
+                true,
+                ("%s has an option with the name of one of Cairn's, which therefore keeps its"
+                     + " default; to set both, give the plugin's option a name that begins with"
+                     + " 'plugin-'")
+                    .formatted(owners.get(name)),
+                "option",
+                "--" + name))
+        .toList();
+  }
+
   /** Returns a clause that names the missing plugin of an unknown option, or an empty string. */
   String missingPlugin(String option) {
     return StandardPlugin.findOwner(option)
@@ -159,6 +187,6 @@ final class OptionTable {
   /** Whether the server or one of this project's plugins declares the option. */
   boolean isOwn(Option option) {
     Installed owner = owners.get(option.name());
-    return owner == null || owner.plugin().getClass().getName().startsWith("io.cairn.");
+    return owner == null || !owner.isForeign();
   }
 }

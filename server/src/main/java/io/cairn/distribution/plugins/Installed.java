@@ -116,6 +116,11 @@ public record Installed(
     return ContextSwitch.unwrap(plugin).getClass();
   }
 
+  /** Whether this is not one of the plugins that Cairn itself builds in. */
+  public boolean isForeign() {
+    return !plugin.getClass().getName().startsWith("io.cairn.");
+  }
+
   /** Publishes the metrics and the health of a part that this plugin has created (P9). */
   public void publish(Object part, MetricRegistry metrics, PluginRegistry registry) {
     if (part instanceof MetricSource source) {
