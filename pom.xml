@@ -44,9 +44,9 @@
     <module>simulator</module>
     <module>support/grpc-tls</module>
     <module>support/http2</module>
-    <module>network-grpc</module>
     <module>support/api-protos</module>
     <module>api-grpc</module>
+    <module>network-grpc</module>
     <module>api-http</module>
     <module>tls</module>
     <module>cli</module>

@@ -21,6 +21,12 @@
   </properties>
 
   <dependencies>
+    <!-- Only the former name of the Dagger module refers to it. -->
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-api-grpc</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-grpc-tls</artifactId>

@@ -2,13 +2,10 @@
 package io.cairn.networkgrpc;
 
 import io.cairn.http2.PeerHttpEndpoints;
-import io.cairn.spi.environment.ProcessExit;
-import io.cairn.spi.environment.Rng;
 import io.cairn.spi.network.MemberNetwork;
 import io.cairn.spi.network.NetworkPlugin;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
-import io.cairn.spi.tls.TlsProvider;
 import java.net.InetAddress;
 
 /** Connects the members by gRPC. */
@@ -38,6 +35,10 @@ public final class GrpcNetworkPlugin implements NetworkPlugin {
 
   @Override
   public MemberNetwork create(PluginContext context, Options options) {
+    return new GrpcPeerNetwork(context, options, context.find(PeerHttpEndpoints.class));
+  }
+
+  static PeerNetworkOptions translate(Options options) {
     PeerNetworkOptions standard =
         PeerNetworkOptions.standard(
                 options.advertisedUrls(),
@@ -46,14 +47,6 @@ public final class GrpcNetworkPlugin implements NetworkPlugin {
             .withMessagesUpTo(MESSAGE_BYTES_MIN)
             .withConnectionsMax(options.connectionsMax());
     InetAddress local = options.localAddress();
-    return new GrpcPeerNetwork(
-        local == null ? standard : standard.withLocalAddress(local),
-        context.scheduler(),
-        context.time(),
-        context.get(Rng.class),
-        context.log(),
-        context.get(ProcessExit.class),
-        context.find(TlsProvider.class),
-        context.find(PeerHttpEndpoints.class));
+    return local == null ? standard : standard.withLocalAddress(local);
   }
 }

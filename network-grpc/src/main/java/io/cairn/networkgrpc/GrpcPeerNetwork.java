@@ -14,10 +14,15 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.network.NetworkOwner;
+import io.cairn.spi.network.NetworkPlugin;
+import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.tls.ListenAddress;
 import io.cairn.spi.tls.ListenAddress.Security;
 import io.cairn.spi.tls.TlsProvider;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -51,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  * IllegalArgumentException} if a URL cannot be used, and with a {@link
  * java.util.concurrent.TimeoutException} if the response did not arrive in time.
  */
+@Singleton
 @ThreadSafe
 public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
   private static final int INQUIRIES_MAX = 64;
@@ -93,6 +99,31 @@ public final class GrpcPeerNetwork implements MemberNetwork, MetricSource {
     this.log = log;
     this.exit = exit;
     this.tls = new PeerTls(tls.orElse(TlsProvider.NONE));
+  }
+
+  /**
+   * Creates the network of a server whose Dagger component replaces {@link GrpcPeerNetworkModule}.
+   */
+  @Inject
+  GrpcPeerNetwork(PluginContext server, Optional<PeerPages> pages) {
+    this(
+        server,
+        server.get(NetworkPlugin.Options.class),
+        pages.map(PeerHttpEndpoints.class::cast).or(() -> server.find(PeerHttpEndpoints.class)));
+    server.get(NetworkOwner.class).adopt(this, store -> pages.ifPresent(own -> own.open(store)));
+  }
+
+  GrpcPeerNetwork(
+      PluginContext server, NetworkPlugin.Options options, Optional<PeerHttpEndpoints> pages) {
+    this(
+        GrpcNetworkPlugin.translate(options),
+        server.scheduler(),
+        server.time(),
+        server.get(Rng.class),
+        server.log(),
+        server.get(ProcessExit.class),
+        server.find(TlsProvider.class),
+        pages);
   }
 
   /**

@@ -16,6 +16,7 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.ConsensusPlugin;
 import io.cairn.spi.consensus.StoppedMember;
+import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
@@ -66,6 +67,7 @@ final class BoundParts {
   private final Optional<Lazy<AccessControl>> access;
   private final Optional<Lazy<Authenticator>> authenticator;
   private final Optional<Lazy<TlsProvider>> tls;
+  private final Optional<Lazy<PeerNetwork>> network;
 
   @Inject
   BoundParts(
@@ -76,7 +78,8 @@ final class BoundParts {
       Optional<StoppedMember> stoppedMember,
       Optional<Lazy<AccessControl>> access,
       Optional<Lazy<Authenticator>> authenticator,
-      Optional<Lazy<TlsProvider>> tls) {
+      Optional<Lazy<TlsProvider>> tls,
+      Optional<Lazy<PeerNetwork>> network) {
     this.listed = listed;
     this.backends = backends;
     this.transports = transports;
@@ -85,6 +88,7 @@ final class BoundParts {
     this.access = access;
     this.authenticator = authenticator;
     this.tls = tls;
+    this.network = network;
   }
 
   /**
@@ -144,6 +148,9 @@ final class BoundParts {
     if (all.all(Kind.TLS).isEmpty() && tls.isPresent()) {
       all = all.with(Installed.builtIn(new BoundTls(tls.get(), options(available, Kind.TLS))));
     }
+    if (all.all(Kind.NETWORK).isEmpty() && network.isPresent()) {
+      all = all.with(Installed.builtIn(new BoundNetwork(network.get())));
+    }
     return all;
   }
 
@@ -172,7 +179,7 @@ final class BoundParts {
     return available.all(kind).stream().flatMap(each -> each.options().stream()).toList();
   }
 
-  private static PluginDescriptor describe(Kind kind, String... capabilities) {
+  static PluginDescriptor describe(Kind kind, String... capabilities) {
     return PluginDescriptor.of(
         "custom", kind, PluginDescriptor.SPI_VERSION, "bound by a Dagger module", capabilities);
   }

@@ -13,6 +13,7 @@ import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import io.cairn.spi.consensus.StoppedMember;
 import io.cairn.spi.memory.ClientMemory;
+import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.plugin.Plugin;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.storage.StorageBackend;
@@ -52,6 +53,10 @@ public interface EnvironmentModule {
   /** A consensus engine that a Dagger module binds directly, rather than through a plugin. */
   @BindsOptionalOf
   Consensus consensus();
+
+  /** A peer network that a Dagger module binds directly, rather than through a plugin. */
+  @BindsOptionalOf
+  PeerNetwork network();
 
   /** A TLS provider that a Dagger module binds directly, rather than through a plugin. */
   @BindsOptionalOf

@@ -41,6 +41,7 @@ import io.cairn.spi.interceptor.InterceptorPlugin;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.metrics.MetricRegistry;
 import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.network.NetworkOwner;
 import io.cairn.spi.network.NetworkPlugin;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.plugin.ExtensionPlugin;
@@ -167,7 +168,11 @@ final class MemberParts implements PluginContext {
     } else if (type == Authenticator.class) {
       found = List.of(access().authenticator());
     } else if (type == PeerNetwork.class) {
-      found = List.of(network());
+      found = List.of(findBoundNetwork().map(BoundNetwork::bound).orElseGet(this::network));
+    } else if (type == NetworkOwner.class) {
+      found = findBoundNetwork().stream().toList();
+    } else if (type == NetworkPlugin.Options.class) {
+      found = List.of(networkOptions());
     } else if (type == MountedRoutes.class) {
       found = requestPlugins().routes();
     } else if (type == Consensus.class) {
@@ -215,6 +220,14 @@ final class MemberParts implements PluginContext {
         .stream()
         .findFirst()
         .orElseThrow(() -> new PluginException("this distribution has no peer network"));
+  }
+
+  Optional<BoundNetwork> findBoundNetwork() {
+    return plugins().all(Kind.NETWORK).stream()
+        .map(Installed::plugin)
+        .filter(BoundNetwork.class::isInstance)
+        .map(BoundNetwork.class::cast)
+        .findFirst();
   }
 
   private NetworkPlugin.Options networkOptions() {

@@ -270,6 +270,7 @@ public final class Server {
       extension.start(store());
       started.addOutward("extension", extension::stop);
     }
+    parts.findBoundNetwork().ifPresent(network -> network.open(store()));
     parts.logRunning();
   }
 

@@ -13,7 +13,7 @@ import java.util.List;
 public final class ClientOptions {
   static final OptionSection SECTION = new OptionSection("Clients");
 
-  private static final Flag<String> LISTEN =
+  static final Flag<String> LISTEN =
       SECTION.urls("listen-client-urls", "http://localhost:2379", "URLs to listen on for clients.");
   private static final Flag<String> ADVERTISE =
       SECTION.urls(

@@ -171,7 +171,7 @@ public record LogOptions(
   }
 
   /** Whether an output is a file, rather than a standard stream or systemd's journal. */
-  private static boolean isFile(String output) {
+  public static boolean isFile(String output) {
     return !List.of("stderr", "stdout", JOURNAL).contains(output);
   }
 }
