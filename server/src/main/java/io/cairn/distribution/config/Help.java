@@ -4,6 +4,7 @@ package io.cairn.distribution.config;
 import io.cairn.distribution.option.OptionSection;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.Plugins;
+import io.cairn.distribution.process.Release;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.store.ApiVersion;
 import java.util.List;
@@ -59,7 +60,8 @@ public final class Help {
         .append(
             "Cairn Version: "
                 + Objects.toString(Help.class.getPackage().getImplementationVersion(), "unknown")
-                + "\n");
+                + "\n")
+        .append("Cairn Release: " + Release.current().name() + "\n");
     for (Installed plugin : plugins.all()) {
       String kind = plugin.kind().name().toLowerCase(Locale.ROOT);
       text.append(

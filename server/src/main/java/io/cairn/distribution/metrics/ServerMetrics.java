@@ -3,6 +3,7 @@ package io.cairn.distribution.metrics;
 
 import io.cairn.distribution.config.FeatureGates;
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.process.Release;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
@@ -44,6 +45,7 @@ public final class ServerMetrics implements AutoCloseable {
     this.engines = new EngineMetrics(time);
     registry.add(new ProcessMetrics());
     registry.add(new RuntimeMetrics());
+    registry.add(new ReleaseMetrics(Release.current().name()));
     registry.add(new AbsentParts());
     registry.add(new FeatureMetrics(config.get(FeatureGates.ALL)));
     registry.add(new LaneMetrics(lanes));

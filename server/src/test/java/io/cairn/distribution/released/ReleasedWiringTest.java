@@ -75,6 +75,7 @@ final class ReleasedWiringTest {
 
       assertThat(get(http, server, "/metrics").body())
           .contains("etcd_debugging_mvcc_keys_total 1")
+          .containsPattern("\ncairn_release\\{release=\"R[0-9]+\"} 1")
           .containsPattern("\ncairn_client_memory_bytes [1-9]");
       assertThat(get(http, server, "/console/").statusCode()).isEqualTo(404);
     }

@@ -40,6 +40,7 @@ final class LauncherTest {
     assertThat(version.exitCode()).isZero();
     assertThat(version.lines().getFirst()).isEqualTo("etcd Version: 3.7.1");
     assertThat(version.lines()).anyMatch(line -> line.matches("Cairn Version: [0-9].*"));
+    assertThat(version.lines()).anyMatch(line -> line.matches("Cairn Release: R[0-9]+"));
   }
 
   /** Third-party distributions may omit the launcher. */

@@ -3,62 +3,75 @@ package io.cairn.endtoend.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.distribution.process.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * The previous release, built from the repository's history and kept in {@code target}. {@code
- * -Dcairn.previous.home=DIRECTORY} names an installation to use instead.
+ * An earlier release, built from the repository's history and kept in {@code target}. An option
+ * such as {@code -Dcairn.previous.R3=DIRECTORY} names an installation to use instead.
  */
 final class PreviousRelease {
-  private static final String COMMIT = "d97cdd7083c9aa5abb9bf987c2c591bfba6adbb4";
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-  private static final Path TREE = ROOT.resolve("target/previous-release/" + COMMIT);
-  private static final Path LOG = TREE.resolve("output.log");
 
-  private PreviousRelease() {}
+  private final String name;
+  private final String commit;
+  private final Path tree;
+  private final Path log;
+
+  PreviousRelease(String name) {
+    this.name = name;
+    commit =
+        Release.listAll().stream()
+            .filter(each -> each.name().equals(name))
+            .findFirst()
+            .orElseThrow()
+            .commit();
+    tree = ROOT.resolve("target/previous-release/" + commit);
+    log = tree.resolve("output.log");
+  }
 
   /**
    * Returns the release's launcher. If the checkout lacks the commit, the test is skipped; with
    * {@code -Dcairn.previous.required=true} it fails.
    */
-  static Path launcher() throws Exception {
-    String home = System.getProperty("cairn.previous.home");
+  Path launcher() throws Exception {
+    String home = System.getProperty("cairn.previous." + name);
     if (home != null) {
       return Path.of(home, "bin/cairn");
     }
-    Path complete = TREE.resolve("complete");
+    Path complete = tree.resolve("complete");
     if (!Files.exists(complete)) {
       build();
       Files.createFile(complete);
     }
-    return TREE.resolve("distribution/target/cairn/bin/cairn");
+    return tree.resolve("distribution/target/cairn/bin/cairn");
   }
 
-  private static void build() throws Exception {
-    ClusterMember.deleteTree(TREE);
-    Files.createDirectories(TREE);
-    if (!Files.exists(ROOT.resolve(".git")) || run(ROOT, "git", "cat-file", "-e", COMMIT) != 0) {
-      String reason = "the checkout lacks the previous release, " + COMMIT + "; fetch the history";
+  private void build() throws Exception {
+    ClusterMember.deleteTree(tree);
+    Files.createDirectories(tree);
+    if (!Files.exists(ROOT.resolve(".git")) || run(ROOT, "git", "cat-file", "-e", commit) != 0) {
+      String reason = "the checkout lacks the previous release, " + commit + "; fetch the history";
       assertThat(Boolean.getBoolean("cairn.previous.required")).withFailMessage(reason).isFalse();
       Assumptions.abort(reason);
     }
-    require(ROOT, "git", "archive", "--output=" + TREE.resolve("source.tar"), COMMIT);
-    require(TREE, "tar", "-xf", "source.tar");
-    require(TREE, "./build", "server");
+    require(ROOT, "git", "archive", "--output=" + tree.resolve("source.tar"), commit);
+    require(tree, "tar", "-xf", "source.tar");
+    require(tree, "./build", "server");
   }
 
-  private static void require(Path directory, String... command) throws Exception {
+  private void require(Path directory, String... command) throws Exception {
     int status = run(directory, command);
-    assertThat(status).as("%s:%n%s", List.of(command), Files.readString(LOG)).isZero();
+    assertThat(status).as("%s:%n%s", List.of(command), Files.readString(log)).isZero();
   }
 
-  private static int run(Path directory, String... command) throws Exception {
+  private int run(Path directory, String... command) throws Exception {
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    Process process = builder.redirectErrorStream(true).redirectOutput(LOG.toFile()).start();
+    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
       return process.waitFor();
     } catch (InterruptedException e) {

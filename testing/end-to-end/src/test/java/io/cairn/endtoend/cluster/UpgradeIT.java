@@ -37,7 +37,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows {@code docs/operate/upgrade.md} with members of this build and of the previous release.
+ * Follows {@code docs/operate/upgrade.md} with members of this build and of an earlier release.
+ * Most tests take R3, the last release without features, because it needs every step of that page.
  */
 final class UpgradeIT {
   private static final Path CURRENT = ServerProcess.launcher();
@@ -52,13 +53,13 @@ final class UpgradeIT {
   @BeforeEach
   @Timeout(value = 30, unit = TimeUnit.MINUTES)
   void buildThePreviousRelease() throws Exception {
-    previous = PreviousRelease.launcher();
+    previous = new PreviousRelease("R3").launcher();
   }
 
   @Test
   void raftClusterRollsForwardAndBackUnderLoad() throws Exception {
     try (Cluster cluster = Cluster.prepare("upgrade-raft", 3, folder)) {
-      rollUnderLoad(cluster);
+      rollUnderLoad(cluster, 0);
     }
   }
 
@@ -66,7 +67,16 @@ final class UpgradeIT {
   void postgresClusterRollsForwardAndBackUnderLoad() throws Exception {
     try (PostgresServer database = PostgresServer.start();
         Cluster cluster = prepare("upgrade-postgres", 2, database)) {
-      rollUnderLoad(cluster);
+      rollUnderLoad(cluster, 0);
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void clusterOfTheLatestReleaseRollsForwardAndBackUnderLoad() throws Exception {
+    previous = new PreviousRelease("R4").launcher();
+    try (Cluster cluster = Cluster.prepare("upgrade-latest", 3, folder)) {
+      rollUnderLoad(cluster, /* sharedFeatures= */ 4);
     }
   }
 
@@ -91,7 +101,7 @@ final class UpgradeIT {
         label, members, folder, PostgresClusterIT.flags(database, database.address()));
   }
 
-  private void rollUnderLoad(Cluster cluster) throws Exception {
+  private void rollUnderLoad(Cluster cluster, int sharedFeatures) throws Exception {
     Files.createDirectory(folder.resolve("archive"));
     Files.writeString(folder.resolve("key"), "7".repeat(64));
     for (ClusterMember member : cluster.members()) {
@@ -113,7 +123,7 @@ final class UpgradeIT {
       try (var _ = LedgerClients.start(ledger, cluster::clients, 2, "c", 1)) {
         awaitArchived(previous, progress(cluster, ledger));
         for (ClusterMember member : cluster.members()) {
-          assertThat(featuresInUse(first)).isZero();
+          assertThat(featuresInUse(first)).isEqualTo(sharedFeatures);
           if (member == first) {
             member
                 .kill(); // This build must also recover what the previous release left unfinished.

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution.process;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * A line of {@code releases.txt}. Releases have names, because they share one Maven version.
+ *
+ * @param commit empty for the current release, because a commit cannot contain its own id
+ */
+public record Release(String name, String commit) {
+  private static final String FILE = "releases.txt";
+
+  /** The release of this build. */
+  public static Release current() {
+    return listAll().getLast();
+  }
+
+  /** All releases, oldest first. */
+  public static List<Release> listAll() {
+    try (InputStream in = Objects.requireNonNull(Release.class.getResourceAsStream(FILE), FILE)) {
+      return new String(in.readAllBytes(), UTF_8)
+          .lines()
+          .filter(line -> !line.isBlank() && !line.startsWith("#"))
+          .map(line -> line.split(" ", 2))
+          .map(words -> new Release(words[0], words.length > 1 ? words[1] : ""))
+          .toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read " + FILE + " in the server's jar", e);
+    }
+  }
+}
