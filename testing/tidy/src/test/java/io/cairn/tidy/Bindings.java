@@ -34,12 +34,15 @@ import java.util.stream.Stream;
 /**
  * Describes what a Dagger module or an {@code @Inject} constructor provides, and what each binding
  * needs from the rest of a component. A component stops compiling if a binding disappears, if a
- * binding needs more, or if a module starts to provide what the component binds itself.
+ * binding needs more, or if a module starts to provide what the component binds itself. A released
+ * binding can therefore never change, and the only new one that is accepted adds a plugin to the
+ * set.
  */
 final class Bindings {
   private static final String MODULE = " is a module";
   private static final String PROVIDES = " provides ";
   private static final String NEEDS = " needs ";
+  private static final String PLUGIN = " adds to java.util.Set<io.cairn.spi.plugin.Plugin>";
 
   /** The binding methods by key. */
   private final Map<String, List<Method>> bound;
@@ -85,8 +88,7 @@ final class Bindings {
     if (line.contains(NEEDS)) {
       return released.contains(line.substring(0, line.indexOf(NEEDS)));
     }
-    return line.contains(PROVIDES)
-        && released.contains(line.substring(0, line.indexOf(PROVIDES)) + MODULE);
+    return !line.endsWith(MODULE) && !line.endsWith(PLUGIN);
   }
 
   private void describe(String binding, Executable source, Set<String> lines) {

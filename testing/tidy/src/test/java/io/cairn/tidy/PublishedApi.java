@@ -50,13 +50,15 @@ final class PublishedApi {
           "io.cairn.distribution.Server",
           "io.cairn.distribution.StartException",
           "io.cairn.distribution.config.ConfigException",
+          "io.cairn.distribution.config.ServerConfig",
           "io.cairn.distribution.plugins.DropIns",
+          "io.cairn.networkgrpc.PeerPages",
           "io.cairn.simulator.parts.Parts",
           "io.cairn.tls.TlsOptions");
 
   /**
    * Programs name these classes but call none of their methods. {@link Bindings} describes what the
-   * Dagger modules promise. The configuration is only passed through.
+   * Dagger modules promise.
    */
   private static final List<String> NAMES =
       List.of(
@@ -75,7 +77,6 @@ final class PublishedApi {
           "io.cairn.distribution.DropInModule",
           "io.cairn.distribution.EnvironmentModule",
           "io.cairn.distribution.HttpModule",
-          "io.cairn.distribution.config.ServerConfig",
           "io.cairn.interceptorratelimit.RateLimitModule",
           "io.cairn.networkgrpc.GrpcPeerNetworkModule",
           "io.cairn.tls.TlsModule");

@@ -146,10 +146,44 @@ final class PublishedApiTest {
             "removed: Api$BecomesHidden interface",
             "removed: Api$BecomesSealed can be extended",
             "removed: Api$Closed$Only field static REMOVED: Api$Closed$Only",
+            "removed: Api$Closed$Only has exactly the cases [KEPT, REMOVED]",
             "removed: Api$Plugin method generic(): java.util.List<String>",
             "removed: Api$Plugin method removed(): int",
             "removed: Api$Plugin method startsThrowing(): void",
             "removed: Api$Plugin method widened(): int");
+  }
+
+  @Test
+  void plantedAdditionsAreReportedIfTheyBreakSwitchesOrPatterns(@TempDir Path directory)
+      throws Exception {
+    Set<String> released =
+        signatures(
+            directory.resolve("released"),
+            """
+            public enum Kind { A }
+            public sealed interface Family { record A() implements Family {} }
+            public record Grows(int a) {}
+            public record Swaps(int a, int b) {}
+            public record GainsMethod(int a) {}
+            """);
+    Set<String> offered =
+        signatures(
+            directory.resolve("offered"),
+            """
+            public enum Kind { A, B }
+            public sealed interface Family { record A() implements Family {} }
+            private record Hidden() implements Family {}
+            public record Grows(int a, int b) { public Grows(int a) { this(a, 0); } }
+            public record Swaps(int b, int a) {}
+            public record GainsMethod(int a) { public int b() { return a; } }
+            """);
+
+    assertThat(Signatures.incompatibilities(released, offered))
+        .containsExactly(
+            "removed: Api$Family has exactly the cases [A]",
+            "removed: Api$Grows has exactly the components [a]",
+            "removed: Api$Kind has exactly the cases [A]",
+            "removed: Api$Swaps has exactly the components [a, b]");
   }
 
   private static Set<String> signatures(Path directory, String members) throws Exception {

@@ -9,6 +9,7 @@ import dagger.Lazy;
 import dagger.Module;
 import dagger.Provides;
 import dagger.multibindings.IntoSet;
+import io.cairn.interceptorratelimit.RateLimitModule;
 import jakarta.inject.Inject;
 import jakarta.inject.Named;
 import jakarta.inject.Provider;
@@ -48,15 +49,27 @@ final class PublishedBindingsTest {
   void plantedChangesAreReportedIfTheyBreakComponents() {
     assertThat(Bindings.incompatibilities(bindings(Released.class), bindings(Offered.class)))
         .containsExactly(
+            "added: Added declares Optional<Short>",
+            "added: Added provides CharSequence",
+            "added: GainsInject is injectable",
             "added: NeedsMore is injectable needs @jakarta.inject.Named(\"other\") String",
             "added: NeedsMore is injectable needs Optional<Long>",
             "added: NeedsMoreInside is injectable needs Long",
             "added: Parts adds to Set<Object> needs @Singleton",
+            "added: Parts declares Optional<Short>",
             "added: Parts provides Cloneable",
             "added: Parts provides Number needs Long",
             "removed: LosesInject is injectable",
             "removed: Parts declares Optional<Byte>",
             "removed: Parts provides Appendable");
+  }
+
+  @Test
+  void newModuleMayAddAPlugin() {
+    Set<String> offered = Bindings.of(RateLimitModule.class, List.of());
+
+    assertThat(offered).hasSize(2);
+    assertThat(Bindings.incompatibilities(Set.of(), offered)).isEmpty();
   }
 
   private static Set<String> bindings(Class<?> version) {
@@ -112,6 +125,11 @@ final class PublishedBindingsTest {
   @SuppressWarnings("UnusedVariable") // Only the signatures matter.
   static final class Offered {
     public record LosesInject() {}
+
+    public static final class GainsInject {
+      @Inject
+      public GainsInject() {}
+    }
 
     public static final class NeedsLess {
       @Inject

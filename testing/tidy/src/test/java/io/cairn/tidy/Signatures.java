@@ -9,6 +9,7 @@ import java.lang.reflect.Member;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,9 @@ final class Signatures {
 
   /** Records and enums get these methods from the compiler, and every class from Object. */
   private static final Set<String> UNIVERSAL = Set.of("equals", "hashCode", "toString");
+
+  /** The enums that were released with the warning that they may grow. */
+  private static final Set<String> OPEN = Set.of("io.cairn.spi.interceptor.Request$Kind");
 
   private Signatures() {}
 
@@ -58,6 +62,7 @@ final class Signatures {
   static SortedSet<String> of(Class<?> type) {
     List<String> facts = new ArrayList<>();
     addSupertypes(type, facts);
+    addShape(type, facts);
     boolean isAbstract = Modifier.isAbstract(type.getModifiers());
     List<Constructor<?>> constructors =
         Stream.of(type.getDeclaredConstructors()).filter(Signatures::isVisible).toList();
@@ -88,6 +93,32 @@ final class Signatures {
         .filter(nested -> isVisible(nested.getModifiers()))
         .forEach(nested -> lines.addAll(of(nested)));
     return lines;
+  }
+
+  /**
+   * A switch without a default names all cases, and a record pattern all components. Each list is
+   * one line, so that an addition removes the released line.
+   */
+  private static void addShape(Class<?> type, List<String> facts) {
+    if (type.isRecord()) {
+      facts.add(
+          "has exactly the components "
+              + Stream.of(type.getRecordComponents()).map(RecordComponent::getName).toList());
+    } else if (type.isEnum()) {
+      if (!OPEN.contains(type.getName())) {
+        facts.add(
+            cases(Stream.of(type.getFields()).filter(Field::isEnumConstant).map(Field::getName)));
+      }
+    } else if (type.isSealed()
+        && Modifier.isAbstract(type.getModifiers())
+        && Stream.of(type.getPermittedSubclasses())
+            .allMatch(each -> isVisible(each.getModifiers()))) {
+      facts.add(cases(Stream.of(type.getPermittedSubclasses()).map(Class::getSimpleName)));
+    }
+  }
+
+  private static String cases(Stream<String> names) {
+    return "has exactly the cases " + names.sorted().toList();
   }
 
   private static void addSupertypes(Class<?> type, List<String> facts) {

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.tidy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.distribution.process.Release;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Command lines of the last release work with this build, and the notes for the upgrade name each
+ * changed default of the server. {@code -Dtidy.release=true} makes this build's options the
+ * baseline.
+ */
+final class PublishedOptionsTest {
+  private final Path root = SourceTree.ofThisBuild().root();
+
+  @Test
+  void releasedFlagsAreStillThereWithTheirDefaults() throws IOException {
+    Path file = root.resolve("testing/tidy/src/test/resources/released-options.txt");
+    List<String> released = Files.readAllLines(file);
+    Set<String> offered = PublishedOptions.ofThisBuild();
+
+    assertThat(released).contains("cairn --name", "cairnutl snapshot restore --name").isSorted();
+    assertThat(PublishedOptions.incompatibilities(Set.copyOf(released), offered, notes()))
+        .isEmpty();
+    if (Boolean.getBoolean("tidy.release")) {
+      Files.write(file, offered);
+    }
+  }
+
+  @Test
+  void plantedChangesAreReportedUnlessANoteExplainsADefault() {
+    Set<String> released =
+        PublishedOptions.ofServer(
+            """
+              --size '1'
+                A size.
+              --size-noted '1'
+                A size.
+              --share ''
+                A share; by default a third.
+            Flags that have no effect:
+              --kept --lost
+            """);
+    Set<String> offered =
+        PublishedOptions.ofServer(
+            """
+              --size '2'
+                A size.
+              --size-noted '2'
+                A size.
+              --share ''
+                A share; by default a quarter.
+            Flags that have no effect:
+              --kept --added --plugin-taken
+            """);
+
+    assertThat(PublishedOptions.incompatibilities(released, offered, "`--size-noted`, `--lost`"))
+        .containsExactly(
+            "changed without a note: cairn --share defaults to ''; by default a third.",
+            "changed without a note: cairn --size defaults to '1'",
+            "removed: cairn --lost",
+            "reserved for plugins: cairn --plugin-taken");
+  }
+
+  /** The manual's section for an upgrade from the last release. */
+  private String notes() {
+    String heading = "\n### From " + Release.listAll().reversed().get(1).name() + "\n";
+    String page = SourceTree.read(root.resolve("docs/operate/upgrade.md"));
+    assertThat(page).contains(heading);
+    int start = page.indexOf(heading);
+    return page.substring(start, page.indexOf("\n##", start + 1));
+  }
+}
