@@ -40,7 +40,11 @@ final class ConfigDocument {
   private static final int BYTES_MAX = 1 << 20;
 
   private static final LoadSettings SETTINGS =
-      LoadSettings.builder().setSchema(new CoreSchema()).setAllowDuplicateKeys(true).build();
+      LoadSettings.builder()
+          .setSchema(new CoreSchema())
+          .setAllowDuplicateKeys(true)
+          .setMaxAliasesForCollections(Integer.MAX_VALUE) // DocumentLimits bounds their expansion.
+          .build();
 
   private ConfigDocument() {}
 
