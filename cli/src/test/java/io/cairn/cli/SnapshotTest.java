@@ -259,6 +259,20 @@ final class SnapshotTest {
   }
 
   @Test
+  void directoriesOfEtcdAreNamed() throws IOException {
+    Path file = new TestBackup().write(scratch.resolve("b.db"));
+    Path data = scratch.resolve("etcd");
+    Path wal = Files.createDirectory(scratch.resolve("wal"));
+    Files.createFile(Files.createDirectories(data.resolve("member/snap")).resolve("db"));
+    Files.createFile(wal.resolve("0000000000000000-0000000000000000.wal"));
+
+    assertThat(restore(file, "m1", data).err()).contains("data of etcd");
+    assertThat(restore(file, "m1", scratch.resolve("new"), "--wal-dir=" + wal).err())
+        .contains("log of etcd")
+        .endsWith("choose another directory\n");
+  }
+
+  @Test
   void directoryWithContentIsLeftAlone() throws IOException {
     Path file = new TestBackup().write(scratch.resolve("b.db"));
     Path data = Files.createDirectory(scratch.resolve("data"));

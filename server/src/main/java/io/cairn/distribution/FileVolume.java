@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution;
 
+import io.cairn.environment.EtcdFiles;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.directory.MemberDirectory;
@@ -64,6 +65,7 @@ final class FileVolume implements Volume {
 
   @Override
   public void prepareLog() throws IOException {
+    refuseEtcdFiles();
     if (Files.isSymbolicLink(link) && !Files.isDirectory(link)) {
       throw new StartRefusal(
           "the log directory '%s' is missing; is its disk mounted?"
@@ -78,6 +80,11 @@ final class FileVolume implements Volume {
     }
     if (Files.isDirectory(link)) {
       if (!Files.isDirectory(target) || !Files.isSameFile(link, target)) {
+        if (Files.isDirectory(target) && hasSegments(target)) {
+          throw new StartRefusal(
+              "the member's log is in '%s', and --wal-dir=%s holds other log files; omit the option, or name a new directory"
+                  .formatted(link.toRealPath(), wanted.get()));
+        }
         throw new StartRefusal(
             ("the member's log is in '%s', not in --wal-dir=%s; omit the option, or "
                     + "move the files there and make '%s' a symbolic link to it")
@@ -102,6 +109,7 @@ final class FileVolume implements Volume {
 
   @Override
   public StartRefusal missingLog() throws IOException {
+    refuseEtcdFiles();
     String found;
     if (Files.isSymbolicLink(link)) {
       found = "'%s' has no log files; is its disk mounted?".formatted(Files.readSymbolicLink(link));
@@ -143,9 +151,22 @@ final class FileVolume implements Volume {
 
   @Override
   public Optional<StoppedMember.LogOwner> findOrphanLog(StoppedMember stopped) throws IOException {
+    refuseEtcdFiles();
     return isUnlinked()
         ? stopped.findLogOwner(new FileDisk(wanted.orElseThrow()), ".")
         : Optional.empty();
+  }
+
+  /** Options that were copied from etcd lead here, so this check precedes all other advice. */
+  private void refuseEtcdFiles() throws IOException {
+    for (Path directory : Stream.concat(wanted.stream(), Stream.of(link)).toList()) {
+      Optional<String> found = EtcdFiles.find(directory);
+      if (found.isPresent()) {
+        throw new StartRefusal(
+            "the log directory '%s' holds %s, which Cairn cannot use. Leave etcd's files as they are; omit --wal-dir and ETCD_WAL_DIR, or give this member a directory of its own"
+                .formatted(directory.toRealPath(), found.get()));
+      }
+    }
   }
 
   private boolean isUnlinked() {
@@ -177,14 +198,18 @@ final class FileVolume implements Volume {
    * lost+found}, are allowed.
    */
   private static void requireUnused(Path target) throws IOException {
-    try (Stream<Path> files = Files.list(target)) {
-      if (files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"))) {
-        throw new StartRefusal(
-            ("--wal-dir=%s holds the log of another member, or this member's data"
-                    + " directory is missing; mount the data directory. If it is lost, remove the"
-                    + " member and add it again with an empty --wal-dir, which --auto-rejoin does")
-                .formatted(target));
-      }
+    if (hasSegments(target)) {
+      throw new StartRefusal(
+          ("--wal-dir=%s holds the log of another member, or this member's data"
+                  + " directory is missing; mount the data directory. If it is lost, remove the"
+                  + " member and add it again with a new --wal-dir, or use --auto-rejoin")
+              .formatted(target));
+    }
+  }
+
+  private static boolean hasSegments(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.anyMatch(file -> file.getFileName().toString().endsWith(".wal"));
     }
   }
 }

@@ -85,6 +85,37 @@ final class FileVolumeTest {
         .hasMessageContaining("holds the log of another member");
   }
 
+  @Test
+  void logOfEtcdIsNamedInsteadOfAnyOtherAdvice() throws Exception {
+    String segment = "0000000000000000-0000000000000000.wal";
+    Files.createFile(Files.createDirectories(target).resolve(segment));
+
+    assertThatThrownBy(() -> prepare(Optional.of(target)))
+        .hasMessageContainingAll("log of etcd", segment);
+    assertThatThrownBy(
+            () -> {
+              throw volume(Optional.of(target)).missingLog();
+            })
+        .hasMessageContaining(segment);
+    Files.createDirectory(link);
+    assertThatThrownBy(() -> prepare(Optional.of(target)))
+        .hasMessageContaining(segment)
+        .hasMessageNotContaining("move");
+    Files.delete(link);
+    Files.createSymbolicLink(link, target);
+    assertThatThrownBy(() -> prepare(Optional.empty())).hasMessageContaining(segment);
+  }
+
+  @Test
+  void logIsNotSentIntoThatOfAnotherMember() throws Exception {
+    Files.createDirectory(link);
+    Files.createFile(Files.createDirectories(target).resolve("1.wal"));
+
+    assertThatThrownBy(() -> prepare(Optional.of(target)))
+        .isInstanceOf(StartRefusal.class)
+        .hasMessageNotContaining("move");
+  }
+
   /** The operator may have named the root of a disk that also holds other data. */
   @Test
   void removalLeavesWhatIsNotOfTheLog() throws Exception {

@@ -9,6 +9,7 @@ import io.cairn.cli.command.ClusterFounding;
 import io.cairn.cli.command.ProgressLine;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.ToolException;
+import io.cairn.environment.EtcdFiles;
 import io.cairn.environment.FileDisk;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.cluster.MemberChange;
@@ -179,7 +180,10 @@ public final class RestoredMember {
     String refusal = option + " \"" + directory + "\" not empty or could not be read";
     try (Stream<Path> content = Files.list(directory)) {
       if (content.findAny().isPresent()) {
-        throw new ToolException(refusal + "; choose another directory, or empty this one");
+        throw new ToolException(
+            refusal
+                + EtcdFiles.find(directory).map(found -> ": it holds " + found).orElse("")
+                + "; choose another directory");
       }
     } catch (IOException e) {
       throw new ToolException(refusal + ": " + FileFailure.describe(e), e);

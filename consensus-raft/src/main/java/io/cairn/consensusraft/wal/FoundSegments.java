@@ -54,7 +54,9 @@ final class FoundSegments implements AutoCloseable {
       sequence =
           Long.parseUnsignedLong(name.substring(0, name.length() - WalFormat.SUFFIX.length()), 16);
     } catch (NumberFormatException e) {
-      throw new IOException("'" + path + "' is not a log segment; remove it from the directory", e);
+      throw new IOException(
+          "'" + path + "' was not written by Cairn; the member's log needs a directory of its own",
+          e);
     }
     DiskFile file = disk.open(path);
     segments.put(sequence, new Segment(sequence, path, file, WalFormat.salt(identity, sequence)));

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
 
 /**
  * An open write-ahead log.
@@ -184,7 +185,9 @@ public final class Wal implements AutoCloseable {
 
   /** Whether {@code name} is the name of a file that the log manages in its directory. */
   public static boolean owns(String name) {
-    return name.endsWith(WalFormat.SUFFIX) || SegmentPreparer.owns(name);
+    // etcd's segments have the same suffix, and must never be moved or deleted.
+    return name.matches("\\p{XDigit}+" + Pattern.quote(WalFormat.SUFFIX))
+        || SegmentPreparer.owns(name);
   }
 
   /** The content of the log when it was opened. */
