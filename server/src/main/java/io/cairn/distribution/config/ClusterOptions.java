@@ -152,8 +152,23 @@ public final class ClusterOptions {
     try {
       return listedMembers(values);
     } catch (ConfigException | IllegalArgumentException e) {
-      tolerateAfterFirstStart(values, e);
+      tolerateWithDataDirectory(values, e);
       return Map.of();
+    }
+  }
+
+  /**
+   * Throws the error of an option that only a new cluster needs, unless the cluster may have
+   * started before. A member that has lost its disk must be able to return.
+   */
+  static void tolerateAfterFirstStart(Settings values, RuntimeException error) {
+    if (RepairOptions.AUTO_REJOIN.of(values) || STATE.of(values).equals("existing")) {
+      values.warn(
+          "ignoring invalid options unless the cluster turns out to need them",
+          "error",
+          String.valueOf(error.getMessage()));
+    } else {
+      tolerateWithDataDirectory(values, error);
     }
   }
 
@@ -161,7 +176,7 @@ public final class ClusterOptions {
    * Throws the error of an {@code --initial-} option, unless the member has a data directory. etcd
    * starts then too.
    */
-  static void tolerateAfterFirstStart(Settings values, RuntimeException error) {
+  private static void tolerateWithDataDirectory(Settings values, RuntimeException error) {
     if (!Files.isDirectory(values.dataDirectory().resolve(MemberDirectory.MEMBER))) {
       throw error;
     }

@@ -51,6 +51,19 @@ final class ToleratedOptionsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"--auto-rejoin", "--initial-cluster-state=existing"})
+  void deletedPasswordsDoNotStopAMemberThatHasLostItsDisk(String joins) throws IOException {
+    Path users =
+        Files.writeString(directory.resolve("users.yaml"), "users: {root: {password-file: gone}}");
+    String line = "--data-dir=" + directory + " --initial-users-file=" + users;
+    assertThatThrownBy(() -> read(line).resolve()).hasMessageContaining("password file");
+
+    var requests = read(line + " " + joins).resolve().get(UsersFile.REQUESTS).orElseThrow();
+
+    assertThatThrownBy(requests::get).as("a new cluster").hasMessageContaining("password file");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"''", "default=http://localhost:2380"})
   void unsetInitialClusterDoesNotConflictWithDiscovery(String members) throws IOException {
     Path file =
