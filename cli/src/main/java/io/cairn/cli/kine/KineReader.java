@@ -19,20 +19,39 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
 /**
  * Reads all keys of kine. Its keys are SQL strings, so no request may contain a zero byte or
  * invalid UTF-8.
  */
 record KineReader(KvService kv) {
-  /** A page of the largest values must fit into the heap. */
-  private static final int PAGE_KEYS = 64;
+  /** A page of the largest values must fit into the heap twice. */
+  private static final int PAGE_KEYS = 32;
 
   /** The only range that all versions of kine can list. */
   private static final KeyRange KEYS = KeyRange.prefix(Bytes.utf8("/"));
 
   /** The state of kine's and the API server's compactions. An API server creates the key again. */
   private static final Bytes COMPACTION_KEY = Bytes.utf8("compact_rev_key");
+
+  /** kine creates this key at its start. */
+  private static final Bytes HEALTH_KEY = Bytes.utf8("/registry/health");
+
+  /** Keys that most stores have, and that can be found without a list. */
+  private static final List<Bytes> LANDMARKS =
+      List.of(
+          HEALTH_KEY,
+          Bytes.utf8("/registry/namespaces/default"),
+          Bytes.utf8("/registry/ranges/serviceips"),
+          Bytes.utf8("/registry/services/specs/default/kubernetes"));
+
+  private static final Pattern LIKE_PATTERN = Pattern.compile("[_%^\\\\]|/$");
+
+  private static final String VERSION_ADVICE =
+      "Run the version of kine that the cluster uses: from 0.16.3 on, kine cannot list a PostgreSQL"
+          + " table that was created before 0.13";
 
   /** Reads the current revision, and stores its records in {@code spool}. */
   KineCopy read(FileChannel spool, ProgressLine progress) throws ToolException, IOException {
@@ -47,13 +66,16 @@ record KineReader(KvService kv) {
     var copy = new KineCopy(revision, spool);
     ProgressLine.Step reading = progress.rows("reading", total);
     Bytes last = Bytes.EMPTY;
+    List<Bytes> unlisted = new ArrayList<>(LANDMARKS);
     while (true) {
+      requireSameAlone(page, revision);
       for (Bytes record : page.kvs()) {
         KeyValue next = KeyValueFormat.decode(record);
         // A page starts at the last key of the previous one. Only some versions return that key
         // again.
         if (!next.key().equals(last)) {
           copy.add(next);
+          unlisted.remove(next.key());
           last = next.key().compact();
         }
       }
@@ -68,6 +90,17 @@ record KineReader(KvService kv) {
       throw new ToolException(
           "kine counts %d keys, but has listed %d; upgrade kine".formatted(total, copy.keyCount()));
     }
+    for (Bytes key : unlisted) {
+      if (!await(get(key)).kvs().isEmpty()) {
+        throw disagreement(key, revision);
+      }
+    }
+    if (total == (unlisted.contains(HEALTH_KEY) ? 0 : 1)) {
+      throw new ToolException(
+          "kine lists no keys of its clients, so the copy would be empty. Check that its --endpoint"
+              + " names the cluster's database. "
+              + VERSION_ADVICE);
+    }
     reading.end();
     return copy;
   }
@@ -79,6 +112,41 @@ record KineReader(KvService kv) {
           "kine has moved from revision %d to %d during the copy. Stop all API servers, and repeat the command. An expiring key also creates a revision; a restart of kine renews all TTLs"
               .formatted(expected, revision));
     }
+  }
+
+  /**
+   * Lists and counts share one SQL condition, which depends on the collation. A read of one key has
+   * another.
+   */
+  private void requireSameAlone(RangeResult page, long revision) throws ToolException {
+    // Old versions of kine read with LIKE, which takes some keys for patterns.
+    List<Bytes> records =
+        page.kvs().stream()
+            .filter(record -> !LIKE_PATTERN.matcher(KeyValueFormat.key(record).toUtf8()).find())
+            .toList();
+    var reads = records.stream().map(record -> get(KeyValueFormat.key(record))).toList().iterator();
+    for (Bytes record : records) {
+      KeyValue listed = KeyValueFormat.decode(record);
+      if (await(reads.next()).kvs().stream()
+          .map(KeyValueFormat::decode)
+          .noneMatch(alone ->
+              alone.modRevision() == listed.modRevision()
+                  && alone.value().equals(listed.value())
+                  && alone.lease() == listed.lease())) {
+        throw disagreement(listed.key(), revision);
+      }
+    }
+  }
+
+  private ToolException disagreement(Bytes key, long revision) throws ToolException {
+    requireRevision(revision);
+    return new ToolException(
+        "kine's list disagrees with a read of the key %s, so the copy would be wrong. %s"
+            .formatted(JsonString.quote(key.toUtf8()), VERSION_ADVICE));
+  }
+
+  private CompletionStage<RangeResult> get(Bytes key) {
+    return kv.range(LOCAL, RangeRequest.of(KeyRange.single(key)));
   }
 
   private void requireNoOtherKeys() throws ToolException {
@@ -123,8 +191,12 @@ record KineReader(KvService kv) {
             0,
             0,
             0);
+    return await(kv.range(LOCAL, request));
+  }
+
+  private static RangeResult await(CompletionStage<RangeResult> response) throws ToolException {
     try {
-      return kv.range(LOCAL, request).toCompletableFuture().join();
+      return response.toCompletableFuture().join();
     } catch (CompletionException e) {
       throw new ToolException(
           "cannot read from kine: " + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);

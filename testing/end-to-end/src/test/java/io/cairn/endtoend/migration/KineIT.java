@@ -5,6 +5,8 @@ import static io.cairn.endtoend.migration.Store.delete;
 import static io.cairn.endtoend.migration.Store.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.apiprotos.etcdserverpb.RangeRequest;
+import io.cairn.apiprotos.etcdserverpb.RangeResponse;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.endtoend.GrpcClient;
@@ -15,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -80,6 +83,29 @@ final class KineIT {
     assertRefused(kine(false), key.substring(1));
   }
 
+  /** In the collation of an old table, no key lies between "/" and "0". */
+  @Test
+  void tableThatKineCannotListIsRefused() throws Exception {
+    store.write(put("/registry/health", 0));
+
+    assertRefused(withLists(list -> list.clearKvs().clearCount().clearMore()), "/registry/health");
+  }
+
+  @Test
+  void listWithAnOutdatedValueIsRefused() throws Exception {
+    assertRefused(
+        withLists(list -> list.getKvsBuilderList().forEach(kv -> kv.clearValue())), "/registry/0");
+  }
+
+  @Test
+  void emptyCopyIsRefused() throws Exception {
+    store.write(delete("/", "0"));
+    assertRefused(kine(false), "empty");
+
+    store.write(put("/registry/health", 0));
+    assertRefused(kine(false), "empty");
+  }
+
   @Test
   void writeDuringTheCopyIsRefused() throws Exception {
     Fault kine = kine(false);
@@ -101,6 +127,19 @@ final class KineIT {
   private void assertRefused(Fault kine, String cause) throws Exception {
     assertThat(copy(kine).fails()).contains(cause);
     assertThat(backups).isEmptyDirectory();
+  }
+
+  private Fault withLists(Consumer<RangeResponse.Builder> change) {
+    Fault kine = kine(false);
+    return Fault.answering((request, right) -> {
+      var response = kine.answer(request, right);
+      if (!(request instanceof RangeRequest range) || range.getRangeEnd().isEmpty()) {
+        return response;
+      }
+      RangeResponse.Builder list = ((RangeResponse) response).toBuilder();
+      change.accept(list);
+      return list.build();
+    });
   }
 
   private Fault kine(boolean excludesStart) {
