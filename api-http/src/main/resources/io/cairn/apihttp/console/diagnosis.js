@@ -124,9 +124,23 @@ function freeSpace(own) {
   return [`compact ${own.header.revision}`, 'defrag --cluster --command-timeout=10m'].map(etcdctl);
 }
 
+/** A migration raises CORRUPT for an ID that no member has, and marks it in bits 16 to 31. */
+function isFence([, id = '0', kind], members) {
+  return kind === 'CORRUPT' && ((BigInt(id) >> 16n) & 0xffffn) === 0xfe0cn && !members.some((member) => member.id === id);
+}
+
 /** A status lists alarms in the form `memberID:5 alarm:NOSPACE`. */
 function alarms({own, members}) {
   const raised = (own.errors ?? []).map((error) => error.match(/^(?:memberID:(\d+) )?alarm:(\w+)/)).filter(Boolean);
+  if (raised.some((alarm) => isFence(alarm, members))) {
+    // No alarm is offered for clearing, because both clusters would then accept writes.
+    return [{
+      tone: 'critical',
+      title: 'A migration has blocked writes to this cluster',
+      remedy: 'Its CORRUPT alarm does not mean that data is damaged. If clients have moved to another cluster, stop this one and '
+        + 'leave the alarm. Run "etcdctl alarm disarm" only if this is the cluster that they are to use.',
+    }];
+  }
   return [...new Set(raised.map(([, , kind]) => kind))].map((alarm) => {
     const where = names(raised.filter(([, , kind]) => kind === alarm)
       .map(([, id = '0']) => members.find((member) => member.id === id) ?? {name: hexId(id)}));

@@ -34,6 +34,9 @@ final class Divergence {
 
   static ToolException of(String cause) {
     return new ToolException(
-        cause + ". The source's data is unchanged; restore the target from a new backup");
+        cause
+            + ". The source's data is unchanged. If no client uses the target, restore it from a"
+            + " new backup. If clients have moved there, a restore would discard their writes: keep"
+            + " the target, and leave the source stopped");
   }
 }

@@ -7,20 +7,30 @@ import io.cairn.cli.command.ConsoleLog;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
+import io.cairn.environment.FileFailure;
 import io.cairn.environment.GoDuration;
 import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.store.Member;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
 /** The options of {@code cairnutl follow}, and its reaction to signals. */
 public final class FollowCommand implements Command {
+  static final String ACCEPT = "--accept";
   static final String TO_IS_COPY = "--to-is-copy";
   static final String SWITCH_TIMEOUT = "--switch-timeout";
 
   private static final String FROM = "--from";
   private static final String TO = "--to";
+  private static final String PLAN = "--plan";
   private static final String SWITCH = "--switch";
   private static final String NO_WAIT = "--no-wait";
   private static final String VERIFY_INTERVAL = "--verify-interval";
@@ -39,6 +49,18 @@ public final class FollowCommand implements Command {
     ConnectionOptions.addEndpoints(follow, TO, "the target");
     ConnectionOptions.addLogin(follow, TO, "the target");
     return follow
+        .addOption(
+            SharedOptions.text(
+                PLAN,
+                "DIRECTORY",
+                "Write the options and the restore command for each member of the target into this"
+                    + " new directory, and exit."))
+        .addOption(
+            SharedOptions.text(
+                ACCEPT,
+                "RISKS",
+                "Switch despite these findings, comma-separated: absent-members, v2-keys,"
+                    + " password:USER, or passwords, which skips their comparison."))
         .addOption(
             SharedOptions.flag(
                 SWITCH,
@@ -66,24 +88,74 @@ public final class FollowCommand implements Command {
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     SharedOptions.require(arguments, FROM, TO);
-    var from = new ConnectionOptions(arguments, FROM);
-    var to = new ConnectionOptions(arguments, TO);
+    var from = new NetworkAccess(arguments, FROM);
+    var to = new NetworkAccess(arguments, TO);
     var settings =
         new Follower.Settings(
             arguments.matchedOptionValue(TO_IS_COPY, false),
             duration(arguments, VERIFY_INTERVAL, "10m"),
             arguments.matchedOptionValue(SWITCH, false),
             duration(arguments, SWITCH_TIMEOUT, "30s"),
-            !arguments.matchedOptionValue(NO_WAIT, false));
+            !arguments.matchedOptionValue(NO_WAIT, false),
+            accepted(arguments));
     EventLog log = new ConsoleLog(terminal.err());
-    try (var _ = new InterruptOnExit();
-        Side source = new Retries(log).attempts(3, () -> Side.connect("source", from));
-        Side target = new Retries(log).call(() -> Side.connect("target", to))) {
-      new Follower(source, target, settings, log, terminal.out()).run();
+    if (arguments.hasMatchedOption(PLAN) && settings.switches()) {
+      throw new ToolException(PLAN + " and " + SWITCH + " are separate steps; give only one");
+    }
+    try (var _ = new InterruptOnExit()) {
+      if (arguments.hasMatchedOption(PLAN)) {
+        plan(from, to, Path.of(arguments.matchedOptionValue(PLAN, "")), log, terminal.out());
+      } else {
+        Follower.run(new SystemHost(), from, to, settings, log, terminal.out());
+      }
     } catch (InterruptedException e) {
       throw new ToolException(
           "interrupted; the same command resumes until a lease expires on the target", e);
     }
+  }
+
+  private static void plan(
+      Access from, NetworkAccess to, Path directory, EventLog log, PrintStream out)
+      throws ToolException, InterruptedException {
+    var retries = new Retries(new SystemHost(), log);
+    try (Side source = retries.attempts(3, () -> Side.connect(retries.host(), "source", from));
+        Members members = new Members(source, retries)) {
+      Census census = retries.attempts(3, members::count);
+      Plan plan = Plan.of(census, from.urls(), to.urls().stream().map(to::endpoint).toList());
+      plan.write(directory);
+      plan.members()
+          .forEach(member ->
+              out.printf(
+                  "%s: clients at %s, peers at %s%n",
+                  directory.resolve(member.name()), member.client(), member.peer()));
+      census.members().stream()
+          .filter(Member::learner)
+          .forEach(learner ->
+              out.printf(
+                  "The learner %x (%s) is left out; add it after the switch.%n",
+                  learner.id(), learner.name()));
+    } catch (IOException e) {
+      throw new ToolException(PLAN + ": " + FileFailure.describe(e), e);
+    } catch (IllegalArgumentException e) {
+      throw new ToolException(PLAN + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static Set<String> accepted(ParseResult arguments) throws ToolException {
+    List<String> known = List.of(Finding.ABSENT_MEMBERS, Finding.PASSWORDS, Finding.V2_KEYS);
+    Set<String> words = new TreeSet<>();
+    // Each refusal names an option to add, so all occurrences count.
+    for (String list : arguments.commandSpec().findOption(ACCEPT).originalStringValues()) {
+      words.addAll(List.of(list.split(",", -1)));
+    }
+    for (String word : words) {
+      if (!known.contains(word) && !word.startsWith(Finding.PASSWORD_OF)) {
+        throw new ToolException(
+            "invalid argument \"%s\" for \"%s\" flag: the choices are %s and %sUSER"
+                .formatted(word, ACCEPT, String.join(", ", known), Finding.PASSWORD_OF));
+      }
+    }
+    return words;
   }
 
   private static Duration duration(ParseResult arguments, String name, String absent)

@@ -7,216 +7,277 @@ import io.cairn.cli.command.ToolException;
 import io.cairn.spi.environment.EventLog;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
-/** One run of the command: it checks the pair of clusters, follows the source, and switches. */
-final class Follower {
-  private static final Duration TICK = Duration.ofSeconds(1);
+/** One run of the command. It acts on the decisions of {@link Phase}, and tells the operator. */
+public final class Follower {
+  private static final Duration TICK = Duration.ofMillis(500);
   private static final Duration UPKEEP_INTERVAL = Duration.ofSeconds(3);
-  private static final Duration SWITCH_LAG_MAX = Duration.ofSeconds(1);
-  private static final Duration SWITCH_LAG_WANTED = Duration.ofMillis(100);
-  private static final int SWITCH_LAG_ATTEMPTS = 50;
+  private static final int FIRST_CHECKS_MAX = 12;
 
-  record Settings(
+  /** The options of a run. {@code accepted} has the words of {@code --accept}. */
+  public record Settings(
       boolean targetIsCopy,
       Duration verifyInterval,
       boolean switches,
       Duration switchTimeout,
-      boolean awaitsStop) {}
+      boolean awaitsStop,
+      Set<String> accepted) {}
 
-  private final Side source;
-  private final Side target;
+  private final Host host;
+  private final Members source;
+  private final Members target;
   private final Settings settings;
   private final EventLog log;
   private final PrintStream out;
   private final Retries retries;
-  private final Claim claim;
   private final Fence fence;
-  private final Histories histories;
-  private final Users users;
-  private final Position position = new Position();
-  private final LeaseRenewer renewer;
-  private final LeaseCopy leases;
+  private final Copy copy;
+  private final Inquiry inquiry;
+  private Phase phase;
+  private List<String> reported = List.of();
+  private Set<Long> handedOver = Set.of();
 
-  Follower(Side source, Side target, Settings settings, EventLog log, PrintStream out) {
+  private Follower(
+      Retries retries, Members source, Members target, Settings settings, PrintStream out) {
+    this.retries = retries;
     this.source = source;
     this.target = target;
     this.settings = settings;
-    this.log = log;
     this.out = out;
-    retries = new Retries(log);
-    claim = new Claim(target);
-    fence = new Fence(source, target, retries, out);
-    histories = new Histories(source, target, log);
-    users = new Users(source, target);
-    renewer = new LeaseRenewer(target);
-    leases = new LeaseCopy(source, target, claim, position, renewer);
+    host = retries.host();
+    log = retries.log();
+    fence = new Fence(source.cluster(), target.cluster(), retries, out);
+    copy = new Copy(host, source.cluster(), target.cluster(), settings.switches(), log);
+    inquiry =
+        new Inquiry(
+            host, source, target, copy, !settings.accepted().contains(Finding.PASSWORDS), log);
+    phase = settings.switches() ? Phase.CHECKING : Phase.FOLLOWING;
   }
 
   /** Returns only after a successful switch. */
-  void run() throws ToolException, InterruptedException {
-    var pairing = new Pairing(source, target, claim, fence);
-    retries.run(() -> pairing.requireDirection(settings.targetIsCopy()));
-    Set<Long> handedOver;
+  public static void run(
+      Host host, Access from, Access to, Settings settings, EventLog log, PrintStream out)
+      throws ToolException, InterruptedException {
+    var retries = new Retries(host, log);
+    try (Side source = retries.attempts(3, () -> Side.connect(host, "source", from));
+        Side target = retries.call(() -> Side.connect(host, "target", to));
+        Members sources = new Members(source, retries);
+        Members targets = new Members(target, retries)) {
+      new Follower(retries, sources, targets, settings, out).migrate();
+    }
+  }
+
+  private void migrate() throws ToolException, InterruptedException {
+    Phase.Evidence switched = null;
     try (Tasks tasks = new Tasks(retries)) {
-      tasks.repeat(() -> renewer.step(lease -> lease != Claim.LEASE));
-      tasks.run(pairing::checkUrls);
-      tasks.repeat(() -> {
-        Thread.sleep(TICK);
-        pairing.checkUrls();
-      });
-      tasks.run(pairing::requireCopy);
-      tasks.run(pairing::liftTargetFence);
-      tasks.run(histories::compareIfPossible);
-      // A switch that is refused here has not displaced a running follower.
-      tasks.run(settings.switches() ? users::requireEqual : this::warnOfUsers);
-      tasks.run(claim::take);
-      position.advance(tasks.call(target::revision));
-      tasks.repeat(new Replay(source, target, claim, leases, position)::step);
-      tasks.repeat(new LagReport(source, position, renewer, log)::step);
-      while (!settings.switches()) {
-        tasks.run(this::upkeep);
+      pair(tasks);
+      if (!settings.switches()) {
+        follow(tasks);
       }
-      handedOver = switchOver(tasks);
+      switched = switchOver(tasks);
+    } finally {
+      boolean hasSwitched = switched != null;
+      Tasks.uninterrupted(retries, () -> copy.leave(hasSwitched));
     }
     out.printf(
+        "Switched at revision %d. The source refuses writes (%s members), and the target has the"
+            + " same history and leases (%s members).%n",
+        switched.proven().revision(), switched.source().share(), switched.target().share());
+    reported.forEach(caveat -> out.println("  But " + caveat + "."));
+    out.print(
         """
-        Switched at revision %d. The source refuses writes, and the target is equal to it.
           1. Stop every member of the source. Until then it serves stale reads and renews leases.
           2. Then point the clients at the target, or restart the target on the source's addresses.
         To keep a way back, restart the source on private addresses, and follow in the other direction.
-        """,
-        position.revision());
+        """);
     if (settings.awaitsStop()) {
-      awaitStop(handedOver);
+      awaitStop(switched);
+    } else {
+      out.println(
+          "With --no-wait, nothing renews the target's leases, or checks that the source stays"
+              + " unchanged.");
     }
   }
 
-  private void upkeep() throws ToolException, InterruptedException {
-    var _ = histories.copyCompaction();
-    leases.revokeDropped();
-    if (histories.isDue(settings.verifyInterval())) {
-      warnOfUsers();
-      histories.compareIfPossible();
+  private void pair(Tasks tasks) throws ToolException, InterruptedException {
+    var pairing = new Pairing(source.cluster(), target.cluster(), copy.claim, fence);
+    tasks.run(() -> pairing.requireDirection(settings.targetIsCopy()));
+    copy.preserve(tasks);
+    if (settings.switches()) {
+      tasks.repeat(copy.claim::defend);
     }
-    Thread.sleep(Collections.min(List.of(UPKEEP_INTERVAL, settings.verifyInterval())));
+    tasks.run(() -> {
+      inquiry.count();
+      pairing.requireCopy(source.serving().getFirst(), target.serving().getFirst());
+      pairing.liftTargetFence(out);
+      var _ = inquiry.sampleHashes();
+    });
+    tasks.repeat(source.checkSilentUrls());
+    tasks.repeat(target.checkSilentUrls());
   }
 
-  private void warnOfUsers() throws InterruptedException {
-    users
-        .findDifference()
-        .ifPresent(difference -> log.warn("--switch will be refused", field("cause", difference)));
+  /** Follows until a task fails. */
+  private void follow(Tasks tasks) throws ToolException, InterruptedException {
+    copy.start(tasks, fence);
+    tasks.repeat(() -> {
+      copy.upkeep();
+      host.sleep(UPKEEP_INTERVAL);
+    });
+    // The replay begins with a quorum, when the last member may still be starting.
+    for (int round = 0; round < FIRST_CHECKS_MAX; round++) {
+      Phase.Evidence seen = tasks.call(() -> inquiry.check(phase));
+      act(seen, Duration.ZERO);
+      if (seen.target().absences().isEmpty()) {
+        break;
+      }
+      tasks.run(() -> host.sleep(Phase.ABSENCE_MAX));
+    }
+    while (true) {
+      tasks.run(() -> host.sleep(settings.verifyInterval()));
+      tasks.run(() -> {
+        act(inquiry.check(phase), Duration.ZERO);
+        if (!inquiry.sampleHashes()) {
+          log.info("hashes are not compared while the compact revisions differ");
+        }
+      });
+    }
   }
 
-  /**
-   * Returns the leases that the target has taken over. All slow work but the hashes precedes the
-   * fence.
-   */
-  private Set<Long> switchOver(Tasks tasks) throws ToolException, InterruptedException {
-    tasks.run(users::requireEqualPasswords);
-    log.info("the switch waits for a small lag", field("at-most-ms", SWITCH_LAG_MAX.toMillis()));
-    tasks.run(this::catchUp);
-    tasks.run(() -> leases.copyAll(log));
-    tasks.run(this::catchUp);
-    tasks.run(this::awaitQuietMoment);
-    boolean isComplete = false;
+  private Phase.Evidence switchOver(Tasks tasks) throws ToolException, InterruptedException {
+    var _ = tasks.call(() -> pass(() -> inquiry.check(phase)));
+    copy.start(tasks, fence);
     try {
-      long beganNanos = System.nanoTime();
+      tasks.run(fence::liftAdopted);
+      log.info("the switch waits for a small lag, and compares all members");
+      tasks.run(copy::catchUp);
+      tasks.run(copy.writes::voidInherited);
+      tasks.run(() -> copy.leases.copyAll(log));
+      return handOver(tasks, tasks.call(() -> pass(inquiry::beforeFence)));
+    } catch (ToolException e) {
+      if (copy.renewer.shortestTtlSeconds() > 0) {
+        out.printf(
+            "This command no longer renews the target's leases. To keep the target, follow again"
+                + " within %d seconds.%n",
+            copy.renewer.shortestTtlSeconds());
+      }
+      throw e;
+    }
+  }
+
+  private Phase.Evidence handOver(Tasks tasks, Phase.Evidence prepared)
+      throws ToolException, InterruptedException {
+    Optional<Phase.Evidence> switched = Optional.empty();
+    try {
+      long beganNanos = host.nanos();
       fence.raise();
-      Set<Long> handedOver =
+      switched =
           tasks.call(
-              () -> drain(beganNanos),
-              settings.switchTimeout().minusNanos(System.nanoTime() - beganNanos));
-      isComplete = true;
-      return handedOver;
-    } catch (TimeoutException e) {
-      throw new ToolException(
-          "the switch took longer than "
-              + FollowCommand.SWITCH_TIMEOUT
-              + "; check both clusters, or raise the limit",
-          e);
+              () -> {
+                Phase.Evidence seen =
+                    pass(() -> {
+                      handedOver = copy.drain();
+                      log.info(
+                          "drained",
+                          field("revision", copy.position.revision()),
+                          field("took-ms", host.since(beganNanos).toMillis()));
+                      fence.requireRaised();
+                      return inquiry.underFence(prepared);
+                    });
+                retries.run(copy.claim::release);
+                log.info(
+                    "verified",
+                    field("revision", seen.proven().revision()),
+                    field("blocked-ms", host.since(beganNanos).toMillis()));
+                return seen;
+              },
+              settings.switchTimeout().minus(host.since(beganNanos)));
+      return switched.orElseThrow(() ->
+          new ToolException(
+              "the switch took longer than "
+                  + FollowCommand.SWITCH_TIMEOUT
+                  + "; check both clusters, or raise the limit"));
     } finally {
-      if (!isComplete) {
+      if (switched.isEmpty()) {
         tasks.cancel();
         fence.lift();
       }
     }
   }
 
-  private void catchUp() throws ToolException, InterruptedException {
-    do {
-      var _ = histories.copyCompaction();
-      leases.revokeDropped();
-    } while (!position.await(source.revision(), SWITCH_LAG_MAX));
-  }
-
-  /** The lag lengthens the pause. The wait is limited, because a distant target always lags. */
-  private void awaitQuietMoment() throws ToolException, InterruptedException {
-    for (int i = 0; i < SWITCH_LAG_ATTEMPTS; i++) {
-      if (position.await(source.revision(), SWITCH_LAG_WANTED)) {
-        return;
-      }
-    }
-    catchUp();
-  }
-
-  private Set<Long> drain(long beganNanos) throws ToolException, InterruptedException {
-    long last = source.revision();
-    position.await(last);
-    leases.revokeDropped();
-    Set<Long> handedOver = leases.grantMissing();
-    log.info("drained", field("revision", last), field("took-ms", millisSince(beganNanos)));
-    users.requireEqual();
-    histories.compareIfPossible();
-    if (!fence.isRaised() || source.revision() != last) {
-      throw new ToolException(
-          "the source's alarm was disarmed during the switch; repeat the switch");
-    }
-    if (target.revision() != last || histories.comparedRevision() != last) {
-      throw Divergence.foreignWrite(last + 1);
-    }
-    claim.release();
-    log.info("verified", field("revision", last), field("blocked-ms", millisSince(beganNanos)));
-    return handedOver;
-  }
-
-  private void awaitStop(Set<Long> handedOver) throws ToolException {
-    out.println("Renewing the target's leases until the source has stopped.");
+  private void awaitStop(Phase.Evidence switched) throws ToolException {
+    out.println(
+        "Renewing the target's leases until every URL of the source refuses connections. If one"
+            + " stays unknown, make sure that its member has stopped, and interrupt this command.");
     try (Tasks tasks = new Tasks(retries)) {
-      tasks.repeat(() -> renewer.step(handedOver::contains));
-      tasks.run(() -> {
-        while (isSourceServing()) {
-          Thread.sleep(TICK);
-        }
-      });
-      out.println(
-          "The source has stopped serving. Clients must reach the target before their leases"
-              + " expire.");
+      tasks.repeat(() -> copy.renewer.step(handedOver::contains));
+      var _ = tasks.call(() -> pass(() -> inquiry.afterSwitch(switched)));
+      out.printf(
+          "The source has stopped serving, and was last seen at revision %d. %s%n",
+          switched.proven().revision(), renewLastTime());
     } catch (InterruptedException _) {
       out.println(
-          "Stopped renewing leases. The switch is complete, so the source still refuses writes.");
+          "Stopped renewing leases. The switch is complete, but it is unknown whether the source"
+              + " has stopped.");
     }
   }
 
-  private boolean isSourceServing() throws ToolException, InterruptedException {
+  /**
+   * A holder may have renewed at the source a moment ago, and counts on a full TTL. Returns the
+   * advice.
+   */
+  private String renewLastTime() throws InterruptedException {
+    String wait =
+        " A holder may still rely on a lease that has expired there, so wait for its TTL before"
+            + " clients take locks.";
     try {
-      if (!fence.isRaised()) {
-        throw new ToolException(
-            "the source's alarm was disarmed, which abandons the switch; do not move clients to the"
-                + " target");
-      }
-      return true;
+      List<Long> lost = copy.renewer.renew(handedOver);
+      return lost.isEmpty()
+          ? "Clients must reach the target before their leases expire."
+          : "The target no longer has %d of its leases, such as %x.%s"
+              .formatted(lost.size(), lost.getFirst(), wait);
     } catch (StepFailure failure) {
-      log.info("the source does not respond", field("cause", failure.getMessage()));
-      return false;
+      return "It is unknown whether the target still has all leases (%s).%s"
+          .formatted(failure.getMessage(), wait);
     }
   }
 
-  private static long millisSince(long nanos) {
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+  /** Gathers evidence until the next phase begins, and returns the evidence that has sufficed. */
+  private Phase.Evidence pass(Retries.Step<Phase.Evidence> gather)
+      throws ToolException, InterruptedException {
+    Phase current = phase;
+    Phase.Evidence seen = retries.call(gather);
+    long beganNanos = host.nanos();
+    act(seen, Duration.ZERO);
+    while (phase == current) {
+      host.sleep(TICK);
+      seen = retries.call(gather);
+      act(seen, host.since(beganNanos));
+    }
+    return seen;
+  }
+
+  private void act(Phase.Evidence seen, Duration waited) throws ToolException {
+    switch (phase.decide(seen, settings.accepted(), waited)) {
+      case Phase.Fail(var message) -> throw new ToolException(message);
+      case Phase.Stay(var reasons) ->
+          report(phase == Phase.FOLLOWING ? "check before the switch" : "waiting", reasons);
+      case Phase.Enter(var next, var caveats) -> {
+        report("the switch goes on", caveats);
+        phase = next;
+      }
+    }
+  }
+
+  private void report(String message, List<String> findings) {
+    findings.stream()
+        .filter(text -> !reported.contains(text))
+        .forEach(text -> log.warn(message, field("finding", text)));
+    if (phase == Phase.FOLLOWING && findings.isEmpty()) {
+      log.info("members, users and limits are fit for a switch");
+    }
+    reported = findings;
   }
 }

@@ -5,22 +5,21 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.spi.environment.EventLog;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Logs the progress. The lag is the time from reading the source's revision until the target has
  * reached it.
  */
-record LagReport(Side source, Position position, LeaseRenewer renewer, EventLog log) {
+record LagReport(Host host, Side source, Position position, LeaseRenewer renewer, EventLog log) {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   void step() throws InterruptedException {
     long sample = source.revision();
-    long sampledNanos = System.nanoTime();
+    long sampledNanos = host.nanos();
     boolean isReached;
     do {
       isReached = position.await(sample, INTERVAL);
-      long lagMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sampledNanos);
+      long lagMillis = host.since(sampledNanos).toMillis();
       long replayed = position.revision();
       log.info(
           isReached ? "following" : "catching up",
@@ -29,6 +28,6 @@ record LagReport(Side source, Position position, LeaseRenewer renewer, EventLog 
           field("lag-ms", lagMillis),
           field("shortest-ttl-s", renewer.shortestTtlSeconds()));
     } while (!isReached);
-    Thread.sleep(INTERVAL.minusNanos(System.nanoTime() - sampledNanos));
+    host.sleep(INTERVAL.minus(host.since(sampledNanos)));
   }
 }

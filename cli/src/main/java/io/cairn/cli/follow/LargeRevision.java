@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
  * target must be at the preceding revision.
  */
 final class LargeRevision {
-  /** The default of {@code --max-txn-ops}. */
-  private static final int OPERATIONS_MAX = 128;
+  /** The default of {@code --max-txn-ops}, less the nested read that {@link LateWrites} adds. */
+  private static final int OPERATIONS_MAX = 126;
 
   private final List<KeyValue> changes;
   private final long before;

@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReentrantLock;
 
 /** Gives the target the source's leases, which have no events. */
 @ThreadSafe
@@ -38,11 +36,13 @@ final class LeaseCopy {
    * Keeps the replay from attaching a key to a lease that is being revoked as empty. Guards {@link
    * #copied}.
    */
-  private final Lock lock = new ReentrantLock(true);
+  private final Turns turns;
 
   private final Set<Long> copied = new HashSet<>();
 
-  LeaseCopy(Side source, Side target, Claim claim, Position position, LeaseRenewer renewer) {
+  LeaseCopy(
+      Host host, Side source, Side target, Claim claim, Position position, LeaseRenewer renewer) {
+    turns = new Turns(host);
     this.source = source;
     this.target = target;
     this.claim = claim;
@@ -77,7 +77,6 @@ final class LeaseCopy {
    */
   void revokeDropped() throws ToolException, InterruptedException {
     Set<Long> dropped = target.leases();
-    dropped.remove(Claim.LEASE);
     dropped.removeAll(source.leases());
     position.await(source.revision());
     claim.check();
@@ -123,18 +122,17 @@ final class LeaseCopy {
     return all;
   }
 
-  void revoke(List<Long> leases) throws ToolException, InterruptedException {
-    locked(() -> {
-      leases.forEach(copied::remove);
-      target.revoke(leases);
-    });
+  /** Revokes leases. Other classes may call this only within {@link #withLeasesOf}. */
+  void revoke(List<Long> leases) throws InterruptedException {
+    leases.forEach(copied::remove);
+    target.revoke(leases);
   }
 
   /**
    * Grants the missing leases. A client may have reused an ID with another TTL; such a lease is
    * replaced if it has no keys.
    */
-  private void copy(List<TimeToLive> originals) throws ToolException, InterruptedException {
+  private void copy(List<TimeToLive> originals) throws InterruptedException {
     List<TimeToLive> copies = target.describe(ids(originals));
     Map<Long, Long> missing = new HashMap<>();
     Map<Long, Long> outdated = new HashMap<>();
@@ -166,15 +164,14 @@ final class LeaseCopy {
   }
 
   private void locked(Retries.Action action) throws ToolException, InterruptedException {
-    lock.lockInterruptibly();
-    try {
-      action.run();
-    } catch (StepFailure failure) {
-      copied.clear(); // A lease without keys may have expired on the target.
-      throw failure;
-    } finally {
-      lock.unlock();
-    }
+    turns.take(() -> {
+      try {
+        action.run();
+      } catch (StepFailure failure) {
+        copied.clear(); // A lease without keys may have expired on the target.
+        throw failure;
+      }
+    });
   }
 
   private static List<Long> ids(List<TimeToLive> leases) {

@@ -26,11 +26,13 @@ final class LeaseRenewer {
     }
   }
 
+  private final Host host;
   private final Side target;
   private final Map<Long, Renewal> renewed = new ConcurrentHashMap<>();
   private final Queue<Long> granted = new ConcurrentLinkedQueue<>();
 
-  LeaseRenewer(Side target) {
+  LeaseRenewer(Host host, Side target) {
+    this.host = host;
     this.target = target;
   }
 
@@ -56,7 +58,7 @@ final class LeaseRenewer {
     Set<Long> leases = target.leases();
     leases.removeIf(isWanted.negate());
     renewed.keySet().retainAll(leases);
-    long now = System.nanoTime();
+    long now = host.nanos();
     List<Long> due =
         leases.stream()
             .filter(id -> renewed.getOrDefault(id, new Renewal(now, 0)).isDue(now))
@@ -64,6 +66,14 @@ final class LeaseRenewer {
     for (var lease : target.each(due, id -> target.store().lease().keepAlive(LOCAL, id))) {
       renewed.put(lease.id(), new Renewal(now, lease.ttlSeconds()));
     }
-    Thread.sleep(INTERVAL);
+    host.sleep(INTERVAL);
+  }
+
+  /** Renews {@code leases} at once, and returns those that the target no longer has. */
+  List<Long> renew(Set<Long> leases) throws InterruptedException {
+    return target.each(leases, id -> target.store().lease().keepAlive(LOCAL, id)).stream()
+        .filter(lease -> lease.ttlSeconds() <= 0)
+        .map(lease -> lease.id())
+        .toList();
   }
 }

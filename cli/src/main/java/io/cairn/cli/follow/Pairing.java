@@ -4,7 +4,9 @@ package io.cairn.cli.follow;
 import io.cairn.cli.command.ToolException;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.RangeResult;
+import java.io.PrintStream;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** The checks that keep the command from writing to a cluster that is in use. */
 record Pairing(Side source, Side target, Claim claim, Fence fence) {
@@ -20,20 +22,21 @@ record Pairing(Side source, Side target, Claim claim, Fence fence) {
           "--from and --to have the same cluster ID; name two clusters, or restore the target with"
               + " another --initial-cluster-token");
     }
-    if (new Claim(source).exists()) {
+    if (source.marks().contains(Claim.LEASE)) {
       throw new ToolException(
           "--from and --to seem to be swapped: the source is itself a copy that was not switched to. If clients do use it, run 'etcdctl lease revoke %x' on it"
               .formatted(Claim.LEASE));
     }
-    // The alarms are read first, because a switch raises its fence before it releases its claim.
-    List<Alarm> sourceAlarms = source.alarms();
+    // The claim is read first, because a switch raises its fence before it releases its claim.
     boolean isClaimed = claim.exists();
-    for (Alarm alarm : sourceAlarms) {
+    for (Alarm alarm : source.alarms()) {
       if (Fence.handsOverTo(target, alarm)) {
         if (!isClaimed) {
           throw new ToolException(
-              "the switch to this target is already complete; stop the source. For the way back,"
-                  + " exchange --from and --to");
+              "a switch to this target has blocked the source. If it has printed 'Switched', it is"
+                  + " already complete: stop the source, and exchange --from and --to for the way"
+                  + " back. Otherwise disarm the source's alarm, and switch again with "
+                  + FollowCommand.TO_IS_COPY);
         }
         fence.adopt(alarm);
       } else if (alarm.kind() == Alarm.Kind.CORRUPT) {
@@ -56,7 +59,7 @@ record Pairing(Side source, Side target, Claim claim, Fence fence) {
     if (!isClaimed
         && targetAlarms.isEmpty()
         && !targetIsCopy
-        && target.logIndex() >= source.logIndex()) {
+        && target.status().raftIndex() >= source.status().raftIndex()) {
       throw new ToolException(
           "--from and --to may be swapped: the target's log is not shorter than the source's, as"
               + " that of a restored copy would be. If no client uses the target, add "
@@ -64,22 +67,18 @@ record Pairing(Side source, Side target, Claim claim, Fence fence) {
     }
   }
 
-  void checkUrls() throws ToolException, InterruptedException {
-    source.checkUrls();
-    target.checkUrls();
-  }
-
   /**
    * Compares the number of keys and a few of them. Hashes can only be compared after the target has
    * been compacted, which must not happen to an unrelated cluster.
    */
-  void requireCopy() throws ToolException, InterruptedException {
+  void requireCopy(Side sourceMember, Side targetMember)
+      throws ToolException, InterruptedException {
     long revision = requireNotAhead();
     if (source.isCompacted(revision)) {
       throw Divergence.compacted(revision);
     }
-    RangeResult original = source.sample(revision, SAMPLE_KEYS);
-    RangeResult copy = target.sample(revision, SAMPLE_KEYS);
+    RangeResult original = sourceMember.sample(revision, SAMPLE_KEYS);
+    RangeResult copy = targetMember.sample(revision, SAMPLE_KEYS);
     if (original.count() != copy.count() || !original.kvs().equals(copy.kvs())) {
       throw Divergence.unequal("keys", revision);
     }
@@ -89,7 +88,7 @@ record Pairing(Side source, Side target, Claim claim, Fence fence) {
    * Makes a former source writable for the way back. It would revoke an expired lease at once, and
    * so create a revision.
    */
-  void liftTargetFence() throws ToolException, InterruptedException {
+  void liftTargetFence(PrintStream out) throws ToolException, InterruptedException {
     List<Alarm> fences =
         target.alarms().stream().filter(alarm -> Fence.handsOverTo(source, alarm)).toList();
     if (fences.isEmpty()) {
@@ -99,6 +98,12 @@ record Pairing(Side source, Side target, Claim claim, Fence fence) {
       throw new StepFailure(
           "leases have expired on the fenced target; restart all its members, which renews them");
     }
+    out.printf(
+        "Disarming the alarm with which a switch has blocked the target. No client may use its"
+            + " URLs, %s.%n",
+        target.members().stream()
+            .flatMap(member -> member.clientUrls().stream())
+            .collect(Collectors.joining(", ")));
     target.disarm(fences);
     claim.take();
   }

@@ -3,34 +3,53 @@ package io.cairn.cli.follow;
 
 import io.cairn.spi.environment.ThreadSafe;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** The newest revision that is known to have been replayed. */
+/** How far the replay has come. */
 @ThreadSafe
 final class Position {
-  private long revision;
+  private final Signal advanced;
 
-  synchronized long revision() {
+  // The replay writes these, and the other tasks read them.
+  private volatile long revision;
+  private final AtomicLong sent = new AtomicLong();
+  private final AtomicLong valueBytes = new AtomicLong();
+
+  Position(Host host) {
+    advanced = new Signal(host);
+  }
+
+  /** The newest revision that is known to have been replayed. */
+  long revision() {
     return revision;
   }
 
-  synchronized void advance(long replayed) {
-    revision = replayed;
-    notifyAll();
+  /** The newest revision that this run may have written. */
+  long sent() {
+    return sent.get();
   }
 
-  synchronized void await(long wanted) throws InterruptedException {
-    while (revision < wanted) {
-      wait();
-    }
+  /** The size of all values that this run has sent. */
+  long valueBytes() {
+    return valueBytes.get();
+  }
+
+  void sending(Revision next) {
+    sent.accumulateAndGet(next.number(), Math::max);
+    valueBytes.addAndGet(next.valueBytes());
+  }
+
+  void advance(long replayed) {
+    revision = replayed;
+    advanced.raise();
+  }
+
+  void await(long wanted) throws InterruptedException {
+    var _ = await(wanted, Host.FOREVER);
   }
 
   /** Returns whether {@code wanted} was replayed in time. */
-  synchronized boolean await(long wanted, Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (revision < wanted && deadline - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
-    }
-    return revision >= wanted;
+  boolean await(long wanted, Duration timeout) throws InterruptedException {
+    return advanced.await(() -> revision >= wanted, timeout);
   }
 }

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.follow;
 
-import static io.cairn.spi.store.Caller.LOCAL;
-
 import io.cairn.cli.command.ToolException;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.KeyValue;
-import io.cairn.spi.store.Operation;
-import io.cairn.spi.store.TxnRequest;
+import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.TxnResult;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -27,7 +24,7 @@ import java.util.concurrent.CompletionStage;
  * is therefore guarded by the effect of its predecessor. One that arrives early fails, as do all
  * after it, and they are sent again in a smaller window.
  */
-final class Replay {
+final class Replay implements AutoCloseable {
   private static final int WINDOW_MIN = 2;
   private static final int WINDOW_MAX = 256;
 
@@ -40,12 +37,14 @@ final class Replay {
   /** A larger request waits for flow control, so its successors would overtake it. */
   private static final long PIPELINED_BYTES_MAX = 60 << 10;
 
+  private final Host host;
   private final Side source;
   private final Side target;
-  private final Claim claim;
+  private final LateWrites writes;
   private final LeaseCopy leases;
   private final Position position;
   private final RevisionFeed feed;
+  private final Fragments fragments;
 
   /** The revisions that follow the position. */
   private final Deque<Revision> pending = new ArrayDeque<>();
@@ -56,45 +55,68 @@ final class Replay {
   private boolean isUncertain = true;
 
   private long checkedNanos;
+  private long oldestRevision;
 
-  Replay(Side source, Side target, Claim claim, LeaseCopy leases, Position position) {
+  Replay(
+      Host host, Side source, Side target, LateWrites writes, LeaseCopy leases, Position position) {
+    this.host = host;
     this.source = source;
     this.target = target;
-    this.claim = claim;
+    this.writes = writes;
     this.leases = leases;
     this.position = position;
-    feed = new RevisionFeed(source, position.revision());
+    fragments = new Fragments(source);
+    feed = new RevisionFeed(host, source, position.revision());
   }
 
   void step() throws ToolException, InterruptedException {
     try {
       fill();
     } catch (StepFailure failure) {
-      claim.check(); // The source may have been stopped after another process has switched.
+      fragments.interrupted();
+      // The source may have been stopped after another process has switched.
+      var _ = writes.checkClaim();
       throw failure;
     }
-    if (isUncertain || System.nanoTime() - checkedNanos > Claim.CHECK_INTERVAL.toNanos()) {
+    if (isUncertain || host.nanos() - checkedNanos > Claim.CHECK_INTERVAL.toNanos()) {
       resynchronize();
     }
     if (!isUncertain && !pending.isEmpty()) {
-      List<Revision> window = window();
       isUncertain = true;
+      if (writes.wouldRevive(pending.getFirst())) {
+        writes.voidOwn();
+        return;
+      }
+      List<Revision> window = window();
       try {
         leases.withLeasesOf(window, () -> write(window));
       } catch (StepFailure failure) {
+        if (failure.reason() instanceof Reason.Compacted) {
+          return; // The next step finds the oldest revision again.
+        }
         windowMax = WINDOW_MIN; // An overloaded target would time out on the same window again.
         throw failure;
       }
     }
   }
 
+  @Override
+  public void close() {
+    feed.close();
+  }
+
   private void fill() throws ToolException, InterruptedException {
     long bytes = pending.stream().mapToLong(Revision::bytes).sum();
     while (pending.size() < windowMax && bytes < WINDOW_BYTES_MAX) {
+      feed.useFragments(fragments.areWantedAfter(feed.last()));
       Revision next = feed.poll(pending.isEmpty() ? Claim.CHECK_INTERVAL : Duration.ZERO);
       if (next == null) {
+        if (pending.isEmpty()) {
+          fragments.idleAt(feed.last());
+        }
         return;
       }
+      fragments.received(next);
       pending.add(next);
       bytes += next.bytes();
     }
@@ -107,8 +129,8 @@ final class Replay {
   private void resynchronize() throws ToolException, InterruptedException {
     isUncertain = true;
     long actual = target.revision();
-    checkedNanos = System.nanoTime();
-    claim.check();
+    checkedNanos = host.nanos();
+    oldestRevision = writes.checkClaim();
     if (actual < position.revision()) {
       throw Divergence.of(
           "the target has gone back from revision %d to %d".formatted(position.revision(), actual));
@@ -140,7 +162,7 @@ final class Replay {
     List<Revision> window = new ArrayList<>();
     Set<Bytes> put = new HashSet<>();
     for (Revision revision : pending) {
-      if (LargeRevision.isLarge(revision)) {
+      if (LargeRevision.isLarge(revision) || writes.wouldRevive(revision)) {
         return window.isEmpty() ? List.of(revision) : window;
       }
       window.add(revision);
@@ -159,6 +181,7 @@ final class Replay {
 
   private void write(List<Revision> window) throws ToolException, InterruptedException {
     List<CompletionStage<TxnResult>> requests = new ArrayList<>();
+    window.forEach(position::sending);
     Revision first = window.getFirst();
     if (LargeRevision.isLarge(first)) {
       var large = new LargeRevision(first, target);
@@ -167,7 +190,7 @@ final class Replay {
         leases.revoke(List.of(lease.get()));
         return; // The next step reads the outcome.
       }
-      requests.add(send(first.notApplied(), large.operations()));
+      requests.add(writes.send(first, first.notApplied(), large.operations(), oldestRevision));
     } else {
       for (int i = 0; i < window.size(); i++) {
         if (i > 0 && window.get(i - 1).bytes() > ONE_FRAME_BYTES_MAX) {
@@ -178,14 +201,14 @@ final class Replay {
           guards.add(window.get(i - 1).applied());
         }
         requests.add(
-            send(guards, window.get(i).changes().stream().map(Revision::operation).toList()));
+            writes.send(
+                window.get(i),
+                guards,
+                window.get(i).changes().stream().map(Revision::operation).toList(),
+                oldestRevision));
       }
     }
     confirm(target.awaitAll(requests));
-  }
-
-  private CompletionStage<TxnResult> send(List<Compare> guards, List<Operation> operations) {
-    return target.store().kv().txn(LOCAL, new TxnRequest(guards, operations, List.of()));
   }
 
   private void confirm(List<TxnResult> results) throws ToolException, InterruptedException {

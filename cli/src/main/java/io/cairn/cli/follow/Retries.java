@@ -5,9 +5,10 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.cli.command.ToolException;
 import io.cairn.spi.environment.EventLog;
+import java.time.Duration;
 
 /** Repeats a step after a {@link StepFailure}. Every step must therefore be idempotent. */
-record Retries(EventLog log) {
+record Retries(Host host, EventLog log) {
   private static final long PAUSE_MILLIS = 100;
   private static final int PAUSES_MAX = 10;
   private static final int ATTEMPTS_PER_WARNING = 10;
@@ -48,7 +49,7 @@ record Retries(EventLog log) {
         if (attempt % ATTEMPTS_PER_WARNING == 1) {
           log.warn("retrying", field("cause", failure.getMessage()));
         }
-        Thread.sleep(PAUSE_MILLIS * Math.min(attempt, PAUSES_MAX));
+        host.sleep(Duration.ofMillis(PAUSE_MILLIS * Math.min(attempt, PAUSES_MAX)));
       }
     }
   }

@@ -30,6 +30,14 @@ record Revision(long number, List<KeyValue> changes) {
     return changes.stream().filter(Revision::isPut);
   }
 
+  boolean onlyCreates() {
+    return changes.stream().allMatch(change -> change.version() == 1);
+  }
+
+  long valueBytes() {
+    return changes.stream().mapToLong(change -> change.value().length()).sum();
+  }
+
   long bytes() {
     return changes.stream()
         .mapToLong(change -> change.key().length() + (long) change.value().length())
@@ -52,6 +60,8 @@ record Revision(long number, List<KeyValue> changes) {
 
   /**
    * Holds right before this revision but not after it, so that a delayed duplicate has no effect.
+   * If the revision {@link #onlyCreates}, it holds again once the first key is deleted; see {@link
+   * LateWrites}.
    */
   List<Compare> notApplied() {
     return changes.stream()

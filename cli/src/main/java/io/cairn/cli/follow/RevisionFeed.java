@@ -21,8 +21,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,21 +29,33 @@ import org.jspecify.annotations.Nullable;
  * Watches all keys of the source, and yields whole revisions without a gap. It reads only on
  * demand, so a backlog stays in the source.
  */
-final class RevisionFeed {
+final class RevisionFeed implements AutoCloseable {
   private final Side source;
-  private final Semaphore woken = new Semaphore(0);
+  private final Signal woken;
+  private final AtomicBoolean hasNews = new AtomicBoolean();
   private final Deque<Revision> complete = new ArrayDeque<>();
   private List<KeyValue> partial = new ArrayList<>();
   private long last;
+  private boolean usesFragments;
   private @Nullable WatchStream stream;
 
-  /**
-   * Creates a feed that begins after revision {@code last}. Its watch is closed with the
-   * connection.
-   */
-  RevisionFeed(Side source, long last) {
+  /** Creates a feed that begins after revision {@code last}. */
+  RevisionFeed(Host host, Side source, long last) {
+    woken = new Signal(host);
     this.source = source;
     this.last = last;
+  }
+
+  /** The newest revision that has arrived. */
+  long last() {
+    return last;
+  }
+
+  void useFragments(boolean wanted) {
+    if (wanted != usesFragments) {
+      usesFragments = wanted;
+      close();
+    }
   }
 
   /** Returns the next revision, or null if none arrives in time. */
@@ -54,32 +65,55 @@ final class RevisionFeed {
         WatchMessage message = open().next();
         if (message != null) {
           accept(message);
-        } else if (!woken.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+        } else if (!woken.await(() -> hasNews.getAndSet(false), timeout)) {
           break;
         }
       }
       return complete.poll();
     } catch (StoreException e) {
-      if (stream != null) {
-        stream.close();
-        stream = null;
-      }
-      partial.clear();
+      close();
       throw source.failure(e);
     }
   }
 
-  private WatchStream open() throws ToolException, InterruptedException {
+  /** Cancels the watch. A later {@link #poll} opens another. */
+  @Override
+  public void close() {
+    if (stream != null) {
+      stream.close();
+      stream = null;
+    }
+    partial.clear();
+  }
+
+  WatchStream open() throws ToolException, InterruptedException {
     if (stream == null) {
       // A watch may start at the compact revision, but old versions of etcd then omit its
       // deletions.
       if (source.isCompacted(last)) {
         throw Divergence.compacted(last);
       }
-      stream = source.store().watch().open(LOCAL, woken::release);
+      stream =
+          source
+              .store()
+              .watch()
+              .open(
+                  LOCAL,
+                  () -> {
+                    hasNews.set(true);
+                    woken.raise();
+                  });
       stream.create(
           new WatchRequest(
-              KeyRange.ZERO, KeyRange.ZERO, last + 1, false, false, false, false, 0, true));
+              KeyRange.ZERO,
+              KeyRange.ZERO,
+              last + 1,
+              false,
+              false,
+              false,
+              false,
+              0,
+              usesFragments));
     }
     return stream;
   }
@@ -100,6 +134,7 @@ final class RevisionFeed {
   }
 
   private void accept(WatchMessage.Events events) throws ToolException {
+    source.requireOwn(events.header());
     List<KeyValue> changes = new ArrayList<>();
     for (Bytes run : events.runs()) {
       EventFormat.forEach(run, (_, kv, _) -> changes.add(KeyValueFormat.decode(kv)));

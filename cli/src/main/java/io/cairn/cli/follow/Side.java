@@ -3,18 +3,18 @@ package io.cairn.cli.follow;
 
 import static io.cairn.spi.store.Caller.LOCAL;
 
-import io.cairn.cli.command.ConnectionOptions;
 import io.cairn.cli.command.ToolException;
-import io.cairn.client.CairnClient;
-import io.cairn.client.CairnException;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.LeaseService.TimeToLive;
+import io.cairn.spi.store.MaintenanceService;
+import io.cairn.spi.store.Member;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
@@ -24,116 +24,101 @@ import io.cairn.spi.store.StoreService;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
-/** Blocking requests to the source or the target. A failed request throws {@link StepFailure}. */
+/**
+ * Blocking requests to the source, the target, or one of their members. A failed request throws
+ * {@link StepFailure}.
+ */
 @ThreadSafe
 final class Side implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration SCAN_TIMEOUT = Duration.ofMinutes(5);
   private static final int IN_FLIGHT_MAX = 128;
   private static final KeyRange ANY_KEY = KeyRange.single(Bytes.utf8("/"));
 
+  private final Host host;
   private final String name;
-  private final ConnectionOptions options;
-  private final CairnClient client;
+  private final Access access;
+  private final Access.Client client;
   private final long clusterId;
 
-  /** The URLs that have never responded. */
-  private final List<String> unchecked;
+  /** The only member that may respond, or 0 for any. */
+  private final long memberId;
 
-  private @Nullable CairnClient scanner;
-  private int scannersOpened;
-
-  private Side(String name, ConnectionOptions options, CairnClient client)
+  private Side(Host host, String name, Access access, List<String> urls, boolean isMember)
       throws ToolException, InterruptedException {
+    this.host = host;
     this.name = name;
-    this.options = options;
-    this.client = client;
-    unchecked = new CopyOnWriteArrayList<>(options.urls().size() > 1 ? options.urls() : List.of());
-    clusterId = header(client.store()).clusterId();
-    if (clusterId == 0) {
-      throw new ToolException(
-          "the " + name + " has no cluster ID; if it is kine, use 'cairnutl snapshot from-kine'");
+    this.access = access;
+    try {
+      client = access.connect(urls, TIMEOUT, isMember ? SCAN_TIMEOUT : TIMEOUT);
+    } catch (StoreException e) {
+      throw failure(e);
+    } catch (ToolException e) {
+      throw new ToolException("the " + name + ": " + e.getMessage(), e);
+    }
+    try {
+      ResponseHeader header = identify();
+      clusterId = header.clusterId();
+      memberId = isMember ? header.memberId() : 0;
+      if (clusterId == 0) {
+        throw new ToolException(
+            "the " + name + " has no cluster ID; if it is kine, use 'cairnutl snapshot from-kine'");
+      }
+    } catch (ToolException | InterruptedException | StepFailure e) {
+      close();
+      throw e;
     }
   }
 
-  static Side connect(String name, ConnectionOptions options)
+  static Side connect(Host host, String name, Access access)
       throws ToolException, InterruptedException {
-    CairnClient client = open(name, options, options.urls(), TIMEOUT);
-    try {
-      return new Side(name, options, client);
-    } catch (ToolException | InterruptedException | StepFailure e) {
-      client.close();
-      throw e;
-    }
+    return new Side(host, name, access, access.urls(), false);
+  }
+
+  /**
+   * Connects to the one member at {@code url}, which may belong to another cluster. Only such a
+   * connection can {@link #awaitScan}: a hashing etcd looks dead, so a client that could fail over
+   * would stall each member in turn.
+   */
+  Side connectMember(String url) throws ToolException, InterruptedException {
+    return new Side(host, name + " at " + url, access, List.of(url), true);
+  }
+
+  String name() {
+    return name;
+  }
+
+  Access access() {
+    return access;
   }
 
   long clusterId() {
     return clusterId;
   }
 
-  String etcdctl(String command) {
-    return options.etcdctl(command);
+  long memberId() {
+    return memberId;
   }
 
   StoreService store() {
     return client.store();
   }
 
-  /**
-   * Returns a connection to one member, for requests that scan the whole store. The member has
-   * applied all completed writes. A hashing etcd looks dead, so a client that could fail over would
-   * stall each member in turn.
-   */
-  synchronized StoreService scans() throws ToolException, InterruptedException {
-    if (scanner == null) {
-      List<String> urls =
-          options.urls().stream().sorted(Comparator.comparing(unchecked::contains)).toList();
-      scanner =
-          open(name, options, List.of(urls.get(scannersOpened++ % urls.size())), SCAN_TIMEOUT);
-    }
-    try {
-      var _ = requireCluster(header(scanner.store()));
-      return scanner.store();
-    } catch (StepFailure failure) {
-      scanner.close();
-      scanner = null;
-      throw failure;
-    }
-  }
-
-  /**
-   * Refuses a URL of another cluster before a fail-over can choose it. A member that is down is
-   * left for the next call.
-   */
-  void checkUrls() throws ToolException, InterruptedException {
-    for (String url : List.copyOf(unchecked)) {
-      try (CairnClient member = open(name, options, List.of(url), CHECK_TIMEOUT)) {
-        var _ = requireCluster(header(member.store()));
-        unchecked.remove(url);
-      } catch (StepFailure failure) {
-        if (failure.isPermanent()) {
-          throw failure;
-        }
-      }
-    }
+  /** A read that fails once {@code revision} is compacted. */
+  static RangeRequest readAt(long revision) {
+    return range(ANY_KEY, revision, 0);
   }
 
   long revision() throws InterruptedException {
@@ -148,16 +133,46 @@ final class Side implements AutoCloseable {
     var _ = await(store().kv().range(LOCAL, range(ANY_KEY, 0, 0, true)));
   }
 
-  long logIndex() throws InterruptedException {
-    return await(store().maintenance().status(LOCAL)).raftIndex();
+  MaintenanceService.Status status() throws InterruptedException {
+    return await(store().maintenance().status(LOCAL));
+  }
+
+  List<Member> members() throws InterruptedException {
+    var _ = header(); // etcd 3.4 lists the members from its local state.
+    return await(store().cluster().list(LOCAL, true)).members();
+  }
+
+  /**
+   * Tries a write that has no effect. The list of alarms proves less: etcd 3.4 forgets the effect
+   * of a CORRUPT alarm when a NOSPACE alarm comes or goes, but still lists it.
+   */
+  boolean refusesWrites() throws InterruptedException {
+    try {
+      revoke(List.of(Mark.ABSENT.lease(0)));
+      return false;
+    } catch (StepFailure failure) {
+      if (failure.reason() instanceof Reason.CorruptCluster) {
+        return true;
+      }
+      throw failure;
+    }
+  }
+
+  /** Compacts to at least {@code revision}. */
+  void compact(long revision) throws InterruptedException {
+    var _ =
+        await(
+            unless(
+                Reason.Compacted.class,
+                store().kv().compact(LOCAL, new CompactRequest(revision, false))));
   }
 
   long count(KeyRange keys, long revision) throws InterruptedException {
     return await(store().kv().range(LOCAL, range(keys, revision, 0))).count();
   }
 
-  RangeResult sample(long revision, int limit) throws ToolException, InterruptedException {
-    return await(scans().kv().range(LOCAL, range(KeyRange.ALL, revision, limit)));
+  RangeResult sample(long revision, int limit) throws InterruptedException {
+    return awaitScan(store().kv().range(LOCAL, range(KeyRange.ALL, revision, limit)));
   }
 
   CompletionStage<Optional<KeyValue>> find(Bytes key, long revision) {
@@ -179,10 +194,20 @@ final class Side implements AutoCloseable {
     }
   }
 
-  /**
-   * Lists the leases. A member lists them from its local state, so a linearizable read comes first.
-   */
+  /** The leases of clients. */
   Set<Long> leases() throws InterruptedException {
+    Set<Long> leases = allLeases();
+    leases.removeIf(Mark::isReserved);
+    return leases;
+  }
+
+  /** The leases of this command. */
+  List<Long> marks() throws InterruptedException {
+    return allLeases().stream().filter(Mark::isReserved).toList();
+  }
+
+  /** A member lists the leases from its local state, so a linearizable read comes first. */
+  private Set<Long> allLeases() throws InterruptedException {
     long current = header().memberId();
     LeaseService.Leases leases = await(store().lease().list(LOCAL));
     if (leases.header().memberId() != current) {
@@ -210,7 +235,8 @@ final class Side implements AutoCloseable {
   }
 
   void revoke(Collection<Long> leases) throws InterruptedException {
-    var _ = each(leases, id -> store().lease().revoke(LOCAL, id));
+    var _ =
+        each(leases, id -> unless(Reason.LeaseNotFound.class, store().lease().revoke(LOCAL, id)));
   }
 
   List<Alarm> alarms() throws InterruptedException {
@@ -246,17 +272,44 @@ final class Side implements AutoCloseable {
   }
 
   <T> T await(CompletionStage<T> request) throws InterruptedException {
-    try {
-      return request.toCompletableFuture().get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof StoreException refusal) {
-        throw failure(refusal);
-      }
-      if (e.getCause() instanceof TimeoutException) {
-        throw new StepFailure("a member of the " + name + " does not respond");
-      }
-      throw new IllegalStateException("a request to the " + name + " has failed unexpectedly", e);
+    // The client of a whole cluster times out by itself, and says why.
+    return await(request.toCompletableFuture(), TIMEOUT.plusSeconds(1));
+  }
+
+  private <T> T await(CompletableFuture<T> request, Duration timeout) throws InterruptedException {
+    if (!host.await(request, timeout)) {
+      throw new StepFailure("the " + name + " does not respond");
     }
+    if (!request.isCompletedExceptionally()) {
+      return request.resultNow();
+    }
+    if (request.exceptionNow() instanceof StoreException refusal) {
+      throw failure(refusal);
+    }
+    throw new IllegalStateException(
+        "a request to the " + name + " has failed unexpectedly", request.exceptionNow());
+  }
+
+  /** Waits for a request that reads the whole store. */
+  <T> T awaitScan(CompletionStage<T> request) throws InterruptedException {
+    return await(request.toCompletableFuture(), SCAN_TIMEOUT);
+  }
+
+  /** Returns why a stage has failed, or null if no store has refused it. */
+  static @Nullable Reason reason(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof StoreException refusal ? refusal.reason() : null;
+  }
+
+  /** Completes with false, instead of failing, if the request is refused as {@code expected}. */
+  static CompletionStage<Boolean> unless(
+      Class<? extends Reason> expected, CompletionStage<?> request) {
+    return request
+        .thenApply(_ -> true)
+        .exceptionallyCompose(failure ->
+            expected.isInstance(reason(failure))
+                ? CompletableFuture.completedFuture(false)
+                : CompletableFuture.failedFuture(failure));
   }
 
   StepFailure failure(StoreException refusal) {
@@ -264,29 +317,31 @@ final class Side implements AutoCloseable {
   }
 
   @Override
-  public synchronized void close() {
-    client.close();
-    if (scanner != null) {
-      scanner.close();
-    }
+  public void close() {
+    client.close().run();
   }
 
-  private ResponseHeader header() throws InterruptedException {
-    return requireCluster(header(store()));
+  /** Returns the header of a linearizable read, whichever cluster responds. */
+  ResponseHeader identify() throws InterruptedException {
+    return await(store().kv().range(LOCAL, readAt(0))).header();
   }
 
-  private ResponseHeader header(StoreService store) throws InterruptedException {
-    // The limit matters only for the scanner, whose own timeout is long.
-    var read = store.kv().range(LOCAL, range(ANY_KEY, 0, 0)).toCompletableFuture();
-    return await(read.orTimeout(TIMEOUT.toSeconds() + 1, TimeUnit.SECONDS)).header();
-  }
-
-  private ResponseHeader requireCluster(ResponseHeader header) {
+  /** Refuses a response of another cluster or member. */
+  void requireOwn(ResponseHeader header) {
     if (header.clusterId() != clusterId) {
       throw StepFailure.permanent(
           "the URLs of the %s lead to two clusters, %x and %x"
               .formatted(name, clusterId, header.clusterId()));
     }
+    if (memberId != 0 && header.memberId() != memberId) {
+      throw new StepFailure(
+          "the " + name + " is served by several members; give the URL of each member");
+    }
+  }
+
+  private ResponseHeader header() throws InterruptedException {
+    ResponseHeader header = identify();
+    requireOwn(header);
     return header;
   }
 
@@ -309,22 +364,5 @@ final class Side implements AutoCloseable {
         0,
         0,
         0);
-  }
-
-  private static CairnClient open(
-      String name, ConnectionOptions options, List<String> urls, Duration timeout)
-      throws ToolException, InterruptedException {
-    try {
-      return options.connect(urls, Collections.min(List.of(timeout, TIMEOUT)), timeout);
-    } catch (CairnException e) {
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-      String message = "the " + name + ": " + e.getMessage();
-      if (e.isRetryable()) {
-        throw new StepFailure(message);
-      }
-      throw new ToolException(message, e);
-    }
   }
 }

@@ -3,37 +3,64 @@ package io.cairn.cli.follow;
 
 import io.cairn.cli.command.ToolException;
 import java.time.Duration;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs steps on other threads, with retries. The owner only waits, so a timeout, a signal or the
  * failure of any task reaches it at once.
  */
 final class Tasks implements AutoCloseable {
+  private record Running(Runnable interrupt, CompletableFuture<Boolean> exited) {}
+
   private final Retries retries;
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(Thread.ofPlatform().name("cairn-follow").daemon().factory());
-  private final BlockingQueue<FutureTask<?>> finished = new LinkedBlockingQueue<>();
+  private final Host host;
+  private final List<Running> running = new ArrayList<>();
+  private final CompletableFuture<Boolean> firstFailure = new CompletableFuture<>();
 
   Tasks(Retries retries) {
     this.retries = retries;
+    host = retries.host();
+  }
+
+  /** Runs the steps concurrently, and returns their results in order. */
+  static <T> List<T> all(Retries retries, List<Retries.Step<T>> steps)
+      throws ToolException, InterruptedException {
+    try (Tasks tasks = new Tasks(retries)) {
+      List<T> results = new ArrayList<>();
+      for (CompletableFuture<T> task : steps.stream().map(tasks::start).toList()) {
+        results.add(tasks.await(task, Host.FOREVER).orElseThrow());
+      }
+      return results;
+    }
+  }
+
+  /** Returns the result of the quicker step, and cancels the other. */
+  static <T> T first(Retries retries, Retries.Step<T> one, Retries.Step<T> other)
+      throws ToolException, InterruptedException {
+    try (Tasks tasks = new Tasks(retries)) {
+      return tasks
+          .await(tasks.start(one).applyToEither(tasks.start(other), result -> result), Host.FOREVER)
+          .orElseThrow();
+    }
+  }
+
+  /** Runs {@code cleanup} on a thread of its own, which no signal interrupts. */
+  static void uninterrupted(Retries retries, Runnable cleanup) {
+    var tasks = new Tasks(retries);
+    var done = tasks.start(Retries.asStep(cleanup::run));
+    retries.host().awaitUninterruptibly(done);
   }
 
   /** Repeats {@code action} in the background until it fails for good. */
   void repeat(Retries.Action action) {
     var _ =
         start(() -> {
-          while (!Thread.interrupted()) {
+          while (true) {
             retries.run(action);
           }
-          throw new InterruptedException();
         });
   }
 
@@ -42,53 +69,51 @@ final class Tasks implements AutoCloseable {
   }
 
   <T> T call(Retries.Step<T> step) throws ToolException, InterruptedException {
-    return result(start(step), finished.take());
+    return call(step, Host.FOREVER).orElseThrow();
   }
 
-  <T> T call(Retries.Step<T> step, Duration timeout)
-      throws ToolException, InterruptedException, TimeoutException {
-    FutureTask<T> task = start(step);
-    FutureTask<?> first = finished.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    if (first == null) {
-      throw new TimeoutException();
-    }
-    return result(task, first);
+  /** Returns nothing after the timeout. The step then runs until the tasks are cancelled. */
+  <T> Optional<T> call(Retries.Step<T> step, Duration timeout)
+      throws ToolException, InterruptedException {
+    return await(start(step), timeout);
   }
 
   /** Interrupts all tasks, without waiting for them. */
   void cancel() {
-    var _ = threads.shutdownNow();
+    running.forEach(task -> task.interrupt().run());
   }
 
   @Override
   public void close() {
     cancel();
-    threads.close();
+    running.forEach(task -> host.awaitUninterruptibly(task.exited()));
   }
 
-  private <T> FutureTask<T> start(Retries.Step<T> step) {
-    FutureTask<T> task = new FutureTask<>(() -> retries.call(step));
-    threads.execute(() -> {
-      task.run();
-      finished.add(task);
-    });
-    return task;
+  private <T> CompletableFuture<T> start(Retries.Step<T> step) {
+    var result = new CompletableFuture<T>();
+    Runnable interrupt =
+        host.start(() -> {
+          try {
+            result.complete(retries.call(step));
+          } catch (Throwable e) {
+            firstFailure.completeExceptionally(e);
+            result.completeExceptionally(e);
+          }
+        });
+    running.removeIf(task -> task.exited().isDone());
+    running.add(new Running(interrupt, result.handle((_, _) -> true)));
+    return result;
   }
 
-  /**
-   * The task that finished {@code first} is either the awaited one, or a background task that has
-   * failed.
-   */
-  private static <T> T result(FutureTask<T> awaited, FutureTask<?> first)
+  private <T> Optional<T> await(CompletableFuture<T> task, Duration timeout)
       throws ToolException, InterruptedException {
-    try {
-      var _ = first.get();
-      return awaited.get();
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof ToolException failure) {
-        throw failure;
-      }
-      throw new IllegalStateException("a task has failed unexpectedly", e);
+    boolean isDone = host.await(CompletableFuture.anyOf(task, firstFailure), timeout);
+    if (!firstFailure.isDone()) {
+      return isDone ? Optional.of(task.resultNow()) : Optional.empty();
     }
+    if (firstFailure.exceptionNow() instanceof ToolException failure) {
+      throw failure;
+    }
+    throw new IllegalStateException("a task has failed unexpectedly", firstFailure.exceptionNow());
   }
 }

@@ -3,13 +3,13 @@ package io.cairn.cli.follow;
 
 import static io.cairn.spi.store.Caller.LOCAL;
 
-import io.cairn.cli.command.ToolException;
 import io.cairn.cli.snapshot.BackupFile;
 import io.cairn.cli.snapshot.ScratchFile;
 import io.cairn.environment.FileFailure;
 import io.cairn.kernel.backup.BucketEntries;
 import io.cairn.kernel.backup.DatabaseReader;
 import io.cairn.restore.Backup;
+import io.cairn.spi.auth.UserRecord;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthResult;
 import io.cairn.spi.store.BackupStream;
@@ -21,6 +21,8 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,66 +31,144 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares the users and roles of both clusters. Their changes have no events, and so are not
  * replayed.
  */
-record Users(Side source, Side target) {
+final class Users {
   private static final String REMEDY =
       "; repeat each change of users and roles on the target, or restore it from a new backup";
 
-  /** The auth revision counts all changes, and is the only sign of a changed password. */
+  /** A backup of this size is quick enough to be taken under the fence. */
+  private static final long SMALL_BYTES = 16 << 20;
+
+  /** The auth revision counts all changes of users, roles and passwords. */
   private record Status(boolean isEnabled, long revision) {}
 
-  /** Returns the first difference that the API shows. etcd 3.4 does not show its auth revision. */
-  Optional<String> findDifference() throws InterruptedException {
-    Map<String, Set<?>> original = grants(source);
-    Map<String, Set<?>> copy = grants(target);
-    for (String name : Stream.concat(original.keySet().stream(), copy.keySet().stream()).toList()) {
-      if (!Objects.equals(original.get(name), copy.get(name))) {
-        return Optional.of(name + " differs between the source and the target" + REMEDY);
-      }
-    }
-    Optional<Status> expected = findStatus(source);
-    Optional<Status> actual = findStatus(target);
-    return original.isEmpty() || expected.isEmpty() || actual.isEmpty()
-        ? Optional.empty()
-        : findDifference(expected.get(), actual.get());
+  /** What the API shows. etcd 3.4 does not show its status. */
+  private record Shown(Optional<Status> status, Map<String, Set<?>> grants) {}
+
+  /** What only a backup shows, and what the API showed before it was taken. */
+  private record Saved(Shown shown, boolean isEnabled, Map<String, Bytes> hashes) {}
+
+  private final Members source;
+  private final Members target;
+  private final boolean comparesPasswords;
+  private final Map<Members, Saved> saved = new HashMap<>();
+  private @Nullable Shown compared;
+
+  Users(Members source, Members target, boolean comparesPasswords) {
+    this.source = source;
+    this.target = target;
+    this.comparesPasswords = comparesPasswords;
   }
 
-  void requireEqual() throws ToolException, InterruptedException {
-    refuse(findDifference());
+  /** Returns all differences. */
+  List<Finding> compare(Phase phase) throws InterruptedException {
+    Shown original = show(source.cluster());
+    Shown copy = show(target.cluster());
+    compared = original;
+    List<Finding> findings = new ArrayList<>();
+    differing(original.grants(), copy.grants())
+        .forEach(name ->
+            findings.add(
+                new Finding.Obstacle(
+                    name + " differs between the source and the target" + REMEDY)));
+    if (original.status().isPresent() && copy.status().isPresent()) {
+      compareEnabled(
+          original.status().get().isEnabled(), copy.status().get().isEnabled(), findings);
+    }
+    if (!findings.isEmpty() || names(source.cluster(), new AuthRequest.UserList()).isEmpty()) {
+      return findings;
+    }
+    if (!comparesPasswords) {
+      return List.of(
+          new Finding.Note(
+              "passwords were not compared"
+                  + (original.status().isPresent() && copy.status().isPresent()
+                      ? ""
+                      : ", nor whether authentication is enabled")));
+    }
+    try {
+      Saved expected = save(source, original, phase, findings);
+      Saved actual = save(target, copy, phase, findings);
+      compareEnabled(expected.isEnabled(), actual.isEnabled(), findings);
+      differing(expected.hashes(), actual.hashes())
+          .forEach(user ->
+              findings.add(
+                  new Finding.Risk(
+                      "the password of user %s is not known to be the same: it was set after the backup"
+                          .formatted(JsonString.quote(user)),
+                      "Hashes are salted, so equal passwords look different too. Set the password"
+                          + " on the target and try a login, or restore the target from a new"
+                          + " backup",
+                      Finding.PASSWORD_OF + user)));
+    } catch (IOException e) {
+      findings.add(
+          new Finding.Risk(
+              "passwords were not compared: " + FileFailure.describe(e),
+              "Run the command in a directory with space for a backup",
+              Finding.PASSWORDS));
+    }
+    return findings;
   }
 
   /**
-   * Compares the auth revisions. That of etcd 3.4 is read from a backup, which takes too long to be
-   * done under the fence.
+   * Returns what {@code member} of the source has changed since the last comparison. No alarm
+   * prevents that.
    */
-  void requireEqualPasswords() throws ToolException, InterruptedException {
-    if (!names(source, new AuthRequest.UserList()).isEmpty()) {
-      refuse(findDifference(status(source), status(target)));
+  List<Finding> findChanges(Side member) throws InterruptedException {
+    Shown before = Objects.requireNonNull(compared);
+    boolean isSame =
+        before.status().isPresent()
+            ? before.status().equals(findStatus(member))
+            : before.equals(show(member));
+    return isSame
+        ? List.of()
+        : List.of(new Finding.Obstacle("a user, role or password has changed on the source"));
+  }
+
+  private static void compareEnabled(boolean onSource, boolean onTarget, List<Finding> findings) {
+    if (onSource != onTarget) {
+      findings.add(
+          new Finding.Obstacle(
+              "authentication is enabled only on the "
+                  + (onSource ? "source" : "target")
+                  + REMEDY));
     }
   }
 
-  private static void refuse(Optional<String> difference) throws ToolException {
-    if (difference.isPresent()) {
-      throw new ToolException(difference.get());
-    }
+  private static Stream<String> differing(Map<String, ?> one, Map<String, ?> other) {
+    return Stream.concat(one.keySet().stream(), other.keySet().stream())
+        .distinct()
+        .filter(name -> !Objects.equals(one.get(name), other.get(name)));
   }
 
-  private static Optional<String> findDifference(Status expected, Status actual) {
-    if (expected.isEnabled() != actual.isEnabled()) {
-      return Optional.of(
-          "authentication is enabled only on the "
-              + (expected.isEnabled() ? "source" : "target")
-              + REMEDY);
+  /** Takes a backup, unless the last one is known to be current or another would cost too much. */
+  private Saved save(Members side, Shown shown, Phase phase, List<Finding> findings)
+      throws IOException, InterruptedException {
+    Saved last = saved.get(side);
+    if (last != null && last.shown().equals(shown)) {
+      if (shown.status().isPresent() || phase == Phase.FOLLOWING) {
+        return last;
+      }
+      if (phase == Phase.FENCED && side.cluster().status().dbSize() > SMALL_BYTES) {
+        findings.add(
+            new Finding.Note(
+                "the passwords of the %s were read before writes were blocked; etcd 3.4 does not show whether one has changed since"
+                    .formatted(side.cluster().name())));
+        return last;
+      }
     }
-    return expected.equals(actual)
-        ? Optional.empty()
-        : Optional.of(
-            "a user, role or password has changed: the auth revision is %d on the source and %d on the target%s"
-                .formatted(expected.revision(), actual.revision(), REMEDY));
+    Saved fresh = download(side.serving().getFirst(), shown);
+    saved.put(side, fresh);
+    return fresh;
+  }
+
+  private static Shown show(Side side) throws InterruptedException {
+    return new Shown(findStatus(side), grants(side));
   }
 
   /** Returns the roles of each user, and the permissions of each role. */
@@ -135,36 +215,23 @@ record Users(Side source, Side target) {
     }
   }
 
-  private static Status status(Side side) throws ToolException, InterruptedException {
-    Optional<Status> shown = findStatus(side);
-    if (shown.isPresent()) {
-      return shown.get();
-    }
+  private static Saved download(Side side, Shown shown) throws IOException, InterruptedException {
+    var _ = side.revision(); // The member has then applied all completed changes.
     try (FileChannel file = ScratchFile.open(Path.of(""));
-        BackupStream backup = side.await(side.scans().maintenance().backup(LOCAL))) {
+        BackupStream backup = side.awaitScan(side.store().maintenance().backup(LOCAL))) {
       OutputStream out = Channels.newOutputStream(file);
-      for (var chunk = side.await(backup.next());
+      for (var chunk = side.awaitScan(backup.next());
           !chunk.last();
-          chunk = side.await(backup.next())) {
+          chunk = side.awaitScan(backup.next())) {
         out.write(chunk.data().array(), chunk.data().offset(), chunk.data().length());
       }
-      return read(DatabaseReader.open(new BackupFile(file)));
-    } catch (IOException e) {
-      throw new ToolException(
-          "cannot compare the users of etcd 3.4, which needs a temporary backup in the working"
-              + " directory: "
-              + FileFailure.describe(e),
-          e);
-    }
-  }
-
-  private static Status read(DatabaseReader database) throws IOException {
-    long revision = 1;
-    for (BucketEntries entries = database.entries("auth"); entries.next(); ) {
-      if (entries.key().equals(Bytes.utf8("authRevision"))) {
-        revision = entries.value().asByteBuffer().getLong();
+      DatabaseReader database = DatabaseReader.open(new BackupFile(file));
+      Map<String, Bytes> hashes = new TreeMap<>();
+      for (BucketEntries users = database.entries("authUsers"); users.next(); ) {
+        UserRecord user = UserRecord.decode(users.value());
+        hashes.put(user.name(), user.password().compact());
       }
+      return new Saved(shown, Backup.open(database).authEnabled(), hashes);
     }
-    return new Status(Backup.open(database).authEnabled(), revision);
   }
 }

@@ -189,6 +189,21 @@ final class ConsoleHealthIT {
   }
 
   @Test
+  void fenceOfAMigrationIsNotTakenForCorruption(@TempDir Path directory) throws Exception {
+    try (HttpServer server = HttpServer.start(directory)) {
+      server.post(
+          "/v3/maintenance/alarm",
+          "{\"action\":\"ACTIVATE\",\"alarm\":\"CORRUPT\",\"memberID\":\"%d\"}"
+              .formatted(0x7654_3210_fe0c_ffffL));
+
+      browser.open(server.console(""));
+
+      browser.awaitText("A migration has blocked writes");
+      assertThat(health()).doesNotContain("Clear the alarm", "Remove the member");
+    }
+  }
+
+  @Test
   void archiveIsShownAndItsFailureIsNamed(@TempDir Path directory) throws Exception {
     Path archive = Files.createDirectory(directory.resolve("archive"));
     try (HttpServer server =

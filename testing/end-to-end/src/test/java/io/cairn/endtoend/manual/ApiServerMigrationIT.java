@@ -33,7 +33,7 @@ final class ApiServerMigrationIT {
   @Test
   void runningApiServerMovesToCairnAndBackAndItsWatchMissesNothing() throws Exception {
     ManualPage page = ManualPage.read(PAGE);
-    List<String> switchBlocks = page.under("Switch").stream().map(Block::commands).toList();
+
     machines.add(
         """
         start_etcds
@@ -41,17 +41,14 @@ final class ApiServerMigrationIT {
         each_kind create test-old
         start_clients\
         """);
-    page.under("Follow").forEach(block -> add(block.commands()));
+    machines.addMigration(page, "Follow");
     machines.add("await_line lag-ms; await_writes");
-    switchBlocks.forEach(this::add);
-    machines.add("await_exit; await_writes");
-    page.under("Go back").forEach(block -> add(block.commands()));
+    machines.addMigration(page, "Switch");
+    machines.add("await_writes");
+    machines.addMigration(page, "Go back");
     machines.add("await_line lag-ms; await_writes");
-    switchBlocks.forEach(block ->
-        add(
-            block.contains("etcd")
-                ? block.replace("etcd", "cairn")
-                : block.replaceAll("cairn\\b", "etcd")));
+    machines.addMigration(page, "While Cairn serves");
+    machines.addMigration(page, "Give etcd the public ports");
     machines.add("await_writes; stop_clients; each_kind read_back test-old");
 
     new Sandbox(directory).run(Machines.PRELUDE, machines.script());
@@ -91,14 +88,6 @@ final class ApiServerMigrationIT {
         .isEqualTo(lines("before"))
         .hasSizeGreaterThan(5)
         .allMatch(object -> object.contains("resourceVersion"));
-  }
-
-  /** Adds a block. The operator runs {@code cairnutl follow} in a terminal of its own. */
-  private void add(String commands) {
-    machines.addBlock(commands.replace("cairnutl follow", "in_terminal cairnutl follow"));
-    if (commands.contains("--switch")) {
-      machines.add("await_line Switched");
-    }
   }
 
   private List<String> lines(String file) throws IOException {

@@ -46,6 +46,28 @@ final class Machines {
     }
   }
 
+  /**
+   * Adds a section of {@code migrate.md}. The operator runs {@code cairnutl follow} in a terminal
+   * of its own, and waits for what it says.
+   */
+  void addMigration(ManualPage page, String heading) {
+    boolean hasSwitched = false;
+    for (ManualPage.Block block : page.under(heading)) {
+      String commands = block.commands();
+      addBlock(
+          commands.contains("--plan")
+              ? commands
+              : commands.replace("cairnutl follow", "in_terminal cairnutl follow"));
+      if (hasSwitched) {
+        add("await_exit");
+      }
+      hasSwitched = commands.contains("--switch");
+      if (hasSwitched) {
+        add("await_line Switched");
+      }
+    }
+  }
+
   private void on(String machine, String commands) {
     String folders = "$sandbox/" + machine + "/";
     script

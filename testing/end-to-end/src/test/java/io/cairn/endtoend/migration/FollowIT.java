@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.cairn.apiprotos.etcdserverpb.AlarmRequest;
+import io.cairn.apiprotos.etcdserverpb.WatchRequest;
 import io.cairn.apiprotos.etcdserverpb.WatchResponse;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Eventually;
@@ -70,7 +71,7 @@ final class FollowIT {
     AtomicInteger transactions = new AtomicInteger();
     Fault network =
         Fault.answering((request, right) -> {
-          if (!name(request).equals("TxnRequest")) {
+          if (!Store.isReplayed(request)) {
             return right.ask(request);
           }
           int number = transactions.incrementAndGet();
@@ -82,7 +83,7 @@ final class FollowIT {
           if (number % 61 == 0) {
             throw Status.UNAVAILABLE.asRuntimeException();
           }
-          // A duplicate that creates a key again after its deletion cannot be guarded against.
+          // The command voids only those creations that got no response.
           return number % 7 == 0 && !request.toString().contains("value of k")
               ? right.ask(request)
               : response;
@@ -155,6 +156,46 @@ final class FollowIT {
     assertThat(cairn.state()).isEqualTo(etcd.state());
   }
 
+  /**
+   * etcd needs quadratic time to split many small events, but large values must fit into the heap.
+   */
+  @Test
+  void fragmentsAreRequestedOnlyForLargeValues() throws Exception {
+    List<Boolean> fragments = new CopyOnWriteArrayList<>();
+    Fault recorder =
+        new Fault() {
+          @Override
+          public Message asked(Message request) {
+            if (request instanceof WatchRequest watch && watch.hasCreateRequest()) {
+              fragments.add(watch.getCreateRequest().getFragment());
+            }
+            return request;
+          }
+        };
+    Tool follower = test.follow(test.behind(etcd, recorder), cairn).replays(cairn, 21);
+    assertThat(fragments).containsOnly(false);
+
+    for (int i = 0; i < 5; i++) {
+      etcd.write(PutRequest.of(Bytes.utf8("large"), Bytes.of(new byte[1 << 20])));
+      follower.replays(cairn, etcd.revision());
+    }
+
+    assertThat(fragments).contains(true);
+  }
+
+  @Test
+  void clientsOfTheTargetAreNoticedWhileTheSourceIsDead() throws Exception {
+    ServerProcess process = test.etcdProcess();
+    Tool follower = test.follow(test.connect(process), cairn, "--to-is-copy").await("lag-ms");
+    process.kill();
+
+    cairn.write(put("lock", 0));
+
+    assertThat(follower.fails())
+        .contains("revision 2", "stopped renewing")
+        .doesNotContain("restore");
+  }
+
   @Test
   void revisionThatChangesAKeyTwiceIsRefused() throws Exception {
     etcd.write(put("z", 0), delete("y", "\0"));
@@ -216,7 +257,11 @@ final class FollowIT {
           @Override
           public Message asked(Message request) {
             requests.add(
-                request instanceof AlarmRequest alarm ? alarm.getAction().name() : name(request));
+                Store.isReplayed(request)
+                    ? "write"
+                    : request instanceof AlarmRequest alarm
+                        ? alarm.getAction().name()
+                        : name(request));
             return request;
           }
         };
@@ -233,7 +278,7 @@ final class FollowIT {
     assertThat(List.copyOf(requests))
         .allMatch(name ->
             name.matches(
-                "GET|(Range|Watch|HashKV|LeaseTimeToLive|LeaseLeases|.*Status|.*List)Request"));
+                "GET|(Range|Txn|Watch|HashKV|LeaseTimeToLive|LeaseLeases|.*Status|.*List)Request"));
   }
 
   /** etcd 3.4 would accept a watch from the compact revision, and omit the deletion. */
@@ -267,7 +312,7 @@ final class FollowIT {
         new Fault() {
           @Override
           public synchronized Message answer(Message request, Right right) {
-            if (!name(request).equals("TxnRequest")) {
+            if (!Store.isReplayed(request)) {
               return right.ask(request);
             }
             if (cairn.revision() == 1) {

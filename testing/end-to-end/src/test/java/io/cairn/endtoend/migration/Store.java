@@ -3,6 +3,7 @@ package io.cairn.endtoend.migration;
 
 import static io.cairn.spi.store.Caller.LOCAL;
 
+import com.google.protobuf.Message;
 import io.cairn.endtoend.Etcdctl;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
@@ -32,6 +33,12 @@ record Store(int port, StoreService service) {
 
   static DeleteRequest delete(String key, String end) {
     return new DeleteRequest(new KeyRange(Bytes.utf8(key), Bytes.utf8(end)), false);
+  }
+
+  /** Whether the request is a revision's transaction, and not a probe of the limits. */
+  static boolean isReplayed(Message request) {
+    return request instanceof io.cairn.apiprotos.etcdserverpb.TxnRequest txn
+        && txn.getSuccessCount() > 0;
   }
 
   String url() {

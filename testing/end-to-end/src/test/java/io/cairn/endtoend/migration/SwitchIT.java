@@ -8,8 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import io.cairn.apiprotos.etcdserverpb.AlarmRequest;
 import io.cairn.apiprotos.etcdserverpb.AlarmRequest.AlarmAction;
-import io.cairn.apiprotos.etcdserverpb.HashKVRequest;
-import io.cairn.apiprotos.etcdserverpb.TxnRequest;
+import io.cairn.apiprotos.etcdserverpb.AuthUserListRequest;
+import io.cairn.apiprotos.etcdserverpb.WatchResponse;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
@@ -88,7 +88,7 @@ final class SwitchIT {
     Semaphore writable = new Semaphore(1);
     Fault distance =
         Fault.answering((request, right) -> {
-          if (request instanceof TxnRequest && writable.tryAcquire()) {
+          if (Store.isReplayed(request) && writable.tryAcquire()) {
             etcd.write(put("busy", 0));
             writable.release();
             var _ =
@@ -222,25 +222,135 @@ final class SwitchIT {
     assertThat(tool.output().lines()).filteredOn(line -> line.endsWith("alarm disarm")).hasSize(2);
   }
 
-  /** Only Cairn shows its auth revision; that of etcd 3.4 comes from a backup. */
   @Test
-  void changedPasswordIsRefusedUntilTheTargetHasItToo() throws Exception {
-    execute(etcd, new AuthRequest.UserAdd("app", "old", false));
+  void changedPasswordIsRefusedUntilTheOperatorVouchesForThatUser() throws Exception {
+    execute(
+        etcd,
+        new AuthRequest.UserAdd("app", "new", false),
+        new AuthRequest.UserAdd("shop", "new", false));
     assertThat(test.switchOver(etcd, cairn).fails()).contains("user \"app\"");
-    execute(cairn, new AuthRequest.UserAdd("app", "old", false));
+    execute(
+        cairn,
+        new AuthRequest.UserAdd("app", "new", false),
+        new AuthRequest.UserAdd("shop", "old", false));
+    Tool follower = test.follow(etcd, cairn).await("password:shop");
 
-    execute(etcd, new AuthRequest.UserChangePassword("app", "new"));
-    assertThat(test.switchOver(etcd, cairn).fails()).contains("password");
+    assertThat(test.follow(etcd, cairn, "--switch", "--accept=password:app").fails())
+        .contains("password:shop")
+        .doesNotContain("password:app");
+
+    etcd.write(put("still followed", 0));
+    follower.replays(cairn, etcd.revision());
+    assertThat(
+            test.follow(
+                    etcd,
+                    cairn,
+                    "--switch",
+                    "--no-wait",
+                    "--accept=password:app",
+                    "--accept=password:shop")
+                .succeeds())
+        .contains("But the password of user \"shop\"");
+  }
+
+  @Test
+  void changeOfRolesAfterTheSwitchIsReported() throws Exception {
+    Tool tool = test.follow(etcd, cairn, "--switch").await("Switched");
+
+    execute(etcd, new AuthRequest.RoleAdd("late"));
+
+    assertThat(tool.fails()).contains("role", "void");
+  }
+
+  @Test
+  void alarmThatIsListedButHasNoEffectIsReported() throws Exception {
+    Tool tool = test.follow(etcd, cairn, "--switch").await("Switched");
+
+    var _ = etcd.alarm(Alarm.Action.ACTIVATE, Alarm.Kind.NOSPACE);
+
+    assertThat(tool.fails()).contains("NOSPACE", "revision 41");
+    assertThat(etcd.isFenced()).isTrue();
+  }
+
+  @Test
+  void stalledSourceIsUnknownUntilItRefusesConnections() throws Exception {
+    Tool tool = test.follow(etcd, cairn, "--switch").await("Switched");
+
+    etcdProcess.signal("STOP");
+
+    assertThat(tool.await(etcd.url() + " is unknown").output()).doesNotContain("stopped serving");
+    etcdProcess.kill();
+    assertThat(tool.succeeds()).contains("stopped serving");
+  }
+
+  @Test
+  void restartedFollowerDoesNotDisplaceTheSwitch() throws Exception {
+    Tool switching = test.switchOver(etcd, stalledTarget());
+    Eventually.holds("the fence", Tool.TIMEOUT, etcd::isFenced);
+
+    Tool follower = test.follow(etcd, cairn).await("is switching");
+    finished.complete(true);
+
+    switching.succeeds();
+    assertThat(follower.fails()).contains("taken over");
+    assertThat(cairn.state()).isEqualTo(etcd.state());
+  }
+
+  @Test
+  void lastRevisionsAreComparedEventByEvent() throws Exception {
+    Fault damage =
+        new Fault() {
+          @Override
+          public List<Message> responses(Message response) {
+            if (!(response instanceof WatchResponse watch)) {
+              return List.of(response);
+            }
+            var changed = watch.toBuilder();
+            changed.getEventsBuilderList().forEach(event -> event.getKvBuilder().clearValue());
+            return List.of(changed.build());
+          }
+        };
+
+    Tool tool =
+        test.switchOver(
+            beforeTheFence(() -> etcd.write(put("last", 0))), test.behind(cairn, damage));
+
+    assertThat(tool.fails()).contains("events", "revision 42");
     assertThat(etcd.isFenced()).isFalse();
+  }
 
-    execute(cairn, new AuthRequest.UserChangePassword("app", "new"));
-    test.switchOver(etcd, cairn).succeeds();
+  @Test
+  void whatWillNotComeAlongIsNamed() throws Exception {
+    Store source =
+        test.etcd(
+            "--enable-v2",
+            "--max-txn-ops=300",
+            "--max-request-bytes=3145728",
+            "--quota-backend-bytes=900000000000");
+    var write =
+        ServerProcess.run(
+            null,
+            Map.of("PATH", System.getenv("PATH"), "ETCDCTL_API", "2"),
+            List.of("etcdctl", "--endpoints", source.url(), "set", "leader", "db1"));
+    assertThat(write.lines()).contains("db1");
+
+    assertThat(test.follow(source, cairn, "--switch", "--to-is-copy").fails())
+        .contains("--accept=v2-keys");
+    assertThat(
+            test.follow(source, cairn, "--switch", "--to-is-copy", "--no-wait", "--accept=v2-keys")
+                .succeeds())
+        .contains(
+            "But the source has v2 keys",
+            "--max-txn-ops, about 300",
+            "--max-request-bytes, about 3145728",
+            "--quota-backend-bytes, about 900000000000");
   }
 
   @Test
   void eachSideHasItsOwnCertificatesAndLogin() throws Exception {
     List<String> command =
-        new ArrayList<>(List.of("follow", "--switch", "--no-wait", "--to-is-copy"));
+        new ArrayList<>(
+            List.of("follow", "--switch", "--no-wait", "--to-is-copy", "--accept=password:root"));
     for (String side : List.of("from", "to")) {
       Path files = directory.resolve(side + "'s files");
       test.run("cert", "--dir=" + files, "member=127.0.0.1", "--client=mover").succeeds();
@@ -294,12 +404,12 @@ final class SwitchIT {
         }));
   }
 
-  /** Returns a target that never finishes the hash under the fence. */
+  /** Returns a target that never lists its users under the fence. */
   private Store stalledTarget() throws IOException {
     return test.behind(
         cairn,
         Fault.answering((request, right) -> {
-          if (request instanceof HashKVRequest && etcd.isFenced()) {
+          if (request instanceof AuthUserListRequest && etcd.isFenced()) {
             var _ = finished.join();
           }
           return right.ask(request);

@@ -30,7 +30,7 @@ systemctl() {
       ;;
     stop | disable)
       pid=$(cat "$sandbox/$machine/pid-$1")
-      kill "$pid"
+      kill "$pid" || [ ! -d "/proc/$pid" ]
       while grep -q '^State:[^Z]*$' "/proc/$pid/status" 2>/dev/null; do sleep; done
       rm "$sandbox/$machine/pid-$1"
       ;;

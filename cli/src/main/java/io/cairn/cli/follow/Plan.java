@@ -1,0 +1,138 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.follow;
+
+import io.cairn.cli.command.ToolException;
+import io.cairn.client.remote.Endpoint;
+import io.cairn.spi.store.Member;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The options and commands that create a target with the source's members. The source's own options
+ * cannot say who those are: after {@code member add}, each machine has another {@code
+ * --initial-cluster}.
+ */
+record Plan(List<Successor> members) {
+  /** Names become file names, shell words and values in files of variables. */
+  private static final Pattern PLAIN_NAME = Pattern.compile("\\w[\\w.@-]*");
+
+  record Successor(String name, Endpoint client, Endpoint peer) {}
+
+  /**
+   * Gives each voter the URL in {@code to} that has its host, or else the one at the position of
+   * its URL in {@code from}.
+   *
+   * @throws IllegalArgumentException if a member has a URL that is not one of HTTP
+   */
+  static Plan of(Census source, List<String> from, List<Endpoint> to) throws ToolException {
+    List<Member> voters =
+        source.voters().stream().sorted(Comparator.comparing(Member::name)).toList();
+    List<String> names = voters.stream().map(Member::name).toList();
+    if (!names.stream().allMatch(PLAIN_NAME.asMatchPredicate())
+        || Set.copyOf(names).size() < names.size()) {
+      throw new ToolException(
+          "the members of the source need distinct names of letters, digits and '_.@-', but have %s; a member that has never started has none"
+              .formatted(names));
+    }
+    List<Endpoint> used = new ArrayList<>(to);
+    source.members().forEach(member -> used.addAll(endpoints(member)));
+    List<Endpoint> unassigned = new ArrayList<>(to);
+    List<Successor> successors = new ArrayList<>();
+    for (Member voter : voters) {
+      List<Endpoint> near =
+          to.stream()
+              .filter(
+                  url -> endpoints(voter).stream().anyMatch(own -> own.host().equals(url.host())))
+              .toList();
+      int position =
+          near.size() == 1
+              ? to.indexOf(near.getFirst())
+              : source.serving().stream()
+                  .filter(seen -> seen.memberId() == voter.id())
+                  .map(seen -> from.indexOf(seen.url()))
+                  .findFirst()
+                  .orElse(-1);
+      if (to.size() != voters.size()
+          || position < 0
+          || position >= to.size()
+          || !unassigned.remove(to.get(position))) {
+        throw new ToolException(
+            "the source has the voting members %s; give one URL for each in --from and in --to, in the same order"
+                .formatted(names));
+      }
+      Endpoint client = to.get(position);
+      Endpoint former = Endpoint.parse(voter.peerUrls().getFirst(), false);
+      String host = near.contains(client) ? former.host() : client.host();
+      int port =
+          IntStream.iterate(client.port() + 1, next -> next + 1)
+              .filter(next ->
+                  used.stream().noneMatch(url -> url.port() == next && url.host().equals(host)))
+              .findFirst()
+              .orElseThrow();
+      used.add(new Endpoint(host, port, former.isSecure()));
+      successors.add(new Successor(voter.name(), client, used.getLast()));
+    }
+    return new Plan(successors);
+  }
+
+  /** Creates {@code directory}, with a directory for each member. */
+  void write(Path directory) throws IOException {
+    String cluster =
+        members.stream()
+            .map(member -> member.name() + "=" + member.peer())
+            .collect(Collectors.joining(","));
+    Files.createDirectory(directory);
+    for (Successor member : members) {
+      Path own = Files.createDirectory(directory.resolve(member.name()));
+      Files.writeString(
+          own.resolve("member"),
+          """
+          ETCD_NAME=%s
+          ETCD_INITIAL_CLUSTER=%s
+          ETCD_INITIAL_ADVERTISE_PEER_URLS=%s
+          ETCD_LISTEN_PEER_URLS=%s
+          """
+              .formatted(member.name(), cluster, member.peer(), listener(member.peer())));
+      Files.writeString(
+          own.resolve("private"),
+          """
+          ETCD_ADVERTISE_CLIENT_URLS=%s
+          ETCD_LISTEN_CLIENT_URLS=%s
+          ETCD_LISTEN_CLIENT_HTTP_URLS=
+          ETCD_LISTEN_METRICS_URLS=
+          ETCD_AUTO_COMPACTION_RETENTION=0
+          """
+              .formatted(member.client(), listener(member.client())));
+      Files.writeString(
+          own.resolve("restore"),
+          """
+          # Usage: sh restore BACKUP --data-dir DIRECTORY
+          exec cairnutl snapshot restore "$@" --name '%s' --initial-cluster '%s' --initial-advertise-peer-urls '%s'
+          """
+              .formatted(member.name(), cluster, member.peer()));
+    }
+  }
+
+  /** A member cannot listen on a host name. */
+  private static Endpoint listener(Endpoint url) {
+    return url.host().matches("localhost|[\\d.]+|\\[.*")
+        ? url
+        : new Endpoint("0.0.0.0", url.port(), url.isSecure());
+  }
+
+  private static List<Endpoint> endpoints(Member member) {
+    return Stream.concat(member.clientUrls().stream(), member.peerUrls().stream())
+        .filter(url -> url.startsWith("http"))
+        .map(url -> Endpoint.parse(url, false))
+        .toList();
+  }
+}
