@@ -103,6 +103,11 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-cli</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-consensus-postgres</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
