@@ -21,6 +21,7 @@ await_line() {
 
 await_exit() {
   wait "$tool" || { cat "$terminal" && exit 1; }
+  cat "$terminal" # await_line may have seen only a part of its line.
 }
 
 # One client creates objects. The other watches them with a single request, which it never repeats.
