@@ -33,6 +33,7 @@
     <module>backend-rocksdb</module>
     <module>backend-sqlite</module>
     <module>interceptor-rate-limit</module>
+    <module>support/certificates</module>
     <module>client</module>
     <module>support/environment</module>
     <module>kernel</module>
@@ -277,6 +278,11 @@
       <dependency>
         <groupId>io.cairn</groupId>
         <artifactId>cairn-benchmarks</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.cairn</groupId>
+        <artifactId>cairn-certificates</artifactId>
         <version>${revision}</version>
       </dependency>
       <dependency>

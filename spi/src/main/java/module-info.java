@@ -22,6 +22,7 @@ module io.cairn.spi {
   exports io.cairn.spi.network;
   exports io.cairn.spi.plugin;
   exports io.cairn.spi.route;
+  exports io.cairn.spi.secret;
   exports io.cairn.spi.storage;
   exports io.cairn.spi.storage.files;
   exports io.cairn.spi.store;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.archives3;
 
+import io.cairn.spi.secret.SecretFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Locale;
@@ -133,11 +133,11 @@ final class CredentialChain {
 
   private static String readToken(String file) {
     try {
-      return Files.readString(Path.of(file.strip())).strip();
+      return SecretFile.read(Path.of(file.strip())).text().strip();
     } catch (IOException e) {
       // The path is left out, because it may be the token itself.
       throw SdkClientException.create(
-          "cannot read the web identity token file (" + e.getClass().getSimpleName() + ")");
+          "cannot read the web identity token file (" + e.getMessage() + ")");
     }
   }
 

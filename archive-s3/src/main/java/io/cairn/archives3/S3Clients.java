@@ -2,11 +2,10 @@
 package io.cairn.archives3;
 
 import io.cairn.spi.plugin.Settings;
+import io.cairn.spi.secret.SecretFile;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -140,10 +139,16 @@ final class S3Clients {
   private static AwsCredentials read(Path file) {
     String text;
     try {
-      text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).replace("\ufeff", "");
+      text = SecretFile.read(file).text();
     } catch (IOException e) {
       throw new IllegalArgumentException(
-          "cannot read --" + S3ArchivePlugin.CREDENTIALS_FILE + ": " + e, e);
+          "cannot read --"
+              + S3ArchivePlugin.CREDENTIALS_FILE
+              + " '"
+              + file
+              + "': "
+              + e.getMessage(),
+          e);
     }
     String problem =
         "--%s '%s' needs a section [default] with aws_access_key_id and aws_secret_access_key"

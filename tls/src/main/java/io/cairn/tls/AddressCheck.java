@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
+import io.cairn.certificates.CertificateNames;
+import io.cairn.certificates.Refusals;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
+import io.cairn.certificates.CertificateNames;
+import io.cairn.certificates.KeyPairs;
+import io.cairn.certificates.PemFile;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -234,7 +237,7 @@ public final class CertificateAuthority {
         return new JcaX509CertificateConverter()
             .getCertificate(
                 certificate.build(
-                    new JcaContentSignerBuilder(KeyMaterial.signatureOf(issuerKeys.getPrivate()))
+                    new JcaContentSignerBuilder(KeyPairs.signatureOf(issuerKeys.getPrivate()))
                         .build(issuerKeys.getPrivate())));
       } catch (IOException | GeneralSecurityException | OperatorCreationException e) {
         throw new IllegalStateException("cannot create a certificate: " + e.getMessage(), e);

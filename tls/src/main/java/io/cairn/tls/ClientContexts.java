@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
+import io.cairn.certificates.PemFile;
+import io.cairn.certificates.SystemCas;
+import io.cairn.certificates.TrustedCas;
 import io.cairn.tls.TlsOptions.Checks;
 import io.cairn.tls.TlsOptions.Credentials;
 import java.io.IOException;

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
+import io.cairn.certificates.PemFile;
 import java.io.IOException;
+import java.io.StringReader;
 import java.security.Provider;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PEMEncryptedKeyPair;
+import org.bouncycastle.openssl.PEMParser;
 import org.bouncycastle.openssl.jcajce.JceOpenSSLPKCS8DecryptorProviderBuilder;
 import org.bouncycastle.openssl.jcajce.JcePEMDecryptorProviderBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -19,11 +22,16 @@ import org.bouncycastle.pkcs.PKCSException;
 final class EncryptedKeys {
   private EncryptedKeys() {}
 
-  /** Decrypts a {@link PEMEncryptedKeyPair} or a {@link PKCS8EncryptedPrivateKeyInfo}. */
-  static PrivateKeyInfo decrypt(Object encrypted, char[] secret) throws IOException {
+  /**
+   * Decrypts the first key of {@code file}. Errors refer to the password as {@code description}.
+   */
+  static PrivateKeyInfo decrypt(PemFile file, String password, String description)
+      throws IOException {
+    char[] secret = password.toCharArray();
     // Use BouncyCastle, because the JDK does not support all of OpenSSL's ciphers.
     Provider ciphers = new BouncyCastleProvider();
-    try {
+    try (var parser = new PEMParser(new StringReader(file.findEncryptedKey().orElseThrow()))) {
+      Object encrypted = parser.readObject();
       return encrypted instanceof PEMEncryptedKeyPair pair
           ? pair.decryptKeyPair(
                   new JcePEMDecryptorProviderBuilder().setProvider(ciphers).build(secret))
@@ -31,8 +39,8 @@ final class EncryptedKeys {
           : ((PKCS8EncryptedPrivateKeyInfo) encrypted)
               .decryptPrivateKeyInfo(
                   new JceOpenSSLPKCS8DecryptorProviderBuilder().setProvider(ciphers).build(secret));
-    } catch (OperatorCreationException | PKCSException e) {
-      throw new IOException(e.getMessage(), e);
+    } catch (IOException | OperatorCreationException | PKCSException | RuntimeException e) {
+      throw file.unusable("the key cannot be decrypted with " + description, e);
     }
   }
 }

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
+import io.cairn.certificates.KeyPairs;
+import io.cairn.certificates.PemFile;
+import io.cairn.certificates.SingleKeyManager;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -10,15 +11,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.GeneralSecurityException;
-import java.security.Key;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
-import java.security.PublicKey;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
+import javax.net.ssl.KeyManager;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.openssl.jcajce.JcaPKCS8Generator;
@@ -40,25 +36,33 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
   static KeyMaterial of(PemFile certificate, PemFile key, @Nullable PemFile password)
       throws IOException {
     var _ = certificate.certificates(); // If both files are wrong, report the certificate.
-    return pair(certificate, key, key.privateKey(password));
+    return pair(certificate, key, privateKey(key, password));
+  }
+
+  /**
+   * Parses the first private key of a file, with the password in another file if it is encrypted.
+   */
+  static PrivateKeyInfo privateKey(PemFile key, @Nullable PemFile password) throws IOException {
+    if (key.findEncryptedKey().isEmpty()) {
+      return key.privateKey();
+    }
+    if (password == null) {
+      throw key.unusable("the key is encrypted, but no password file is configured", null);
+    }
+    return EncryptedKeys.decrypt(
+        key, password.password(), "the password in '" + password.path() + "'");
   }
 
   /** Checks that {@code parsed}, the content of {@code key}, matches the certificate. */
   static KeyMaterial pair(PemFile certificate, PemFile key, PrivateKeyInfo parsed)
       throws IOException {
     List<X509Certificate> chain = certificate.certificates();
-    PublicKey wanted = chain.getFirst().getPublicKey();
-    try {
-      PrivateKey read =
-          KeyFactory.getInstance(wanted.getAlgorithm())
-              .generatePrivate(new PKCS8EncodedKeySpec(parsed.getEncoded()));
-      if (isPair(read, wanted)) {
-        return new KeyMaterial(read, chain);
-      }
-    } catch (GeneralSecurityException e) {
-      throw mismatch(certificate, key, e);
-    }
-    throw mismatch(certificate, key, null);
+    return new KeyMaterial(
+        KeyPairs.keyOf(chain.getFirst(), certificate.path(), parsed, key.path()), chain);
+  }
+
+  KeyManager manager() {
+    return new SingleKeyManager(key, chain);
   }
 
   /** The leaf certificate. */
@@ -100,36 +104,5 @@ public record KeyMaterial(PrivateKey key, List<X509Certificate> chain) {
     // The file is synced before the rename, so that a power failure cannot leave it empty.
     Files.writeString(created, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
     Files.move(created, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-  }
-
-  private static boolean isPair(PrivateKey key, PublicKey wanted) throws GeneralSecurityException {
-    byte[] text = "cairn".getBytes(US_ASCII);
-    Signature signature = Signature.getInstance(signatureOf(wanted));
-    signature.initSign(key);
-    signature.update(text);
-    byte[] signed = signature.sign();
-    signature.initVerify(wanted);
-    signature.update(text);
-    return signature.verify(signed);
-  }
-
-  /** The signature algorithm for this type of key. */
-  static String signatureOf(Key key) {
-    return switch (key.getAlgorithm()) {
-      case "RSA" -> "SHA256withRSA";
-      case "EC" -> "SHA256withECDSA";
-      default -> key.getAlgorithm();
-    };
-  }
-
-  private static IOException mismatch(
-      PemFile certificate, PemFile key, @Nullable GeneralSecurityException cause) {
-    return new IOException(
-        "the key in '"
-            + key.path()
-            + "' does not match the certificate in '"
-            + certificate.path()
-            + "'",
-        cause);
   }
 }

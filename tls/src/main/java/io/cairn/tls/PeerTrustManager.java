@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
-import io.cairn.tls.ChainVerifier.Usage;
+import io.cairn.certificates.CertificateNames;
+import io.cairn.certificates.ChainVerifier;
+import io.cairn.certificates.ChainVerifier.Usage;
+import io.cairn.certificates.ParsedCertificate;
+import io.cairn.certificates.Refusals;
+import io.cairn.certificates.TrustedCas;
 import io.cairn.tls.TlsOptions.Checks;
 import java.math.BigInteger;
 import java.net.Socket;

@@ -3,6 +3,9 @@ package io.cairn.tls;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.certificates.PemFile;
+import io.cairn.certificates.SystemCas;
+import io.cairn.certificates.TrustedCas;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Scheduler;
@@ -100,11 +103,13 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
       throws IOException {
     PemFile keyFile = PemFile.read(key);
     return Optional.of(
-        new SingleKeyManager(
-            KeyMaterial.pair(
+        KeyMaterial.pair(
                 PemFile.read(certificate),
                 keyFile,
-                keyFile.privateKey(password, "the given password"))));
+                keyFile.findEncryptedKey().isPresent()
+                    ? EncryptedKeys.decrypt(keyFile, password, "the given password")
+                    : keyFile.privateKey())
+            .manager());
   }
 
   private TrustedCas orSystemCas(List<X509Certificate> given) {

@@ -3,6 +3,8 @@ package io.cairn.tls;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.certificates.CertificateNames;
+import io.cairn.certificates.PemFile;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.EventLog.Field;
 import io.cairn.spi.environment.Lane;

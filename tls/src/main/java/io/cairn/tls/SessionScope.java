@@ -70,7 +70,7 @@ final class SessionScope {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
-          own == null ? new KeyManager[0] : new KeyManager[] {new SingleKeyManager(own)},
+          own == null ? new KeyManager[0] : new KeyManager[] {own.manager()},
           new TrustManager[] {trust},
           null);
       context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);

@@ -3,6 +3,7 @@ package io.cairn.tls;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.cairn.certificates.CertificateNames;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

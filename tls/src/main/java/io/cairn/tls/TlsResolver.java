@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
+import io.cairn.certificates.PemFile;
 import io.cairn.spi.plugin.Settings;
 import io.cairn.tls.TlsOptions.Checks;
 import io.cairn.tls.TlsOptions.Credentials;

@@ -3,6 +3,7 @@ package io.cairn.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.certificates.CertificateNames;
 import io.cairn.tls.CertificateAuthority.Purpose;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;

@@ -3,6 +3,9 @@ package io.cairn.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.certificates.ChainVerifier;
+import io.cairn.certificates.ParsedCertificate;
+import io.cairn.certificates.TrustedCas;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.security.GeneralSecurityException;

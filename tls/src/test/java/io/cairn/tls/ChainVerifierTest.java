@@ -4,7 +4,9 @@ package io.cairn.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.tls.ChainVerifier.Usage;
+import io.cairn.certificates.ChainVerifier;
+import io.cairn.certificates.ChainVerifier.Usage;
+import io.cairn.certificates.ParsedCertificate;
 import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.List;

@@ -4,6 +4,7 @@ package io.cairn.tls;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.certificates.CertificateNames;
 import io.cairn.conformancetests.tls.EnginePair;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsProvider.Role;

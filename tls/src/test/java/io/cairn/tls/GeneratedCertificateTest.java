@@ -3,6 +3,7 @@ package io.cairn.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.certificates.PemFile;
 import io.cairn.spi.tls.TlsProvider.Role;
 import io.cairn.tls.TlsOptions.Checks;
 import io.cairn.tls.TlsOptions.Credentials;

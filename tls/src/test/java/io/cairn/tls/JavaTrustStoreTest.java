@@ -3,6 +3,9 @@ package io.cairn.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.certificates.CertificatePool;
+import io.cairn.certificates.ParsedCertificate;
+import io.cairn.certificates.SystemCas;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,8 @@ package io.cairn.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.certificates.CertificateNames;
+import io.cairn.certificates.PemFile;
 import io.cairn.conformancetests.tls.EnginePair;
 import io.cairn.spi.tls.TlsProvider.Role;
 import io.cairn.tls.CertificateAuthority.Purpose;

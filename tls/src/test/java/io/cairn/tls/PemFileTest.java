@@ -4,13 +4,16 @@ package io.cairn.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.certificates.PemFile;
 import io.cairn.conformancetests.tls.EnginePair;
 import io.cairn.spi.tls.TlsProvider.Role;
 import io.cairn.tls.TlsOptions.Credentials;
 import java.io.IOException;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -59,12 +62,12 @@ final class PemFileTest {
     PemFile password = new PemFile(folder.resolve("password"), "secret\n");
     PemFile wrong = new PemFile(folder.resolve("wrong"), "Secret\n");
 
-    assertThat(key.privateKey(password).getEncoded()).isNotEmpty();
-    assertThatThrownBy(() -> key.privateKey(wrong))
+    assertThat(KeyMaterial.privateKey(key, password).getEncoded()).isNotEmpty();
+    assertThatThrownBy(() -> KeyMaterial.privateKey(key, wrong))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(name + ".key")
         .hasMessageContaining("cannot be decrypted with the password in");
-    assertThatThrownBy(() -> key.privateKey(null))
+    assertThatThrownBy(() -> KeyMaterial.privateKey(key, null))
         .isInstanceOf(IOException.class)
         .hasMessageContaining(name + ".key")
         .hasMessageContaining("no password file is configured");
@@ -79,7 +82,7 @@ final class PemFileTest {
     PemFile key = PemFile.read(resource("encrypted-utf8.key"));
     Path password = Files.writeString(folder.resolve("password"), "\uFEFFpässwörd\r\n");
 
-    assertThat(key.privateKey(PemFile.read(password)).getEncoded()).isNotEmpty();
+    assertThat(KeyMaterial.privateKey(key, PemFile.read(password)).getEncoded()).isNotEmpty();
   }
 
   /** A skipped CA would go unnoticed until a member with a certificate from that CA was refused. */
@@ -93,6 +96,39 @@ final class PemFileTest {
     assertThat(PemFile.read(bundle).certificates())
         .extracting(certificate -> certificate.getPublicKey().getAlgorithm())
         .containsExactly("RSA", "EdDSA");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rsa-pkcs1", "rsa-pkcs8", "ec-p256-sec1", "ec-p384-pkcs8", "ed25519"})
+  void labelAndEncodingOfAKeyDoNotMatter(String kind, @TempDir Path folder) throws Exception {
+    PemFile certificate = PemFile.read(resource(kind + ".crt"));
+    PemFile key = PemFile.read(resource(kind + ".key"));
+
+    for (String label : List.of("", "RSA ", "EC ", "ECDSA ", "ED25519 ")) {
+      String text = key.content().replaceAll("(RSA |EC )?PRIVATE KEY", label + "PRIVATE KEY");
+      Path other = Files.writeString(folder.resolve("key"), text, StandardCharsets.UTF_16);
+
+      assertThat(KeyMaterial.of(certificate, PemFile.read(other), null))
+          .isEqualTo(KeyMaterial.of(certificate, key, null));
+    }
+  }
+
+  @Test
+  void certificateThatIsCommentedOutIsNotTrusted() throws Exception {
+    String retired = Files.readString(resource("rsa-pkcs1.crt")).replaceAll("(?m)^", "# ");
+    PemFile used = PemFile.read(resource("ed25519.crt"));
+
+    assertThat(new PemFile(used.path(), retired + used.content()).certificates())
+        .isEqualTo(used.certificates());
+  }
+
+  @Test
+  void lineBreaksThatAreWrittenOutAreNamed() throws Exception {
+    PemFile whole = PemFile.read(resource("ed25519.crt"));
+
+    assertThatThrownBy(
+            new PemFile(whole.path(), whole.content().replace("\n", "\\n"))::certificates)
+        .hasMessageContaining("\\n");
   }
 
   @Test

@@ -4,6 +4,8 @@ package io.cairn.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.certificates.CertificatePool;
+import io.cairn.certificates.TrustedCas;
 import io.cairn.conformancetests.tls.EnginePair;
 import io.cairn.spi.tls.TlsProvider.Role;
 import io.cairn.tls.TlsOptions.Checks;

@@ -4,7 +4,10 @@ package io.cairn.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.cairn.tls.ChainVerifier.Usage;
+import io.cairn.certificates.ChainVerifier;
+import io.cairn.certificates.ChainVerifier.Usage;
+import io.cairn.certificates.ParsedCertificate;
+import io.cairn.certificates.SystemCas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.tls;
 
+import io.cairn.certificates.TrustedCas;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

@@ -2,6 +2,7 @@
 package io.cairn.archive.format;
 
 import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.secret.SecretFile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -78,9 +79,7 @@ public final class ArchiveKeys {
    *     not quote the file
    */
   public static ArchiveKeys parse(byte[] file) {
-    boolean utf16 = file.length >= 2 && (file[0] & 0xfe) == 0xfe && (file[1] & 0xfe) == 0xfe;
-    String text = new String(file, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8);
-    List<String> lines = text.replace("\ufeff", "").lines().map(String::strip).toList();
+    List<String> lines = SecretFile.of(file).text().lines().map(String::strip).toList();
     List<Key> keys = new ArrayList<>();
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);

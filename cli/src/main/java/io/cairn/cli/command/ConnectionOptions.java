@@ -2,10 +2,11 @@
 package io.cairn.cli.command;
 
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.ClientBuilder;
-import io.cairn.environment.FileFailure;
+import io.cairn.spi.secret.SecretFile;
+import io.cairn.spi.store.Reason;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -37,12 +38,9 @@ public final class ConnectionOptions {
     requireBothOrNeither(USER, PASSWORD_FILE);
     try {
       // The file is read once, because it may be a pipe.
-      password =
-          value(USER).isEmpty()
-              ? ""
-              : Files.readString(path(PASSWORD_FILE)).replaceFirst("\r?\n\\z", "");
+      password = value(USER).isEmpty() ? "" : SecretFile.read(path(PASSWORD_FILE)).password();
     } catch (IOException e) {
-      throw new ToolException(option + PASSWORD_FILE + ": " + FileFailure.describe(e), e);
+      throw new ToolException("cannot read " + option + PASSWORD_FILE + ": " + e.getMessage(), e);
     }
   }
 
@@ -101,6 +99,20 @@ public final class ConnectionOptions {
       return client.connect();
     } catch (IllegalArgumentException e) {
       throw new ToolException(option + ": " + e.getMessage(), e);
+    } catch (CairnException e) {
+      if (e.reason() instanceof Reason.AuthenticationFailed
+          && !value(USER).isEmpty()
+          && (password.isEmpty() || !password.equals(password.strip()))) {
+        throw new ToolException(
+            "%s: %s; the password in %s %s"
+                .formatted(
+                    option,
+                    e.getMessage(),
+                    option + PASSWORD_FILE,
+                    password.isEmpty() ? "is empty" : "begins or ends with white space"),
+            e);
+      }
+      throw e;
     }
   }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensuspostgres.jdbc;
 
+import io.cairn.spi.secret.SecretFile;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -48,7 +48,7 @@ final class ClientKeys {
       store.throwKeyManagerException();
       return new KeyManager[] {store};
     }
-    if (Files.readString(Path.of(key), StandardCharsets.ISO_8859_1).contains("-----BEGIN ")) {
+    if (SecretFile.read(Path.of(key)).text().contains("-----BEGIN ")) {
       BaseX509KeyManager.validateKeyFilePermissions(Path.of(key));
       String password = parameters.getProperty("sslpassword", "");
       try {

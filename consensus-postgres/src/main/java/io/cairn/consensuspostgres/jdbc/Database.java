@@ -2,9 +2,9 @@
 package io.cairn.consensuspostgres.jdbc;
 
 import io.cairn.consensuspostgres.journal.JournalException;
+import io.cairn.spi.secret.SecretFile;
 import io.cairn.spi.tls.TlsProvider;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -51,12 +51,12 @@ public record Database(
 
   private static String readPassword(Path file) {
     try {
-      return Files.readString(file).replaceFirst("^\uFEFF", "").lines().findFirst().orElse("");
+      return SecretFile.read(file).password();
     } catch (IOException e) {
       // The path is left out, because it may be the password itself.
       throw new JournalException(
           "cannot read --postgres-password-file (%s); check its path and permissions"
-              .formatted(e.getClass().getSimpleName()));
+              .formatted(e.getMessage()));
     }
   }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.consensuspostgres.jdbc;
 
+import io.cairn.spi.secret.SecretFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ final class LibpqFiles {
 
   private static List<String> lines(Path file) {
     try {
-      return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).lines().toList();
+      return SecretFile.read(file).text().lines().toList();
     } catch (IOException _) {
       return List.of(); // The files are optional. The missing password or service is reported.
     }

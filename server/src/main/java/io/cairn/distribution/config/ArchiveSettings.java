@@ -7,18 +7,16 @@ import io.cairn.distribution.option.Flag;
 import io.cairn.distribution.option.OptionSection;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.environment.DirectoryStore;
-import io.cairn.environment.FileFailure;
 import io.cairn.spi.archive.ArchivePlugin;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.PluginContext;
 import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.secret.SecretFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +58,6 @@ public final class ArchiveSettings {
           "Continue an encrypted archive without its key: with another key, or unencrypted.");
 
   private static final String FILE = "file";
-  private static final int KEY_FILE_BYTES_MAX = 1 << 20;
 
   /**
    * The minimum retention period. A smaller value almost certainly means that the operator used the
@@ -165,10 +162,11 @@ public final class ArchiveSettings {
     if (file.isEmpty()) {
       return ArchiveKeys.NONE;
     }
-    try (InputStream in = Files.newInputStream(file.get())) {
-      return ArchiveKeys.parse(in.readNBytes(KEY_FILE_BYTES_MAX));
+    try {
+      return ArchiveKeys.parse(SecretFile.read(file.get()).bytes());
     } catch (IOException e) {
-      throw new IOException("cannot read " + KEY_FILE + ": " + FileFailure.describe(e), e);
+      throw new IOException(
+          "cannot read %s '%s': %s".formatted(KEY_FILE, file.get(), e.getMessage()), e);
     } catch (IllegalArgumentException e) {
       throw new IOException("%s '%s': %s".formatted(KEY_FILE, file.get(), e.getMessage()), e);
     }

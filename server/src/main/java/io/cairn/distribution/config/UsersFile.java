@@ -9,10 +9,12 @@ import io.cairn.distribution.option.Setting;
 import io.cairn.environment.TypedText;
 import io.cairn.spi.auth.LoginAuthenticator;
 import io.cairn.spi.plugin.Settings;
+import io.cairn.spi.secret.SecretFile;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthRequest.Permission;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
+import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -190,19 +192,19 @@ public final class UsersFile {
 
   private String password(Node file) {
     String name = name(file);
-    String text;
+    SecretFile secret;
+    String password;
     try {
+      secret = SecretFile.read(path.resolveSibling(name));
+      password = secret.password();
+    } catch (IOException e) {
       // The name is not shown, because it could be the password itself.
-      text = ConfigDocument.text(path.resolveSibling(name), "the password file");
-    } catch (ConfigException e) {
-      throw error(file, String.valueOf(e.getMessage()));
+      throw error(file, "cannot read the password file: " + e.getMessage());
     } catch (InvalidPathException e) {
       throw error(file, "'password-file' is not a path: " + e.getReason());
     }
-    List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
-    require(
-        lines.size() == 1, file, "the password file must have one line, but has " + lines.size());
-    String password = lines.getFirst();
+    long lines = secret.text().lines().filter(line -> !line.isBlank()).count();
+    require(lines == 1, file, "the password file must have one line, but has " + lines);
     require(
         password.equals(password.strip()),
         file,

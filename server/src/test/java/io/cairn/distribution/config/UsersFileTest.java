@@ -90,7 +90,7 @@ final class UsersFileTest {
           root:             | admin:                  | 8  | root
           yes               | false                   | 8  | password-file
           no:               | root:                   | 9  | repeated
-          shop.password     | hunter2secret           | 10 | does not exist
+          shop.password     | hunter2secret           | 10 | no such file
           -file: shop       | ': hunter2secret'       | 10 | password-file
           [shop]            | [shops]                 | 11 | shops
           [shop]            | [shop                   | 11 | YAML

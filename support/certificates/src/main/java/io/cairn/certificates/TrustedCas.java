@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.tls;
+package io.cairn.certificates;
 
 import java.security.cert.X509Certificate;
 import java.util.List;
 
 /** The trust anchors: the CAs at which a certificate chain may end. Thread-safe. */
-interface TrustedCas {
+public interface TrustedCas {
   /** Returns the trusted CAs. The first call may read files. */
   CertificatePool pool();
 

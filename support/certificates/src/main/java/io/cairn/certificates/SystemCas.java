@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.tls;
+package io.cairn.certificates;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The trust store of the Java runtime is used instead if the program has configured a trust
  * store, or if the system keeps no CAs in files, as on macOS and Windows.
  */
-final class SystemCas implements TrustedCas {
+public final class SystemCas implements TrustedCas {
   private static final String TRUST_STORE = "javax.net.ssl.trustStore";
 
   /**
@@ -53,7 +53,7 @@ final class SystemCas implements TrustedCas {
   /** The loaded CAs, and an error message for each file that was skipped. */
   private record Loaded(CertificatePool pool, List<String> failures) {}
 
-  SystemCas(Map<String, String> environment) {
+  public SystemCas(Map<String, String> environment) {
     this.environment = environment;
   }
 

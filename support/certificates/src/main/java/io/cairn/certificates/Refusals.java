@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.tls;
+package io.cairn.certificates;
 
 import java.security.cert.CertificateException;
 import java.util.List;
@@ -10,22 +10,22 @@ import java.util.stream.Collectors;
  * operators search for that text, and ends with the remedy. Names are truncated, because they come
  * from the remote side and can be arbitrarily long.
  */
-final class Refusals {
+public final class Refusals {
   private static final int NAME_CHARS_MAX = 256;
   private static final int NAMES_MAX = 20;
 
   private Refusals() {}
 
   @SuppressWarnings("AnnotateFormatMethod") // This module does not depend on the annotation.
-  static CertificateException of(String format, Object... arguments) {
+  public static CertificateException of(String format, Object... arguments) {
     return new CertificateException(format.formatted(arguments));
   }
 
-  static String quote(String name) {
+  public static String quote(String name) {
     return '"' + shorten(name) + '"';
   }
 
-  static String list(List<String> names) {
+  public static String list(List<String> names) {
     return names.stream().limit(NAMES_MAX).map(Refusals::shorten).collect(Collectors.joining(", "))
         + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
   }

@@ -1,31 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.tls;
+package io.cairn.certificates;
 
 import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Always presents the member's only certificate, regardless of its key usage and of the CAs that
- * the remote side accepts. Presenting an unsuitable certificate lets the remote side log what is
- * wrong with it. Otherwise the remote side would only report a missing certificate.
+ * Always presents the only certificate, regardless of its key usage and of the CAs that the remote
+ * side accepts. Presenting an unsuitable certificate lets the remote side log what is wrong with
+ * it. Otherwise the remote side would only report a missing certificate.
  */
-final class SingleKeyManager extends X509ExtendedKeyManager {
+public final class SingleKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
 
-  private final KeyMaterial material;
+  private final PrivateKey key;
+  private final List<X509Certificate> chain;
 
-  SingleKeyManager(KeyMaterial material) {
-    this.material = material;
+  public SingleKeyManager(PrivateKey key, List<X509Certificate> chain) {
+    this.key = key;
+    this.chain = chain;
   }
 
   private @Nullable String aliasFor(String... keyTypes) {
-    return Arrays.asList(keyTypes).contains(material.key().getAlgorithm()) ? ALIAS : null;
+    return Arrays.asList(keyTypes).contains(key.getAlgorithm()) ? ALIAS : null;
   }
 
   @Override
@@ -65,11 +68,11 @@ final class SingleKeyManager extends X509ExtendedKeyManager {
 
   @Override
   public X509Certificate[] getCertificateChain(String alias) {
-    return material.chain().toArray(X509Certificate[]::new);
+    return chain.toArray(X509Certificate[]::new);
   }
 
   @Override
   public PrivateKey getPrivateKey(String alias) {
-    return material.key();
+    return key;
   }
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.tls;
+package io.cairn.certificates;
 
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The search is depth-first and tries trusted CAs before intermediates. The order of the
  * intermediates does not matter, and unneeded ones are ignored. An instance serves one search.
  */
-final class ChainVerifier {
+public final class ChainVerifier {
   /**
    * The maximum number of issuers that one search tries, as in Go. Each costs a signature check.
    */
@@ -33,7 +33,7 @@ final class ChainVerifier {
   static final long COMPARISONS_MAX = 1_000_000;
 
   /** The role that a certificate must be valid for. */
-  enum Usage {
+  public enum Usage {
     CLIENT(KeyPurposeId.id_kp_clientAuth, "clientAuth"),
     SERVER(KeyPurposeId.id_kp_serverAuth, "serverAuth");
 
@@ -91,7 +91,7 @@ final class ChainVerifier {
    * @throws CertificateException if there is no valid chain. The message gives the reason and the
    *     remedy
    */
-  static List<ParsedCertificate> verify(
+  public static List<ParsedCertificate> verify(
       List<X509Certificate> presented, TrustedCas trusted, Usage usage, Instant now)
       throws CertificateException {
     List<ParsedCertificate> parsed = new ArrayList<>();

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.tls;
+package io.cairn.certificates;
 
+import io.cairn.certificates.AltName.Kind;
 import io.cairn.spi.tls.TlsIdentity;
-import io.cairn.tls.AltName.Kind;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param commonName the common name of the subject; empty if there is none
  * @param altNames the subject alternative names
  */
-record CertificateNames(String commonName, List<AltName> altNames) {
+public record CertificateNames(String commonName, List<AltName> altNames) {
   /**
    * Matches one label of a host name. Underscores are allowed, because container names may contain
    * them.
@@ -42,7 +43,7 @@ record CertificateNames(String commonName, List<AltName> altNames) {
 
   /** A strict IPv4 literal. The JDK would also accept shorter forms, such as {@code 127.1}. */
   private static final Pattern IPV4 =
-      Pattern.compile("((0|[1-9][0-9]{0,2})\\.){3}(0|[1-9][0-9]{0,2})");
+      Pattern.compile("(N\\.){3}N".replace("N", "(25[0-5]|(2[0-4]|1[0-9]|[1-9]|)[0-9])"));
 
   /** The characters allowed in a {@code PrintableString}, plus two more that Go accepts. */
   private static final Pattern PRINTABLE = Pattern.compile("[A-Za-z0-9 '()+,./:=?*&-]*+");
@@ -51,7 +52,8 @@ record CertificateNames(String commonName, List<AltName> altNames) {
    * Decodes the names. The JDK's decoder is not used, because it discards all names if it rejects
    * any of them.
    */
-  static CertificateNames of(X509Certificate certificate) throws CertificateParsingException {
+  public static CertificateNames of(X509Certificate certificate)
+      throws CertificateParsingException {
     try {
       List<AltName> altNames = new ArrayList<>();
       for (ASN1Encodable each :
@@ -110,19 +112,19 @@ record CertificateNames(String commonName, List<AltName> altNames) {
   }
 
   /** The DNS names, in lower case. */
-  List<String> hosts() {
+  public List<String> hosts() {
     return altNames.stream()
         .filter(name -> name.kind() == Kind.DNS)
         .map(name -> name.value().toLowerCase(Locale.ROOT))
         .toList();
   }
 
-  List<InetAddress> addresses() {
+  public List<InetAddress> addresses() {
     return altNames.stream().filter(name -> name.kind() == Kind.IP).map(AltName::address).toList();
   }
 
   /** Whether the certificate is valid for {@code host}, a DNS name or an IP address. */
-  boolean matches(String host) {
+  public boolean matches(String host) {
     InetAddress address = parseAddress(host);
     if (address != null) {
       return addresses().contains(address);
@@ -144,7 +146,7 @@ record CertificateNames(String commonName, List<AltName> altNames) {
   }
 
   /** Checks that the certificate is valid for {@code host}. */
-  void requireMatch(String host) throws CertificateException {
+  public void requireMatch(String host) throws CertificateException {
     if (matches(host)) {
       return;
     }
@@ -162,26 +164,27 @@ record CertificateNames(String commonName, List<AltName> altNames) {
    * Parses {@code host} as an IP literal, with or without brackets. Returns null if it is not an IP
    * literal.
    */
-  static @Nullable InetAddress parseAddress(String host) {
+  public static @Nullable InetAddress parseAddress(String host) {
     String bare =
         host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     try {
-      return bare.contains(":") || IPV4.matcher(bare).matches()
-          ? InetAddress.ofLiteral(bare)
-          : null;
-    } catch (IllegalArgumentException e) {
+      // The JDK looks up neither a valid IPv4 literal nor anything in brackets.
+      return bare.contains(":")
+          ? InetAddress.getByName("[" + bare + "]")
+          : IPV4.matcher(bare).matches() ? InetAddress.getByName(bare) : null;
+    } catch (UnknownHostException e) {
       return null; // The JDK has no method that only tests a literal.
     }
   }
 
   /** All DNS names and IP addresses, as strings. */
-  List<String> all() {
+  public List<String> all() {
     List<String> all = new ArrayList<>(hosts());
     addresses().forEach(address -> all.add(address.getHostAddress()));
     return all;
   }
 
-  TlsIdentity identity() {
+  public TlsIdentity identity() {
     return new TlsIdentity(commonName, all());
   }
 }

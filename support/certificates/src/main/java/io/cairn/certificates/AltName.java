@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.tls;
+package io.cairn.certificates;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param kind whether it is a DNS name, an IP address, an email address or a URI
  * @param value the encoded name, one character per byte
  */
-record AltName(Kind kind, String value) {
+public record AltName(Kind kind, String value) {
   private static final Pattern URI_HOST =
       Pattern.compile("(?:[A-Za-z][A-Za-z0-9+.-]*+:)?//(?:[^/?#]*@)?([^/?#]*+)");
 
   /** The kinds of names that Go's X.509 library supports. */
-  enum Kind {
+  public enum Kind {
     EMAIL("email address"),
     DNS("DNS name"),
     URI("URI"),

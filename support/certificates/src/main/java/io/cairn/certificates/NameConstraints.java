@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.tls;
+package io.cairn.certificates;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.cairn.tls.AltName.Kind;
+import io.cairn.certificates.AltName.Kind;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.net.URI;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.List;

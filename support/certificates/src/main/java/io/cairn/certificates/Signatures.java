@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.tls;
+package io.cairn.certificates;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.SignatureException;
 import java.security.cert.CertificateException;
@@ -14,16 +16,15 @@ import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.RSASSAPSSparams;
+import org.bouncycastle.asn1.sec.SECNamedCurves;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
-import org.bouncycastle.cert.CertException;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
-import org.bouncycastle.crypto.util.PublicKeyFactory;
-import org.bouncycastle.operator.DefaultDigestAlgorithmIdentifierFinder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.bc.BcECContentVerifierProviderBuilder;
+import org.bouncycastle.crypto.params.ECDomainParameters;
+import org.bouncycastle.crypto.params.ECPublicKeyParameters;
+import org.bouncycastle.crypto.signers.ECDSASigner;
+import org.bouncycastle.crypto.signers.StandardDSAEncoding;
 
 /** The keys and signature algorithms that Go accepts in certificates. */
 final class Signatures {
@@ -178,11 +179,19 @@ final class Signatures {
     static boolean isValid(X509Certificate child, SubjectPublicKeyInfo key)
         throws GeneralSecurityException {
       try {
-        return new JcaX509CertificateHolder(child)
-            .isSignatureValid(
-                new BcECContentVerifierProviderBuilder(new DefaultDigestAlgorithmIdentifierFinder())
-                    .build(PublicKeyFactory.createKey(key)));
-      } catch (IOException | CertException | OperatorCreationException | RuntimeException e) {
+        String hash = child.getSigAlgName().replaceFirst("^SHA(\\d+)withECDSA$", "SHA-$1");
+        var curve = new ECDomainParameters(SECNamedCurves.getByOID(P224));
+        var point = curve.getCurve().decodePoint(key.getPublicKeyData().getOctets());
+        BigInteger[] signature =
+            StandardDSAEncoding.INSTANCE.decode(curve.getN(), child.getSignature());
+        // Bouncy Castle's higher layers would bring all its algorithms into the client's jar.
+        ECDSASigner verifier = new ECDSASigner();
+        verifier.init(false, new ECPublicKeyParameters(point, curve));
+        return verifier.verifySignature(
+            MessageDigest.getInstance(hash).digest(child.getTBSCertificate()),
+            signature[0],
+            signature[1]);
+      } catch (IOException | RuntimeException e) {
         throw new SignatureException(e);
       }
     }

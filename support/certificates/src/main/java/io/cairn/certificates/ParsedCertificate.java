@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.tls;
+package io.cairn.certificates;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * certificates as Go's parser. The JDK is more lenient: it accepts a malformed extension that is
  * not marked critical. Immutable.
  */
-final class ParsedCertificate {
+public final class ParsedCertificate {
   /**
    * The extensions that verification understands. A certificate may mark any of them as critical,
    * regardless of the extension's value.
@@ -88,7 +88,7 @@ final class ParsedCertificate {
     this.unhandledExtensions = findUnhandled(x509, names, nameConstraints);
   }
 
-  static ParsedCertificate parse(X509Certificate x509) throws CertificateParsingException {
+  public static ParsedCertificate parse(X509Certificate x509) throws CertificateParsingException {
     try {
       return new ParsedCertificate(x509, CertificateNames.of(x509));
     } catch (IOException | RuntimeException e) {
@@ -182,7 +182,7 @@ final class ParsedCertificate {
     return List.copyOf(unhandled);
   }
 
-  X509Certificate x509() {
+  public X509Certificate x509() {
     return x509;
   }
 
@@ -196,7 +196,7 @@ final class ParsedCertificate {
     return issuer;
   }
 
-  CertificateNames names() {
+  public CertificateNames names() {
     return names;
   }
 

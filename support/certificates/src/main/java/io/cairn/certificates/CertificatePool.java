@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.tls;
+package io.cairn.certificates;
 
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * An immutable set of certificates, indexed by subject. It holds either trusted CAs or the
  * intermediates from a handshake.
  */
-final class CertificatePool {
+public final class CertificatePool {
   private final Map<String, List<ParsedCertificate>> bySubject = new LinkedHashMap<>();
 
   /**
@@ -54,11 +54,13 @@ final class CertificatePool {
 
   private void add(ParsedCertificate certificate) {
     if (!contains(certificate)) {
-      bySubject.computeIfAbsent(certificate.subject(), _ -> new ArrayList<>()).add(certificate);
+      bySubject
+          .computeIfAbsent(certificate.subject(), absent -> new ArrayList<>())
+          .add(certificate);
     }
   }
 
-  boolean contains(ParsedCertificate certificate) {
+  public boolean contains(ParsedCertificate certificate) {
     return bySubject.getOrDefault(certificate.subject(), List.of()).stream()
         .anyMatch(each -> each.x509().equals(certificate.x509()));
   }
