@@ -114,8 +114,6 @@
     <!-- Plugins find this program in the toolchain. The profile same-jdk has no toolchain, and gives a path. -->
     <javac.program>javac</javac.program>
     <toolchain.useJdk>Never</toolchain.useJdk>
-    <!-- The only scope in which a module may have grpc-netty-shaded. -->
-    <shaded.netty.scope>test</shaded.netty.scope>
     <!-- Internal modules set this to true. -->
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- Modules with published packages set this to false. -->
@@ -156,6 +154,8 @@
     <sqlite.version>3.54.1.0</sqlite.version>
 
     <!-- Plugins, alphabetical. -->
+    <!-- 3.2.0 warns about each property of the build when it exports one. -->
+    <antrun-plugin.version>3.1.0</antrun-plugin.version>
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
@@ -167,10 +167,12 @@
     <install-plugin.version>3.2.0</install-plugin.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
+    <moditect-plugin.version>1.3.0.Final</moditect-plugin.version>
     <pitest-junit-plugin.version>1.2.3</pitest-junit-plugin.version>
     <pitest-plugin.version>1.30.2</pitest-plugin.version>
     <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
     <resources-plugin.version>3.5.0</resources-plugin.version>
+    <shade-plugin.version>3.6.2</shade-plugin.version>
     <site-plugin.version>3.22.0</site-plugin.version>
     <source-plugin.version>3.4.0</source-plugin.version>
     <surefire-plugin.version>3.6.1</surefire-plugin.version>
@@ -294,13 +296,6 @@
         <groupId>io.cairn</groupId>
         <artifactId>cairn-client</artifactId>
         <version>${revision}</version>
-        <exclusions>
-          <!-- Within a server, the client uses the server's grpc-netty. -->
-          <exclusion>
-            <groupId>io.grpc</groupId>
-            <artifactId>grpc-netty-shaded</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.cairn</groupId>
@@ -779,9 +774,6 @@
                     <exclude>commons-logging:commons-logging</exclude>
                     <exclude>log4j:log4j</exclude>
                   </excludes>
-                  <includes>
-                    <include>io.grpc:grpc-netty-shaded:*:jar:${shaded.netty.scope}</include>
-                  </includes>
                 </bannedDependencies>
               </rules>
             </configuration>

@@ -40,8 +40,8 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-conformance-tests</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

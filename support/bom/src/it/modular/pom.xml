@@ -45,19 +45,8 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
-        <configuration>
-          <executable>java</executable>
-          <arguments>
-            <argument>--enable-native-access=io.grpc.netty.shaded</argument>
-            <argument>--module-path</argument>
-            <modulepath/>
-            <argument>--module=com.example/com.example.Modular</argument>
-          </arguments>
-          <timeout>300000</timeout>
-        </configuration>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.11.0</version>
       </plugin>
     </plugins>
   </build>

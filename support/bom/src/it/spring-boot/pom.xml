@@ -84,18 +84,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
-        <configuration>
-          <executable>java</executable>
-          <commandlineArgs>
-            --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -jar target/${project.build.finalName}.jar
-          </commandlineArgs>
-          <timeout>300000</timeout>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
 

@@ -26,6 +26,14 @@ final class Backoff {
         .nextLong(FIRST_NANOS << Math.clamp(attempt, 0, DOUBLINGS_MAX));
   }
 
+  /**
+   * Returns the delay for a task that may fail for hours, and in thousands of copies. It grows to a
+   * second.
+   */
+  static long backgroundNanos(int attempt) {
+    return 4 * nanos(attempt);
+  }
+
   static void pause(int attempt, Supplier<String> action) {
     try {
       TimeUnit.NANOSECONDS.sleep(nanos(attempt));

@@ -246,6 +246,21 @@ public final class CairnClient implements AutoCloseable {
     return Lease.keptAlive(session, ttl);
   }
 
+  /**
+   * Sets a key that exists while this process runs, and that returns after an outage.
+   *
+   * @param ttl how long the key stays after this process has died; see {@link #lease}
+   */
+  public Registration register(String key, String value, Duration ttl) {
+    return register(key, value, ttl, isPresent -> {});
+  }
+
+  /** Registers a key, and tells {@code listener} whenever it goes away and returns. */
+  public Registration register(
+      String key, String value, Duration ttl, Registration.Listener listener) {
+    return new Registration(session, Keys.key(key), Utf8.encode(value), ttl, listener);
+  }
+
   /** Waits for a lock with the {@linkplain #DEFAULT_TTL default TTL}. */
   public Lock lock(String name) {
     return lock(name, DEFAULT_TTL);
@@ -291,17 +306,17 @@ public final class CairnClient implements AutoCloseable {
    *
    * <p>On a cluster, requests have this client's credentials, timeout and retries. They go to one
    * member that has a leader, so use a single endpoint to maintain a particular member. A watch
-   * stream fails when the client leaves its member. Range streams and range usage are not
-   * available.
+   * stream is a call of its own, and fails when the client leaves its member. Range streams and
+   * range usage are not available.
    */
   public StoreService store() {
     return session.store();
   }
 
   /**
-   * Closes all watches, leases, locks and leaderships of this client. The leases are reported as
-   * lost, and calls in progress fail. A connection is closed, and its thread exits. The store keeps
-   * running.
+   * Closes all watches, leases, registrations, locks and leaderships of this client. The leases are
+   * reported as lost, and calls in progress fail. A connection is closed, and the client's threads
+   * exit. The store keeps running.
    */
   @Override
   public void close() {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
-import io.cairn.spi.coordination.CoordinationException;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.Refusal;
 import io.cairn.spi.store.StoreException;
@@ -41,9 +40,8 @@ public sealed class CairnException extends RuntimeException permits OutcomeUnkno
   static CairnException of(String action, Throwable failure, boolean isWrite) {
     return switch (unwrap(failure)) {
       case StoreException refusal -> refused(action, refusal, isWrite);
-      // In a lock or election request, this exception always means that the client's key has been
-      // deleted.
-      case CoordinationException ignored -> leaseLost(action);
+      case CairnException known ->
+          new CairnException(String.valueOf(known.getMessage()), known.reason, known.isRetryable);
       case Throwable other -> {
         var internal =
             refused(action, new StoreException(new Reason.Internal(other.toString())), isWrite);
@@ -74,6 +72,15 @@ public sealed class CairnException extends RuntimeException permits OutcomeUnkno
   static CairnException leaseLost(String action) {
     return create(
         action, "its lease has expired or was revoked", new Reason.LeaseNotFound(), false, false);
+  }
+
+  static CairnException timedOut(String action, String why) {
+    return create(action, why, new Reason.TimedOut(Reason.TimedOut.Cause.NONE), false, true);
+  }
+
+  /** Whether the store lacks the history that a watch needs. */
+  boolean isGap() {
+    return reason instanceof Reason.Compacted || reason instanceof Reason.FutureRevision;
   }
 
   static CairnException closed(String action, boolean isOutcomeUnknown) {

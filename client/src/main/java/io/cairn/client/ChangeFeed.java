@@ -5,203 +5,269 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.EventFormat;
 import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.WatchMessage;
 import io.cairn.spi.store.WatchRequest;
+import io.cairn.spi.store.WatchService;
 import io.cairn.spi.store.WatchStream;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the changes to a set of keys from a watch stream. After a failure, the next read opens a
- * new stream at the first revision that has not been returned.
+ * Reads the changes to a set of keys, in whole revisions, without blocking. After a temporary
+ * failure it opens a new stream at the first revision that it has not returned.
  *
- * <p><b>Threads.</b> One at a time, except for {@link #cancel} and {@link #requestProgress}.
+ * <p><b>Threads.</b> One at a time, except for {@link #problem}.
  */
 final class ChangeFeed {
-  /**
-   * A quiet feed of a cluster asks for progress this often, so that it can resume after a
-   * compaction.
-   */
-  private static final long PROGRESS_SECONDS = 5;
+  /** After this many failures in a row, the problem is no brief one. */
+  private static final int FAILURES_BEFORE_WARNING = 10;
+
+  /** Once these changes are delivered, all changes up to {@code revision} have been. */
+  record Batch(List<Change> changes, long revision) {}
 
   private final Session session;
+  private final WatchService service;
   private final Keys keys;
-
-  /**
-   * The reading thread waits on this semaphore. A permit is released whenever that thread may have
-   * work to do.
-   */
-  private final Semaphore wakes = new Semaphore(0);
-
-  // Any thread may set the next two flags, and must then wake the reading thread.
-  private final AtomicBoolean wantsProgress = new AtomicBoolean();
-  private volatile boolean cancelled;
+  private final Runnable wake;
 
   private @Nullable WatchStream stream;
   private long nextRevision;
 
+  /** The changes of a revision whose remaining fragments are on their way. */
+  private List<Change> partial = new ArrayList<>();
+
   /** The newest revision that the store has reported. */
   private long storeRevision;
 
+  /** The read that decides whether the store has gone back, or a member only lags. */
+  private @Nullable CompletableFuture<RangeResult> historyCheck;
+
+  private boolean isEstablished;
+  private int failures;
+  private long retryAtNanos = System.nanoTime();
+
+  // The reading thread writes this, and a thread that has waited in vain reads it.
+  private volatile @Nullable String problem;
+
   /**
-   * Creates a feed that starts at {@code revision}. If {@code revision} is 0, the feed starts after
-   * the current revision.
+   * Creates a feed that starts at {@code revision}, or after the current revision if that is 0.
+   *
+   * @param wake is called on any thread when {@link #poll} may have news
    */
-  ChangeFeed(Session session, Keys keys, long revision) {
+  ChangeFeed(Session session, WatchService service, Keys keys, long revision, Runnable wake) {
     this.session = session;
+    this.service = service;
     this.keys = keys;
     this.nextRevision = revision;
-  }
-
-  /** Waits until the store has accepted the watch. Returns the watch's start revision minus one. */
-  long open() {
-    var unused = next();
-    return nextRevision - 1;
+    this.wake = wake;
   }
 
   /**
-   * Waits for the next batch, which may have no changes. Returns null once the feed is cancelled.
+   * Returns the next batch, or null if there is none yet. The first one is empty, and means that
+   * the store has accepted the watch.
+   *
+   * @throws CairnException if the watch cannot continue from its position
    */
-  Watch.@Nullable Batch next() {
-    try {
-      WatchStream open = connect();
-      while (!cancelled) {
-        if (wantsProgress.getAndSet(false) && !session.isOldEtcd()) {
-          open.requestProgress();
-        }
-        WatchMessage message = open.next();
-        if (message != null) {
-          return take(message);
-        }
-        if (!wakes.tryAcquire(PROGRESS_SECONDS, TimeUnit.SECONDS) && session.isRemote()) {
-          wantsProgress.set(true);
-        }
-        var unused = wakes.drainPermits();
-      }
+  @Nullable Batch poll() {
+    if (stream == null && retryAtNanos - System.nanoTime() > 0) {
       return null;
-    } catch (StoreException refusal) {
-      disconnect();
-      throw CairnException.of("watch " + keys, refusal, false);
-    } catch (CairnException readFailure) {
-      disconnect();
-      throw readFailure;
-    } catch (InterruptedException e) {
-      throw CairnException.interrupted("watch " + keys, false);
     }
+    try {
+      WatchMessage message = hasHistory() ? connect().next() : null;
+      return message == null ? null : take(message);
+    } catch (StoreException refusal) {
+      CairnException failure = failure(refusal);
+      if (!failure.isRetryable() || !(isEstablished || session.isRemote())) {
+        throw failure;
+      }
+      retryLater(failure);
+      return null;
+    }
+  }
+
+  /** Makes the feed wait a little, and then begin again at its position. */
+  void retryLater(CairnException failure) {
+    String message = failure.getMessage() + "; trying again";
+    problem = failure.getMessage();
+    // A connection reports its outages itself, once for all watches.
+    boolean isOutage =
+        session.isRemote()
+            && (failure.reason() instanceof Reason.NoLeader
+                || failure.reason() instanceof Reason.TimedOut);
+    if (failures == FAILURES_BEFORE_WARNING && !isOutage) {
+      session.log().warn(message);
+    } else {
+      session.log().debug(message);
+    }
+    long delayNanos = Backoff.backgroundNanos(failures++);
+    retryAtNanos = System.nanoTime() + delayNanos;
+    session.timer().schedule(delayNanos, wake);
+  }
+
+  /** Sets the revision after which the next stream begins. The store is known to have it. */
+  void skipPast(long revision) {
+    nextRevision = revision + 1;
+    storeRevision = revision;
+  }
+
+  void requestProgress() {
+    if (stream != null) {
+      stream.requestProgress();
+    }
+  }
+
+  /** The last failure, unless the feed has recovered. */
+  Optional<String> problem() {
+    return Optional.ofNullable(problem);
+  }
+
+  void disconnect() {
+    partial = new ArrayList<>();
+    historyCheck = null;
+    if (stream != null) {
+      stream.close();
+      stream = null;
+    }
+  }
+
+  private CairnException failure(StoreException refusal) {
+    disconnect();
+    return CairnException.of("watch " + keys, refusal, false);
   }
 
   private WatchStream connect() {
     WatchStream open = stream;
     if (open == null) {
-      open = session.store().watch().open(Caller.LOCAL, wakes::release);
+      open = service.open(Caller.LOCAL, wake);
       stream = open;
       KeyRange range = keys.range();
-      // An old etcd omits the deletions at its compact revision. Starting one revision earlier
-      // turns that gap into an error.
-      long start = session.isOldEtcd() && nextRevision > 1 ? nextRevision - 1 : nextRevision;
-      // Request progress notifications, so that nextRevision advances even while the keys do not
-      // change. Otherwise nextRevision might already be compacted when the feed has to resume.
+      // Starting one revision earlier turns an omitted deletion into an error.
+      long start = session.omitsDeletions() && nextRevision > 1 ? nextRevision - 1 : nextRevision;
+      // Progress notifications advance the position while the keys do not change. It might
+      // otherwise be compacted when the feed has to resume.
       open.create(
           new WatchRequest(range.key(), range.end(), start, true, false, false, true, 0, false));
     }
     return open;
   }
 
-  private Watch.Batch take(WatchMessage message) {
-    if (message instanceof WatchMessage.Created) {
-      requireHistory(message.header().revision());
+  private Batch take(WatchMessage message) {
+    // etcd's proxy makes up some headers, which name no member.
+    long reported = message.header().memberId() == 0 ? storeRevision : message.header().revision();
+    List<Change> changes = List.of();
+    switch (message) {
+      case WatchMessage.Created created -> {
+        isEstablished = true;
+        problem = null;
+        if (nextRevision == 0) {
+          nextRevision = created.header().revision() + 1;
+        } else if (reported < delivered()) {
+          checkHistory();
+        }
+      }
+      case WatchMessage.Progress progress -> {
+        failures = 0;
+        if (partial.isEmpty()) {
+          nextRevision = Math.max(nextRevision, progress.header().revision() + 1);
+        }
+      }
+      case WatchMessage.Events events -> {
+        failures = 0;
+        changes = wholeRevisions(events);
+      }
+      case WatchMessage.Refused refused -> {
+        var refusal = new StoreException(refused.reason());
+        throw isEstablished ? refusal : failure(refusal); // A new watch learns of a limit at once.
+      }
+      case WatchMessage.Canceled ended -> {
+        if (ended.reason() != null) {
+          throw new StoreException(ended.reason());
+        }
+        if (ended.compactRevision() != 0) {
+          throw new StoreException(new Reason.Compacted(ended.compactRevision()));
+        }
+        if (!isEstablished) {
+          throw new StoreException(new Reason.Stopped(), "its stream was replaced");
+        }
+        disconnect(); // A shared stream has made room for others.
+      }
     }
-    storeRevision = Math.max(storeRevision, message.header().revision());
-    List<Change> changes = new ArrayList<>();
-    long afterHeader = message.header().revision() + 1;
-    nextRevision =
-        switch (message) {
-          case WatchMessage.Created ignored -> nextRevision == 0 ? afterHeader : nextRevision;
-          case WatchMessage.Progress ignored -> Math.max(nextRevision, afterHeader);
-          case WatchMessage.Events events -> {
-            for (Bytes run : events.runs()) {
-              EventFormat.forEach(
-                  run,
-                  (deletion, kv, previous) -> changes.add(Change.decode(deletion, kv, previous)));
-            }
-            changes.removeIf(change -> change.revision() < nextRevision);
-            markEnds(changes);
-            // The revision in the header may be ahead of the events while the watch catches up.
-            yield changes.isEmpty() ? nextRevision : changes.getLast().revision() + 1;
-          }
-          case WatchMessage.Refused refused -> throw new StoreException(refused.reason());
-          case WatchMessage.Canceled ended ->
-              throw new StoreException(
-                  Objects.requireNonNullElseGet(
-                      ended.reason(), () -> new Reason.Compacted(ended.compactRevision())));
-        };
-    return new Watch.Batch(changes, nextRevision - 1);
+    storeRevision = Math.max(storeRevision, reported);
+    return new Batch(changes, nextRevision - 1);
   }
 
   /**
-   * Fails if the store has lost revisions that were delivered, as after a restore. The stream would
-   * otherwise stay silent until the store has reached them again.
+   * Returns the revisions that a message completes, and moves past them. Fragments can come
+   * unasked.
    */
-  private void requireHistory(long reported) {
-    long delivered = Math.min(storeRevision, nextRevision - 1);
-    if (reported < delivered) {
-      long current = session.revision(keys); // The member may only have been lagging.
-      if (current < delivered) {
-        throw new StoreException(
-            new Reason.FutureRevision(),
-            "the store has gone back from revision " + delivered + " to " + current);
-      }
+  private List<Change> wholeRevisions(WatchMessage.Events events) {
+    List<Change> changes = partial;
+    for (Bytes run : events.runs()) {
+      EventFormat.forEach(
+          run,
+          (deletion, kv, previous) -> {
+            Change change = Change.decode(deletion, kv, previous);
+            if (change.revision() >= nextRevision) {
+              changes.add(change);
+            }
+          });
     }
-  }
-
-  /** A message never splits a revision, because the feed does not ask for fragments. */
-  private static void markEnds(List<Change> changes) {
-    for (int i = 0; i < changes.size(); i++) {
-      if (i + 1 == changes.size() || changes.get(i + 1).revision() != changes.get(i).revision()) {
+    if (changes.isEmpty()
+        || (events.fragment() && changes.getFirst().revision() == changes.getLast().revision())) {
+      return List.of();
+    }
+    int end = changes.size();
+    while (events.fragment() && changes.get(end - 1).revision() == changes.getLast().revision()) {
+      end--;
+    }
+    partial = new ArrayList<>(changes.subList(end, changes.size()));
+    for (int i = 0; i < end; i++) {
+      if (i + 1 == end || changes.get(i + 1).revision() != changes.get(i).revision()) {
         changes.set(i, changes.get(i).endingRevision());
       }
     }
+    // The revision in the header may be ahead of the events while the watch catches up.
+    nextRevision = changes.get(end - 1).revision() + 1;
+    return changes.subList(0, end);
   }
 
-  /** Sets the revision at which the next stream begins. */
-  void skipTo(long revision) {
-    nextRevision = revision;
+  private long delivered() {
+    return Math.min(storeRevision, nextRevision - 1);
   }
 
-  /** Waits before a retry, unless the feed is woken or cancelled. */
-  void pause(long nanos) {
-    try {
-      var unused = wakes.tryAcquire(nanos, TimeUnit.NANOSECONDS);
-    } catch (InterruptedException e) {
-      throw CairnException.interrupted("watch " + keys, false);
+  private void checkHistory() {
+    historyCheck =
+        session.send(store -> store.kv().range(Caller.LOCAL, Session.revisionRequest(keys)));
+    var unused = historyCheck.whenComplete((result, thrown) -> wake.run());
+  }
+
+  /**
+   * Returns false while the check is in flight. Fails if the store has lost revisions that were
+   * delivered, as after a restore. The stream would otherwise stay silent until the store has
+   * reached them again.
+   */
+  private boolean hasHistory() {
+    CompletableFuture<RangeResult> check = historyCheck;
+    if (check == null || !check.isDone()) {
+      return check == null;
     }
-  }
-
-  void requestProgress() {
-    wantsProgress.set(true);
-    wakes.release();
-  }
-
-  void cancel() {
-    cancelled = true;
-    wakes.release();
-  }
-
-  boolean isCancelled() {
-    return cancelled;
-  }
-
-  void disconnect() {
-    if (stream != null) {
-      stream.close();
-      stream = null;
+    historyCheck = null;
+    if (check.isCompletedExceptionally()
+        && check.exceptionNow() instanceof StoreException refusal) {
+      throw refusal;
     }
+    long current = check.join().header().revision();
+    if (current < delivered()) {
+      throw new StoreException(
+          new Reason.FutureRevision(),
+          "the store has gone back from revision " + delivered() + " to " + current);
+    }
+    return true;
   }
 }

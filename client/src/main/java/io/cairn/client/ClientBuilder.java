@@ -13,6 +13,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -32,16 +35,18 @@ public final class ClientBuilder {
   private @Nullable Path certificate;
   private @Nullable Path key;
   private @Nullable SSLContext sslContext;
+  private @Nullable String serverName;
   private Credentials credentials = new Credentials.None();
   private Duration timeout = Duration.ofSeconds(10);
   private @Nullable Duration connectTimeout;
-  private OpenTelemetry telemetry = OpenTelemetry.noop();
+  private @Nullable OpenTelemetry telemetry;
 
   ClientBuilder() {}
 
   /**
    * Sets the client URLs of the members, such as {@code https://db1:2379}. An argument may be a
-   * list with commas. An endpoint without a scheme uses TLS if certificates or a context are set.
+   * list with commas. An endpoint without a scheme uses TLS if certificates, a context or a server
+   * name are set.
    */
   public ClientBuilder endpoints(String... urls) {
     endpoints =
@@ -54,8 +59,8 @@ public final class ClientBuilder {
   }
 
   /**
-   * Trusts the CAs in a PEM file instead of those of the JVM. The file is read again for each new
-   * connection.
+   * Trusts the CAs in a PEM file instead of those of the JVM and the system. The file is read again
+   * for each new connection.
    */
   public ClientBuilder caCertificates(Path file) {
     cas = Objects.requireNonNull(file);
@@ -82,6 +87,16 @@ public final class ClientBuilder {
   }
 
   /**
+   * Expects {@code name} in the certificate of each endpoint, in place of the endpoint's host. The
+   * name is also sent in the handshake and as the authority of requests, so that a proxy can route
+   * by it.
+   */
+  public ClientBuilder serverName(String name) {
+    serverName = Endpoint.parseServerName(name);
+    return this;
+  }
+
+  /**
    * Logs in with a password, and again whenever the token has expired. This also works while
    * authentication is disabled.
    */
@@ -102,7 +117,10 @@ public final class ClientBuilder {
     return this;
   }
 
-  /** Limits each request, including all its attempts. The default is 10 seconds. */
+  /**
+   * Limits each request, including all its attempts, and each wait for a watch that does not
+   * advance. The default is 10 seconds.
+   */
   public ClientBuilder timeout(Duration limit) {
     timeout = checked(limit);
     return this;
@@ -142,12 +160,19 @@ public final class ClientBuilder {
    * Connects, and returns when a member that has a leader has accepted the credentials.
    *
    * @throws IllegalArgumentException if a setting or a file is invalid
+   * @throws IllegalStateException if the class path lacks a part of the client
    * @throws CairnException if a certificate or the login is rejected, or no member is available in
    *     time. Only the last case is {@linkplain CairnException#isRetryable retryable}
    */
   public CairnClient connect() {
-    RemoteStore store = new RemoteStore(settings());
-    Session session = new Session(store, store::close);
+    Threads threads = new Threads();
+    RemoteStore store;
+    try {
+      store = new RemoteStore(settings(threads));
+    } catch (LinkageError e) {
+      throw new IllegalStateException("cannot connect: " + RemoteStore.explain(e), e);
+    }
+    Session session = new Session(store, timeout, threads, store::close);
     try {
       var unused =
           session.read(
@@ -160,7 +185,7 @@ public final class ClientBuilder {
     return new CairnClient(session);
   }
 
-  private Settings settings() {
+  private Settings settings(Threads threads) {
     if (endpoints.isEmpty()) {
       throw new IllegalArgumentException(
           "no endpoint is set; name one, or set ETCDCTL_ENDPOINTS and call environment()");
@@ -171,18 +196,28 @@ public final class ClientBuilder {
       throw new IllegalArgumentException("set either an SSLContext or PEM files, not both");
     }
     PemFiles files = new PemFiles(cas, certificate, key);
+    Set<String> warned = ConcurrentHashMap.newKeySet();
+    Consumer<String> warnOnce =
+        warning -> {
+          if (warned.add(warning)) {
+            threads.log().warn(warning);
+          }
+        };
     if (hasFiles) {
-      var unused = files.read(); // A bad file is reported at once.
+      var unused = files.read("", warnOnce); // A bad file is reported at once.
     }
     return new Settings(
         endpoints.stream()
-            .map(url -> Endpoint.parse(url, hasFiles || context != null))
+            .map(url -> Endpoint.parse(url, hasFiles || context != null || serverName != null))
             .distinct()
             .toList(),
-        context == null ? files::read : () -> context,
+        host -> context == null ? files.read(host, warnOnce) : context,
+        serverName,
         credentials,
         timeout,
-        telemetry);
+        Objects.requireNonNullElseGet(telemetry, OpenTelemetry::noop),
+        threads.background(),
+        threads.log());
   }
 
   private static Duration checked(Duration limit) {

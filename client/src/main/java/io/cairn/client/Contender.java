@@ -1,78 +1,60 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
-import io.cairn.spi.coordination.Locks;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.Caller.Call;
+import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.RangeRequest.SortOrder;
+import io.cairn.spi.store.RangeRequest.SortTarget;
+import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.TxnRequest;
+import io.cairn.spi.store.TxnResult;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Acquires a lock or a leadership on the calling thread.
+ * Acquires a lock or a leadership on the calling thread, by the protocol of etcd's clients. Each
+ * contender creates a key below the name, and waits until all older keys are gone.
  *
- * <p>Each attempt uses a new lease, and therefore a new key. Revoking that lease removes the key
- * even if the attempt's outcome is unknown, and a late request cannot affect a later attempt.
+ * <p>Every step can be repeated, so a contender keeps its place for as long as its lease lives. The
+ * next attempt has a new lease, and therefore a new key. A late request cannot affect it.
  */
 final class Contender {
   private final Session session;
   private final String action;
+  private final String prefix;
+  private final Bytes value;
   private final Duration ttl;
-  private final Request request;
 
-  /**
-   * A request to join the wait queue with a key that is attached to {@code lease}. The returned
-   * stage completes when this contender reaches the head of the queue, or when the caller stops
-   * waiting by ending {@code wait}.
-   */
-  private interface Request {
-    CompletionStage<Locks.Held> send(Call wait, long lease);
-  }
-
-  private Contender(Session session, String action, Duration ttl, Request request) {
+  private Contender(Session session, String action, String name, Bytes value, Duration ttl) {
     this.session = session;
-    this.action = action;
+    this.action = action + " '" + Utf8.encode(name) + "'";
+    this.prefix = prefixOf(name);
+    this.value = value;
     this.ttl = ttl;
-    this.request = request;
   }
 
   static Contender forLock(Session session, String name, Duration ttl) {
-    Bytes encoded = encodeName(name);
-    return new Contender(
-        session,
-        "acquire the lock '" + encoded + "'",
-        ttl,
-        (wait, lease) -> session.locks().lock(Caller.LOCAL, wait, encoded, lease));
+    return new Contender(session, "acquire the lock", name, Bytes.EMPTY, ttl);
   }
 
-  static Contender forElection(Session session, Bytes name, Bytes value, Duration ttl) {
-    return new Contender(
-        session,
-        "campaign in the election '" + name + "'",
-        ttl,
-        (wait, lease) ->
-            session
-                .elections()
-                .campaign(Caller.LOCAL, wait, name, lease, value)
-                .thenApply(
-                    won -> new Locks.Held(won.header(), won.term().key(), won.term().revision())));
+  static Contender forElection(Session session, String name, Bytes value, Duration ttl) {
+    return new Contender(session, "campaign in the election", name, value, ttl);
   }
 
   /**
-   * Encodes the name of a lock or election. The name must not be empty. Contenders' keys start with
-   * the name and a slash, so an empty name would match every key that starts with "/".
+   * Returns the prefix of all contenders' keys. An empty name would match every key that starts
+   * with "/".
    */
-  static Bytes encodeName(String name) {
+  static String prefixOf(String name) {
     if (name.isEmpty()) {
       throw new IllegalArgumentException("the name of a lock or an election must not be empty");
     }
-    return Utf8.encode(name);
+    return name + "/";
   }
 
   Lock acquire() {
@@ -81,58 +63,105 @@ final class Contender {
 
   Optional<Lock> tryAcquire(Duration timeout) {
     long deadlineNanos = System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
-    for (int attempt = 0; ; attempt++) {
-      try {
-        return attempt(deadlineNanos);
-      } catch (CairnException e) {
-        boolean lostItsPlace =
-            e.reason() instanceof Reason.LeaseNotFound || e.reason() instanceof Reason.Compacted;
-        if (!(e.isRetryable() || lostItsPlace) || deadlineNanos - System.nanoTime() <= 0) {
-          throw e;
-        }
-      }
-      Backoff.pause(attempt, () -> action);
-    }
-  }
-
-  private Optional<Lock> attempt(long deadlineNanos) {
-    Lease lease = Lease.keptAlive(session, ttl);
+    Lease lease = null;
     Optional<Lock> lock = Optional.empty();
     try {
-      lock =
-          awaitTurn(lease, deadlineNanos)
-              .map(held -> Lock.monitored(session, lease, new Key(held.key()), held.revision()));
-      // Starting the monitor takes requests, which can outlast the lease.
-      if (lock.isPresent() && !lease.isAlive()) {
-        throw CairnException.leaseLost(action);
+      for (int attempt = 0; ; attempt++) {
+        try {
+          if (lease == null || !lease.isAlive()) {
+            lease = Lease.keptAlive(session, ttl);
+          }
+          lock = awaitTurn(lease, deadlineNanos);
+          return lock;
+        } catch (CairnException e) {
+          boolean hasLostLease = e.reason() instanceof Reason.LeaseNotFound;
+          if (!(e.isRetryable() || hasLostLease) || deadlineNanos - System.nanoTime() <= 0) {
+            throw e;
+          }
+          if (hasLostLease && lease != null) {
+            lease.close();
+          }
+          if (attempt == 0) {
+            session.log().warn(e.getMessage() + "; trying again");
+          }
+        }
+        Backoff.pause(attempt, () -> action);
       }
-      return lock;
     } finally {
-      if (lock.isEmpty()) {
+      if (lock.isEmpty() && lease != null) {
         lease.close();
       }
     }
   }
 
-  private Optional<Locks.Held> awaitTurn(Lease lease, long deadlineNanos) {
-    try (BlockingCall wait = new BlockingCall()) {
-      CompletableFuture<Locks.Held> turn = session.send(ignored -> request.send(wait, lease.id()));
-      var unused =
-          CompletableFuture.anyOf(turn, lease.lost()).whenComplete((value, thrown) -> wait.wake());
-      while (!turn.isDone() && lease.isAlive()) {
-        wait.runNextTask(deadlineNanos);
-      }
-      if (!lease.isAlive()) {
-        throw CairnException.leaseLost(action);
-      }
-      return Optional.of(turn.get());
-    } catch (ExecutionException e) {
-      if (CairnException.unwrap(e) instanceof CancellationException) {
+  private Optional<Lock> awaitTurn(Lease lease, long deadlineNanos) {
+    Key own = Keys.key(prefix + Long.toHexString(lease.id()));
+    long revision = enter(own, lease);
+    RangeResult ahead = findPredecessor(revision);
+    while (!ahead.kvs().isEmpty()) {
+      if (deadlineNanos - System.nanoTime() <= 0 || !awaitDeparture(ahead, lease, deadlineNanos)) {
         return Optional.empty();
       }
-      throw CairnException.of(action, e, false);
-    } catch (InterruptedException e) {
-      throw CairnException.interrupted(action, false);
+      requireAlive(lease);
+      ahead = findPredecessor(revision);
+    }
+    KeyMonitor.guard(session, lease, own, entry -> entry.createRevision() == revision);
+    requireAlive(lease);
+    return Optional.of(new Lock(lease, own, revision));
+  }
+
+  /** Returns the revision at which this request, or an earlier one, has created the key. */
+  private long enter(Key own, Lease lease) {
+    var entry =
+        new TxnRequest(
+            List.of(own.isAbsent().compare()),
+            List.of(new Op.Put(own, value, lease.id()).operation()),
+            List.of(RangeRequest.of(own.range())));
+    // The caller never sees an unknown outcome, because the revocation of the lease undoes this.
+    TxnResult result = session.read(() -> action, store -> store.kv().txn(Caller.LOCAL, entry));
+    return result.results().getFirst() instanceof RangeResult found
+        ? Entry.decode(found.kvs().getFirst()).createRevision()
+        : result.header().revision();
+  }
+
+  private RangeResult findPredecessor(long revision) {
+    var newestOlder =
+        new RangeRequest(
+            Keys.prefix(prefix).range(),
+            1,
+            0,
+            SortOrder.DESCEND,
+            SortTarget.CREATE,
+            false,
+            true,
+            false,
+            0,
+            0,
+            0,
+            revision - 1);
+    return session.read(() -> action, store -> store.kv().range(Caller.LOCAL, newestOlder));
+  }
+
+  private boolean awaitDeparture(RangeResult ahead, Lease lease, long deadlineNanos) {
+    Entry predecessor = Entry.decode(ahead.kvs().getFirst());
+    try (KeyMonitor monitor =
+        KeyMonitor.start(
+            session,
+            new Key(predecessor.rawKey()),
+            ahead.header().revision(),
+            entry -> entry.createRevision() == predecessor.createRevision())) {
+      return Session.awaitEvent(
+          CompletableFuture.anyOf(monitor.gone(), lease.end()),
+          deadlineNanos - System.nanoTime(),
+          action);
+    }
+  }
+
+  private void requireAlive(Lease lease) {
+    if (!lease.isAlive()) {
+      throw session.isClosed()
+          ? CairnException.closed(action, false)
+          : CairnException.leaseLost(action);
     }
   }
 }

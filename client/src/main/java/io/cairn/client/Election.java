@@ -2,7 +2,6 @@
 package io.cairn.client;
 
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.store.Bytes;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Optional;
@@ -17,13 +16,13 @@ import java.util.stream.StreamSupport;
 @ThreadSafe
 public final class Election {
   private final Session session;
-  private final Bytes name;
+  private final String name;
   private final Keys candidates;
 
   Election(Session session, String name) {
     this.session = session;
-    this.name = Contender.encodeName(name);
-    this.candidates = Keys.prefix(name + "/");
+    this.name = name;
+    this.candidates = Keys.prefix(Contender.prefixOf(name));
   }
 
   /**

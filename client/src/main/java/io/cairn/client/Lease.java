@@ -1,24 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.client.remote.RemoteStore;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.LeaseService;
+import io.cairn.spi.store.Reason;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lease that is renewed until it is closed. Its keys are deleted when it expires or is revoked.
  *
- * <p>A virtual thread renews the lease three times per TTL. The lease is lost if the store no
- * longer has it, or if no renewal is confirmed for nine tenths of the TTL. The client counts from
- * the moment it sends a renewal. It therefore considers the lease lost before the lease expires in
- * the store, even if its clock is a little slow.
+ * <p>A platform thread of the client renews the lease three times per TTL. The lease is lost if the
+ * store no longer has it, or if no renewal is confirmed for nine tenths of the TTL. The client
+ * counts from the moment it sends a renewal. It therefore considers the lease lost before the lease
+ * expires in the store, even if its clock is a little slow.
  */
 @ThreadSafe
 public final class Lease implements AutoCloseable {
@@ -29,29 +29,43 @@ public final class Lease implements AutoCloseable {
   private final long id;
   private final Duration ttl;
   private final long validNanos;
-  private final Thread renewer = Thread.ofVirtual().name("cairn-client-lease").unstarted(this::run);
+
   private final Session.Resource resource = this::abort;
 
-  /** Set once, by the first thread that closes the lease or finds it lost. */
-  private final AtomicBoolean ended = new AtomicBoolean();
-
+  /**
+   * Completes when the lease is lost, and is cancelled if it is closed first. Actions must not
+   * block.
+   */
   private final CompletableFuture<Void> lost = new CompletableFuture<>();
+
+  private final CompletableFuture<Void> end = lost.exceptionally(closed -> null);
+
+  /** Set once, by the first thread that begins the revocation. */
+  private final AtomicBoolean isRevoking = new AtomicBoolean();
 
   /** Completes after the first attempt to revoke the lease. */
   private final CompletableFuture<Void> revoked = new CompletableFuture<>();
 
   /**
-   * The time at which the client gives up the lease. Only the renewer writes this field, once it
-   * has started.
+   * The time at which the client gives up the lease. Only the timer thread writes this and the next
+   * field, once the renewals have started.
    */
   private volatile long deadlineNanos;
+
+  private volatile @Nullable String problem;
+
+  // These belong to the timer thread.
+  private TimerThread.@Nullable Task alarm;
+  private long renewalNanos;
+  private int failures;
 
   private Lease(Session session, LeaseService.Granted granted, long sentNanos) {
     this.session = session;
     this.id = granted.id();
     this.ttl = Duration.ofSeconds(granted.ttlSeconds());
-    this.validNanos = Math.min(TimeUnit.NANOSECONDS.convert(ttl), TTL_NANOS_MAX) / 10 * 9;
+    this.validNanos = validNanos(granted.ttlSeconds());
     this.deadlineNanos = sentNanos + validNanos;
+    this.renewalNanos = sentNanos + validNanos / 3;
   }
 
   /** Grants a lease that is not renewed. */
@@ -79,11 +93,14 @@ public final class Lease implements AutoCloseable {
     try {
       session.register(lease.resource, () -> "renew a lease");
     } catch (CairnException closed) {
-      lease.lose();
+      var unused = lease.abort();
       throw closed;
-    } finally {
-      lease.renewer.start();
     }
+    if (session.store() instanceof RemoteStore remote) {
+      remote.expectRenewals(lease.ttl.toSeconds());
+    }
+    var unused = lease.revoked.thenRun(() -> session.unregister(lease.resource));
+    session.timer().execute(lease::tick);
     return lease;
   }
 
@@ -101,123 +118,154 @@ public final class Lease implements AutoCloseable {
    * Returns true until the lease is closed or known to be lost. This does not contact the store.
    */
   public boolean isAlive() {
-    if (remainingNanos() <= 0) {
-      lose();
+    if (remainingNanos() <= 0 && lost.complete(null)) {
+      String cause = problem;
+      logLoss("no renewal was confirmed in time" + (cause == null ? "" : " (" + cause + ")"));
+      // The holder keeps the last tenth of the TTL to stop its work.
+      session.timer().schedule(validNanos / 9, this::revoke);
     }
-    return !ended.get();
+    return !lost.isDone();
   }
 
   /**
    * Returns a future that completes when the lease is lost or its client is closed. The future
-   * fails if the lease is closed first. Dependent actions run on a virtual thread and may block.
-   * Each call creates a new future, so use {@link #isAlive} for polling.
+   * fails if the lease is closed first. Dependent actions run on a new platform thread and may
+   * block. Each call creates a new future, so use {@link #isAlive} for polling.
    */
   public CompletableFuture<Void> lost() {
-    return Session.observe(lost);
+    return Session.observe(lost, Threads::notice);
   }
 
   /**
-   * Revokes the lease, which deletes its keys. If the store is unavailable, this returns after one
-   * attempt; further attempts follow in the background until the lease would have expired.
+   * Revokes the lease, which deletes its keys. If the store is unavailable or refuses, this logs a
+   * warning and returns. Further attempts follow in the background for one TTL, or until the client
+   * is closed.
    */
   @Override
   public void close() {
-    end(() -> lost.cancel(false));
-    revoked.join();
+    lost.cancel(false);
+    revoke();
+    var unused = Session.awaitEnd(revoked, Math.min(remainingNanos(), session.timeoutNanos()));
   }
 
-  void lose() {
-    end(() -> lost.complete(null));
+  /** Completes when the lease is lost or closed. Actions must not block. */
+  CompletableFuture<Void> end() {
+    return end;
   }
 
-  private void end(Runnable notification) {
-    if (ended.compareAndSet(false, true)) {
-      Session.THREADS.execute(notification);
-      renewer.interrupt();
+  void lose(String why) {
+    if (lost.complete(null)) {
+      logLoss(why);
+      revoke();
     }
   }
 
+  private static long validNanos(long ttlSeconds) {
+    return Math.min(TimeUnit.SECONDS.toNanos(ttlSeconds), TTL_NANOS_MAX) / 10 * 9;
+  }
+
+  private void logLoss(String why) {
+    session.log().warn(name() + " is lost, because " + why);
+  }
+
+  private String name() {
+    return "the lease " + Long.toHexString(id);
+  }
+
   private CompletableFuture<?> abort() {
-    lose();
-    return revoked;
+    lost.complete(null);
+    revoke();
+    return revoked.copy().completeOnTimeout(null, remainingNanos(), TimeUnit.NANOSECONDS);
   }
 
   private long remainingNanos() {
     return deadlineNanos - System.nanoTime();
   }
 
-  private void run() {
-    try {
-      renewUntilEnded();
-      revoke();
-    } finally {
-      lose();
-      revoked.complete(null);
-      session.unregister(resource);
+  /**
+   * Renewals do not wait for each other, because etcd's proxy responds only three times per TTL.
+   */
+  private void tick() {
+    session.timer().cancel(alarm);
+    if (!isAlive()) {
+      return;
     }
-  }
-
-  private void renewUntilEnded() {
-    int failures = 0;
-    try {
-      while (isAlive()) {
-        long remaining = remainingNanos();
-        TimeUnit.NANOSECONDS.sleep(
-            failures == 0
-                ? remaining - validNanos / 3 * 2
-                : Math.min(Backoff.nanos(failures), remaining));
-        failures = renew() ? 0 : failures + 1;
-      }
-    } catch (InterruptedException e) {
-      lose(); // This does nothing if the interrupt came from end().
-    }
-  }
-
-  /** Sends one renewal request, and returns whether the store responded before the deadline. */
-  private boolean renew() throws InterruptedException {
-    long sentNanos = System.nanoTime();
-    try {
-      LeaseService.KeptAlive renewal =
+    long now = System.nanoTime();
+    if (renewalNanos - now <= 0) {
+      renewalNanos = now + validNanos / 3;
+      var unused =
           session
               .send(store -> store.lease().keepAlive(Caller.LOCAL, id))
-              .get(remainingNanos(), TimeUnit.NANOSECONDS);
-      confirm(renewal, sentNanos);
-      return true;
-    } catch (ExecutionException | TimeoutException e) {
-      return false; // The holder is told when the deadline passes.
+              .whenCompleteAsync(
+                  (renewal, thrown) -> {
+                    if (thrown == null) {
+                      confirm(renewal, now);
+                    } else {
+                      renewSoon(thrown);
+                    }
+                  },
+                  session.timer());
     }
+    alarm = session.timer().schedule(Math.min(renewalNanos - now, remainingNanos()), this::tick);
   }
 
   private void confirm(LeaseService.KeptAlive renewal, long sentNanos) {
-    if (renewal.ttlSeconds() > 0) {
-      deadlineNanos = sentNanos + validNanos;
-    } else {
-      lose();
+    failures = 0;
+    problem =
+        renewal.ttlSeconds() < ttl.toSeconds()
+            ? "a proxy reports its remaining time, but cannot renew it; connect to the members"
+            : null;
+    long confirmedNanos = sentNanos + validNanos(renewal.ttlSeconds());
+    if (renewal.ttlSeconds() <= 0) {
+      lose("it has expired or was revoked");
+    } else if (confirmedNanos - deadlineNanos > 0) {
+      deadlineNanos = confirmedNanos;
     }
   }
 
-  /**
-   * Revokes the lease. Interrupts are ignored: {@link #end} interrupts this thread to stop the
-   * renewals, and that interrupt may arrive after revocation has begun.
-   */
+  private void renewSoon(Throwable thrown) {
+    problem = CairnException.of("renew " + name(), thrown, false).getMessage();
+    if (failures == 0 && !lost.isDone()) {
+      session.log().warn(problem + "; trying again");
+    }
+    renewalNanos = System.nanoTime() + Backoff.nanos(++failures);
+    tick();
+  }
+
   private void revoke() {
-    for (int attempt = 0; !tryRevoke() && remainingNanos() > 0 && !session.isClosed(); attempt++) {
-      revoked.complete(null);
-      var unused = Thread.interrupted();
-      LockSupport.parkNanos(Backoff.nanos(attempt));
+    if (isRevoking.compareAndSet(false, true)) {
+      session.timer().execute(this::tick); // This removes the alarm.
+      revoke(0, System.nanoTime() + validNanos / 9 * 10);
     }
   }
 
   /**
-   * Makes one attempt to revoke the lease. Returns false if the attempt failed but a retry may
-   * succeed.
+   * Any refusal may pass, as an alarm does. Only the absence of the lease ends the attempts early.
    */
-  private boolean tryRevoke() {
-    return session
-        .send(store -> store.lease().revoke(Caller.LOCAL, id))
-        .handle((value, failure) ->
-            failure == null || !CairnException.of("revoke a lease", failure, true).isRetryable())
-        .completeOnTimeout(false, remainingNanos(), TimeUnit.NANOSECONDS)
-        .join();
+  private void revoke(int attempt, long expiryNanos) {
+    var unused =
+        session
+            .send(store -> store.lease().revoke(Caller.LOCAL, id))
+            .whenComplete((result, thrown) -> {
+              CairnException failure =
+                  thrown == null ? null : CairnException.of("revoke " + name(), thrown, true);
+              if (failure != null && !(failure.reason() instanceof Reason.LeaseNotFound)) {
+                boolean isLast = session.isClosed() || expiryNanos - System.nanoTime() <= 0;
+                if (attempt == 0 || isLast) {
+                  session
+                      .log()
+                      .warn(
+                          failure.getMessage()
+                              + (isLast ? "; its keys stay until it expires" : "; trying again"));
+                }
+                if (!isLast) {
+                  session
+                      .timer()
+                      .schedule(
+                          Backoff.backgroundNanos(attempt), () -> revoke(attempt + 1, expiryNanos));
+                }
+              }
+              revoked.complete(null);
+            });
   }
 }

@@ -3,7 +3,6 @@ package io.cairn.client;
 
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
-import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -21,30 +20,10 @@ public final class Lock implements AutoCloseable {
   private final Key key;
   private final long revision;
 
-  private Lock(Lease lease, Key key, long revision) {
+  Lock(Lease lease, Key key, long revision) {
     this.lease = lease;
     this.key = key;
     this.revision = revision;
-  }
-
-  /**
-   * Creates a lock that owns {@code lease} and watches the key created at {@code revision}. If that
-   * key is deleted, the lease is treated as lost.
-   */
-  static Lock monitored(Session session, Lease lease, Key key, long revision) {
-    Mirror monitor =
-        new Mirror(
-            session,
-            key,
-            (changes, entries) -> {
-              Iterator<Entry> own = entries.iterator();
-              if (!own.hasNext() || own.next().createRevision() != revision) {
-                lease.lose();
-              }
-            });
-    var unused = monitor.ended().whenComplete((value, thrown) -> lease.lose());
-    unused = lease.lost().whenComplete((value, thrown) -> monitor.close());
-    return new Lock(lease, key, revision);
   }
 
   /**

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.client.ChangeFeed.Batch;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
@@ -29,6 +30,8 @@ import java.util.function.Supplier;
  */
 @ThreadSafe
 public final class Mirror implements AutoCloseable {
+  private static final int LISTINGS_MAX = 10;
+
   private final Session session;
   private final Keys keys;
   private final BiConsumer<List<Change>, Iterable<Entry>> listener;
@@ -49,7 +52,7 @@ public final class Mirror implements AutoCloseable {
     this.session = session;
     this.keys = keys;
     this.listener = listener;
-    Watch.Batch initial = differences();
+    Batch initial = differences();
     apply(initial);
     this.watch =
         Watch.start(
@@ -58,12 +61,13 @@ public final class Mirror implements AutoCloseable {
             initial.revision() + 1,
             new Watch.Subscriber() {
               @Override
-              public void accept(Watch.Batch batch) {
+              public void accept(Batch batch) {
                 apply(batch);
               }
 
               @Override
-              public Watch.Batch recover(CairnException gap) {
+              public Batch recover(CairnException gap) {
+                session.log().warn(gap.getMessage() + "; the mirror lists the keys again");
                 return differences();
               }
 
@@ -90,7 +94,10 @@ public final class Mirror implements AutoCloseable {
     return Listing.toMap(entries());
   }
 
-  /** Waits until the copy contains all changes that were committed before this call. */
+  /**
+   * Waits until the copy contains all changes that were committed before this call; see {@link
+   * Watch#sync}.
+   */
   public void sync() {
     watch.sync();
   }
@@ -123,7 +130,7 @@ public final class Mirror implements AutoCloseable {
     }
   }
 
-  private void apply(Watch.Batch batch) {
+  private void apply(Batch batch) {
     synchronized (entries) {
       for (Change change : batch.changes()) {
         change
@@ -139,19 +146,23 @@ public final class Mirror implements AutoCloseable {
    * Compares the local copy with the store, and returns the changes needed to bring the copy up to
    * date.
    */
-  private Watch.Batch differences() {
-    while (true) {
+  private Batch differences() {
+    for (int attempt = 1; ; attempt++) {
       try {
         return differences(new Listing(session, keys, 0));
       } catch (CairnException e) {
         if (!(e.reason() instanceof Reason.Compacted)) {
           throw e;
         }
+        if (attempt == LISTINGS_MAX) {
+          throw CairnException.timedOut(
+              "mirror " + keys, "each listing was compacted before its end; keep more history");
+        }
       }
     }
   }
 
-  private Watch.Batch differences(Listing current) {
+  private Batch differences(Listing current) {
     NavigableMap<Bytes, Entry> missing = new TreeMap<>(entries);
     List<Change> changes = new ArrayList<>();
     for (Entry entry : current) {
@@ -164,6 +175,6 @@ public final class Mirror implements AutoCloseable {
     if (!changes.isEmpty()) {
       changes.add(changes.removeLast().endingRevision());
     }
-    return new Watch.Batch(changes, current.revision());
+    return new Batch(changes, current.revision());
   }
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.client.remote.Log;
 import io.cairn.client.remote.RemoteStore;
-import io.cairn.spi.coordination.Elections;
-import io.cairn.spi.coordination.Locks;
+import io.cairn.client.remote.SharedWatches;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
@@ -12,6 +12,8 @@ import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
+import io.cairn.spi.store.WatchService;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -19,14 +21,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The requests and open resources of one client. */
 @ThreadSafe
 final class Session {
-  /** Runs each task on a new virtual thread. */
-  static final Executor THREADS = task -> Thread.ofVirtual().name("cairn-client").start(task);
+  /** The limit of waits on a store in this JVM, which limits its requests itself. */
+  private static final Duration LOCAL_TIMEOUT = Duration.ofMinutes(1);
 
   /**
    * The maximum number of attempts per read. A read fails if the leader changes while the read is
@@ -36,8 +40,10 @@ final class Session {
 
   private final StoreService store;
   private final Runnable disconnect;
-  private final Locks locks;
-  private final Elections elections;
+  private final Threads threads;
+  private final long timeoutNanos;
+  private final WatchService watches;
+  private final WatchService monitors;
   private final Set<Resource> resources = ConcurrentHashMap.newKeySet();
 
   // Whether the client is closed. A thread adds its resource before it reads this flag. close()
@@ -51,14 +57,22 @@ final class Session {
   }
 
   Session(StoreService store) {
-    this(store, () -> {});
+    this(store, LOCAL_TIMEOUT, new Threads(), () -> {});
   }
 
-  Session(StoreService store, Runnable disconnect) {
-    this.disconnect = disconnect;
+  Session(StoreService store, Duration timeout, Threads threads, Runnable disconnect) {
     this.store = store;
-    this.locks = new Locks(store);
-    this.elections = new Elections(store);
+    this.timeoutNanos = timeout.toNanos();
+    this.threads = threads;
+    this.disconnect = disconnect;
+    this.watches = newWatches(store);
+    this.monitors = newWatches(store);
+  }
+
+  private static WatchService newWatches(StoreService store) {
+    return store instanceof RemoteStore remote
+        ? remote.newSharedWatches()
+        : (caller, wake) -> store.watch().open(caller, wake);
   }
 
   StoreService store() {
@@ -69,17 +83,49 @@ final class Session {
     return store instanceof RemoteStore;
   }
 
-  /** See {@link RemoteStore#isOldEtcd}. */
-  boolean isOldEtcd() {
-    return store instanceof RemoteStore remote && remote.isOldEtcd();
+  /** See {@link RemoteStore#omitsDeletions}. */
+  boolean omitsDeletions() {
+    return store instanceof RemoteStore remote && remote.omitsDeletions();
   }
 
-  Locks locks() {
-    return locks;
+  boolean reportsProgress() {
+    return !(watches instanceof SharedWatches shared) || shared.reportsProgress();
   }
 
-  Elections elections() {
-    return elections;
+  /** The service for the application's watches. */
+  WatchService watches() {
+    return watches;
+  }
+
+  /**
+   * The service for a {@link KeyMonitor}, whose notice must not queue behind the application's
+   * events.
+   */
+  WatchService monitors() {
+    return monitors;
+  }
+
+  Threads threads() {
+    return threads;
+  }
+
+  TimerThread timer() {
+    return threads.timer();
+  }
+
+  Log log() {
+    return threads.log();
+  }
+
+  /** Says why a feed has not delivered in time. */
+  String explainSilence(ChangeFeed feed) {
+    return (store instanceof RemoteStore remote ? remote.findOutage() : Optional.<String>empty())
+        .or(feed::problem)
+        .orElse("the store did not respond in time");
+  }
+
+  long timeoutNanos() {
+    return timeoutNanos;
   }
 
   Optional<Entry> get(Key key) {
@@ -96,7 +142,11 @@ final class Session {
 
   /** Reads the store's revision, with no more than the permission to read {@code keys}. */
   long revision(Keys keys) {
-    return count(new Key(keys.range().key())).header().revision();
+    return read(keys, revisionRequest(keys)).header().revision();
+  }
+
+  static RangeRequest revisionRequest(Keys keys) {
+    return request(KeyRange.single(keys.range().key()), 0, 0, true);
   }
 
   /** Finds one of {@code keys} that was written after the revision {@code since}. */
@@ -142,7 +192,7 @@ final class Session {
         0);
   }
 
-  private RangeResult read(Keys keys, RangeRequest request) {
+  RangeResult read(Keys keys, RangeRequest request) {
     return read(() -> "read " + keys, ignored -> store.kv().range(Caller.LOCAL, request));
   }
 
@@ -247,15 +297,44 @@ final class Session {
   void close() {
     closed = true;
     var endings = resources.stream().map(Resource::abort).toArray(CompletableFuture<?>[]::new);
-    CompletableFuture.allOf(endings).handle((value, thrown) -> true).join();
+    if (!awaitEnd(CompletableFuture.allOf(endings), timeoutNanos)) {
+      log().warn("the client is closed, but a listener or a revocation has not finished in time");
+    }
     disconnect.run();
+    threads.close();
   }
 
   /**
-   * Returns a copy of {@code event} that completes on its own thread, so that a blocking action
-   * delays no other observer.
+   * Waits until {@code end} has any outcome, and returns false if the time is up first. An
+   * interrupt is kept for later, because it is a common reason to close something.
    */
-  static CompletableFuture<Void> observe(CompletableFuture<Void> event) {
-    return event.isDone() ? event.copy() : event.whenCompleteAsync((value, thrown) -> {}, THREADS);
+  static boolean awaitEnd(CompletableFuture<?> end, long nanos) {
+    return end.handle((value, thrown) -> true)
+        .completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS)
+        .join();
+  }
+
+  /** Waits for {@code event}, and returns false if the time is up first. Its failure is thrown. */
+  static boolean awaitEvent(CompletableFuture<?> event, long nanos, String action) {
+    try {
+      event.get(nanos, TimeUnit.NANOSECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (ExecutionException e) {
+      throw CairnException.of(action, e, false);
+    } catch (InterruptedException e) {
+      throw CairnException.interrupted(action, false);
+    }
+  }
+
+  /**
+   * Returns a copy of {@code event} that completes on a thread of its own, so that a blocking
+   * action delays no other observer.
+   */
+  static CompletableFuture<Void> observe(CompletableFuture<Void> event, Executor newThread) {
+    return event.isDone()
+        ? event.copy()
+        : event.whenCompleteAsync((value, thrown) -> {}, newThread);
   }
 }

@@ -1,38 +1,41 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.client.ChangeFeed.Batch;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.RangeResult;
-import io.cairn.spi.store.Reason;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers the changes in a set of keys to a listener, exactly once and in order.
  *
- * <p>The listener runs on the watch's virtual thread and may block. Undelivered changes remain in
- * the store. The watch resumes automatically after an interruption. It fails if the listener
- * throws, if changes are compacted before they have been delivered, or if it finds the store at an
- * earlier revision, as after a restore. The failure is passed to {@link #ended} and to the uncaught
- * exception handler, which prints it by default.
+ * <p>The listener is called by one thread at a time, and may block. A slow listener delays no
+ * other; its undelivered changes remain in the store. The watch resumes automatically after an
+ * interruption. It fails if the listener throws, if changes are compacted before they have been
+ * delivered, or if it finds the store at an earlier revision, as after a restore. The failure is
+ * passed to {@link #ended} and to the uncaught exception handler, which prints it by default.
  */
 @ThreadSafe
 public final class Watch implements AutoCloseable {
   /** The watch whose listener runs on the current thread. */
   private static final ThreadLocal<@Nullable Watch> CURRENT = new ThreadLocal<>();
 
-  /**
-   * The interval at which progress requests are repeated. The store drops such requests while the
-   * watch is catching up.
-   */
-  private static final long PROGRESS_RETRY_MILLIS = 20;
+  /** Progress requests are repeated, because the store drops them while a watch is catching up. */
+  private static final long FIRST_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
+
+  private static final int RETRY_DOUBLINGS_MAX = 5;
 
   private final Session session;
   private final Keys keys;
@@ -41,7 +44,24 @@ public final class Watch implements AutoCloseable {
   private final Session.Resource resource = this::abort;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-  /** How far the listener is. Only the watch's thread writes this, once it has started. */
+  private final CompletableFuture<Void> established = new CompletableFuture<>();
+
+  /** Listeners share threads, but each sees the class loader of the code that started its watch. */
+  private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
+
+  /** The wake-ups that have not been served. Whoever raises this from zero starts {@link #run}. */
+  private final AtomicInteger wakes = new AtomicInteger();
+
+  // Any thread may set the next two flags, and must then wake the watch.
+  private final AtomicBoolean wantsProgress = new AtomicBoolean();
+  private volatile boolean isCancelled;
+
+  /**
+   * Counts the returns of the listener, so that {@link #sync} can tell a slow one from a stuck one.
+   */
+  private final AtomicLong steps = new AtomicLong();
+
+  /** How far the listener is. Only {@link #run} writes this. */
   private volatile Position delivered = new Position(0, OptionalLong.empty());
 
   private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
@@ -51,12 +71,6 @@ public final class Watch implements AutoCloseable {
 
   /** All changes up to {@code revision} have been delivered. */
   private record Position(long revision, OptionalLong keyCount) {}
-
-  /**
-   * A batch of changes that never splits a revision. Once it is delivered, all changes up to {@code
-   * revision} have been reported.
-   */
-  record Batch(List<Change> changes, long revision) {}
 
   /** The receiver of a watch's batches. */
   interface Subscriber {
@@ -84,7 +98,7 @@ public final class Watch implements AutoCloseable {
     this.session = session;
     this.keys = keys;
     this.subscriber = subscriber;
-    this.feed = new ChangeFeed(session, keys, revision);
+    this.feed = new ChangeFeed(session, session.watches(), keys, revision, this::wake);
   }
 
   /**
@@ -94,36 +108,40 @@ public final class Watch implements AutoCloseable {
   static Watch start(Session session, Keys keys, long revision, Subscriber subscriber) {
     Watch watch = new Watch(session, keys, revision, subscriber);
     session.register(watch.resource, () -> "watch " + keys);
+    watch.wake();
     try {
-      watch.advance(watch.feed.open());
-    } catch (RuntimeException e) {
-      watch.release();
-      watch.ended.completeExceptionally(e);
+      if (!Session.awaitEvent(watch.established, session.timeoutNanos(), "watch " + keys)) {
+        throw CairnException.timedOut("watch " + keys, session.explainSilence(watch.feed));
+      }
+    } catch (CairnException e) {
+      var unused = watch.abort();
       throw e;
     }
-    Thread.ofVirtual().name("cairn-client-watch").start(watch::run);
     return watch;
   }
 
   /**
-   * Passes each change to {@code listener}. When called on a watch's thread, this method stops as
-   * soon as that watch is closed.
+   * Passes each change to {@code listener}. This stops as soon as the watch that the thread serves
+   * is closed.
    */
   static void forEach(List<Change> changes, Consumer<Change> listener) {
-    Watch current = CURRENT.get();
+    Watch current = Objects.requireNonNull(CURRENT.get());
     for (Change change : changes) {
-      if (current != null && current.feed.isCancelled()) {
+      if (current.isCancelled) {
         return;
       }
       listener.accept(change);
+      current.steps.incrementAndGet();
     }
   }
 
   /**
-   * Waits until the listener has received all changes that were committed before this call. On etcd
-   * before 3.4.34 or 3.5.16, the changes to a key that was created and deleted again may still be
-   * on their way.
+   * Waits until the listener has received all changes that were committed before this call. Through
+   * etcd's grpc-proxy, and on etcd before 3.4.34 or 3.5.16, the changes to a key that was created
+   * and deleted again may still be on their way.
    *
+   * @throws CairnException if the watch does not advance for the client's {@linkplain
+   *     ClientBuilder#timeout timeout}, or for a minute on a store in this JVM
    * @throws IllegalStateException if the watch has ended, or if its own listener calls this
    */
   public void sync() {
@@ -131,23 +149,37 @@ public final class Watch implements AutoCloseable {
       throw new IllegalStateException("a listener must not wait for its own watch");
     }
     long wanted = session.revision(keys);
-    while (!hasDelivered(wanted)) {
+    long seen = -1;
+    long deadlineNanos = 0;
+    for (int attempt = 0; !hasDelivered(wanted); attempt++) {
       if (ended.isDone()) {
         throw new IllegalStateException("the watch of " + keys + " has stopped", failure());
       }
-      feed.requestProgress();
-      awaitBriefly(wanted);
+      long advance = steps.get() + delivered.revision();
+      if (advance != seen) {
+        seen = advance;
+        deadlineNanos = System.nanoTime() + session.timeoutNanos();
+      } else if (deadlineNanos - System.nanoTime() <= 0) {
+        throw CairnException.timedOut(
+            "wait for the watch of " + keys,
+            wakes.get() > 0
+                ? "its listener has not returned in time"
+                : session.explainSilence(feed));
+      }
+      wantsProgress.set(true);
+      wake();
+      awaitBriefly(wanted, FIRST_RETRY_NANOS << Math.min(attempt, RETRY_DOUBLINGS_MAX));
     }
   }
 
   private boolean hasDelivered(long wanted) {
     Position position = delivered;
-    return position.revision() >= wanted || (session.isOldEtcd() && isCurrent(position));
+    return position.revision() >= wanted || (!session.reportsProgress() && isCurrent(position));
   }
 
   /**
-   * Compares with the store, for a member whose progress reports cannot be trusted. If no key is
-   * newer than the position, only a deletion can change the count.
+   * Compares with the store, where progress cannot be requested. If no key is newer than the
+   * position, only a deletion can change the count.
    */
   private boolean isCurrent(Position position) {
     RangeResult now = session.writtenSince(keys, position.revision());
@@ -158,12 +190,12 @@ public final class Watch implements AutoCloseable {
                 .orElseGet(() -> session.count(keys, Math.max(1, position.revision())).count());
   }
 
-  private void awaitBriefly(long wanted) {
+  private void awaitBriefly(long wanted, long nanos) {
     Waiter waiter = new Waiter(wanted, new CountDownLatch(1));
     waiters.add(waiter);
     try {
       if (delivered.revision() < wanted) {
-        var unused = waiter.reached().await(PROGRESS_RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        var unused = waiter.reached().await(nanos, TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
       throw CairnException.interrupted("wait for the watch of " + keys, false);
@@ -177,13 +209,18 @@ public final class Watch implements AutoCloseable {
    * exceptionally if the watch has failed.
    */
   public CompletableFuture<Void> ended() {
-    return Session.observe(ended);
+    return Session.observe(ended, Threads::notice);
   }
 
-  /** Ends the watch. This waits for the listener to return, except when called from a listener. */
+  /**
+   * Ends the watch. Except in a listener, this waits for the listener to return, but no longer than
+   * {@link #sync} would.
+   */
   @Override
   public void close() {
-    abort().handle((value, thrown) -> true).join();
+    if (!Session.awaitEnd(abort(), session.timeoutNanos())) {
+      session.log().warn("the watch of " + keys + " is closed, but its listener has not returned");
+    }
   }
 
   @Nullable Throwable failure() {
@@ -196,69 +233,77 @@ public final class Watch implements AutoCloseable {
    * deadlock by closing each other's watch.
    */
   private CompletableFuture<?> abort() {
-    feed.cancel();
+    isCancelled = true;
+    wake();
     return CURRENT.get() != null ? CompletableFuture.completedFuture(null) : ended;
   }
 
-  private void run() {
-    CURRENT.set(this);
-    try {
-      deliver();
-      ended.complete(null);
-    } catch (RuntimeException | Error e) {
-      ended.completeExceptionally(e);
-      throw e;
-    }
-  }
-
-  private void deliver() {
-    try {
-      for (Batch batch = next(); batch != null; batch = next()) {
-        subscriber.accept(batch);
-        if (!feed.isCancelled()) {
-          advance(batch.revision());
-        }
-      }
-    } catch (CairnException e) {
-      // Once the client is closed, any request that the listener makes fails. Do not report such an
-      // error as a failure of the watch.
-      if (!session.isClosed()) {
-        throw e;
-      }
-    } finally {
-      release();
+  private void wake() {
+    if (wakes.getAndIncrement() == 0) {
+      session.threads().listeners().execute(this::run);
     }
   }
 
   /**
-   * Waits for the next batch, and resumes after temporary failures. Returns null once the watch is
-   * closed.
+   * Serves wake-ups until none is left. A watch that has ended leaves them unserved, so that it
+   * never runs again.
    */
-  private @Nullable Batch next() {
-    for (int attempt = 0; !feed.isCancelled(); attempt++) {
-      try {
-        return nextOrRecover();
-      } catch (CairnException e) {
-        if (!e.isRetryable()) {
-          throw e;
+  private void run() {
+    CURRENT.set(this);
+    Thread.currentThread().setContextClassLoader(loader);
+    try {
+      for (int served = wakes.get(); served > 0; served = wakes.addAndGet(-served)) {
+        deliver();
+        if (isCancelled) {
+          end(null);
+          return;
         }
-        feed.pause(Backoff.nanos(attempt));
       }
+    } catch (Throwable e) { // Other languages throw checked exceptions from a listener.
+      // Once the client is closed, any request that the listener makes fails.
+      end(e instanceof CairnException && session.isClosed() ? null : e);
+    } finally {
+      CURRENT.remove();
     }
-    return null;
   }
 
-  private @Nullable Batch nextOrRecover() {
+  private void deliver() {
+    for (Batch batch; !isCancelled && (batch = next()) != null; ) {
+      if (!batch.changes().isEmpty()) {
+        subscriber.accept(batch);
+      }
+      if (!isCancelled) {
+        advance(batch.revision());
+        established.complete(null);
+      }
+    }
+    if (wantsProgress.getAndSet(false)) {
+      feed.requestProgress();
+    }
+  }
+
+  private @Nullable Batch next() {
     try {
-      return feed.next();
+      return feed.poll();
     } catch (CairnException e) {
-      if (!(e.reason() instanceof Reason.Compacted
-          || e.reason() instanceof Reason.FutureRevision)) {
+      if (!e.isGap()) {
         throw e;
       }
-      Batch replacement = subscriber.recover(e);
-      feed.skipTo(replacement.revision() + 1);
+      return recover(e);
+    }
+  }
+
+  private @Nullable Batch recover(CairnException gap) {
+    try {
+      Batch replacement = subscriber.recover(gap);
+      feed.skipPast(replacement.revision());
       return replacement;
+    } catch (CairnException e) {
+      if (!e.isRetryable()) {
+        throw e;
+      }
+      feed.retryLater(e);
+      return null;
     }
   }
 
@@ -271,8 +316,19 @@ public final class Watch implements AutoCloseable {
     }
   }
 
-  private void release() {
+  private void end(@Nullable Throwable failure) {
     feed.disconnect();
     session.unregister(resource);
+    if (failure == null) {
+      established.completeExceptionally(CairnException.closed("watch " + keys, false));
+      ended.complete(null);
+      return;
+    }
+    ended.completeExceptionally(failure);
+    if (!established.completeExceptionally(failure)) {
+      session.log().warn("the watch of " + keys + " has failed: " + failure);
+      Thread thread = Thread.currentThread();
+      thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+    }
   }
 }

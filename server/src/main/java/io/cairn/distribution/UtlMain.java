@@ -2,7 +2,9 @@
 package io.cairn.distribution;
 
 import io.cairn.cli.Cairnutl;
+import io.cairn.cli.command.ConsoleLog;
 import io.cairn.cli.command.Terminal;
+import io.cairn.distribution.process.LibraryLog;
 import io.cairn.spi.storage.StorageBackend;
 import jakarta.inject.Provider;
 import java.util.List;
@@ -35,6 +37,7 @@ public final class UtlMain {
 
   @SuppressWarnings("SystemOut") // This is a command-line tool.
   private static void run(List<String> arguments, ToolParts parts) {
+    LibraryLog.install(new ConsoleLog(System.err));
     System.exit(
         new Cairnutl(parts, new RestoredFounding(parts), new Terminal(System.out, System.err))
             .run(arguments));

@@ -2,10 +2,12 @@
 package io.cairn.client.remote;
 
 import io.cairn.spi.environment.OnLane;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -21,7 +23,10 @@ final class Connection {
   /** The member is checked at least this often, because a dead watch looks like a quiet one. */
   private static final int HEARTBEAT_TICKS = 10;
 
-  private final long timeoutNanos;
+  /** Only an application's action that blocks the loop makes it take this long to exit. */
+  private static final long CLOSE_MILLIS_MAX = 10_000;
+
+  private final Settings settings;
   private final Telemetry telemetry;
   private final Loop loop;
   private final Router router;
@@ -32,18 +37,30 @@ final class Connection {
   private boolean isClosed;
 
   Connection(Settings settings) {
-    timeoutNanos = settings.timeout().toNanos();
+    this.settings = settings;
     telemetry = new Telemetry(settings.telemetry());
-    Transport transport = Transport.create();
+    Transport transport = new Transport();
     loop = new Loop(transport.loop());
     ticker = loop.newTimer();
-    router = new Router(this, new Dialer(transport, loop, settings.tls()), settings);
+    router = new Router(this, new Dialer(transport, loop, settings), settings);
     login = new Login(this, settings.credentials());
     loop.execute(this::tick);
   }
 
   long timeoutNanos() {
-    return timeoutNanos;
+    return settings.timeout().toNanos();
+  }
+
+  Executor workers() {
+    return settings.workers();
+  }
+
+  Log log() {
+    return settings.log();
+  }
+
+  boolean isClosed() {
+    return isClosed;
   }
 
   Telemetry telemetry() {
@@ -64,7 +81,7 @@ final class Connection {
 
   /** Sends a request with one response. Cancelling the future prevents further attempts. */
   <R> CompletableFuture<R> call(Rpc rpc, Request request, Function<Response, R> decoder) {
-    return call(rpc, request, decoder, timeoutNanos);
+    return call(rpc, request, decoder, timeoutNanos());
   }
 
   <R> CompletableFuture<R> call(
@@ -85,7 +102,11 @@ final class Connection {
 
   /** Tells all requests that there is a usable link or a new token. */
   void resume() {
-    List.copyOf(exchanges).forEach(Exchange::resume);
+    // Streams go first, because the requests may take all that a proxy allows.
+    exchanges.stream()
+        .sorted(Comparator.comparing(UnaryExchange.class::isInstance))
+        .toList()
+        .forEach(Exchange::resume);
   }
 
   /** Fails the current attempt of each request that waits for a link or a token. */
@@ -93,19 +114,20 @@ final class Connection {
     List.copyOf(exchanges).forEach(exchange -> exchange.failIfWaiting(failure));
   }
 
-  /** Fails all requests, and waits until the loop's thread has exited. */
-  void close() {
+  /** Fails all requests, runs {@code last} on the loop, and waits until its thread has exited. */
+  void close(Runnable last) {
     loop.execute(() -> {
       if (!isClosed) {
         isClosed = true;
         ticker.cancel();
         List.copyOf(exchanges).forEach(exchange -> exchange.end(Failure.CLOSED));
+        last.run();
         router.close();
       }
     });
     try {
       if (!loop.thread().equals(Thread.currentThread())) {
-        loop.thread().join();
+        loop.thread().join(CLOSE_MILLIS_MAX);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // The loop stops nevertheless.

@@ -21,7 +21,8 @@ final class Diagnosis {
       return SILENT;
     }
     String detail = detail(status);
-    if (has(status, CertPathBuilderException.class)) {
+    if (has(status, CertPathBuilderException.class)
+        || causes(status).anyMatch(Diagnosis::isUnknownIssuer)) {
       return "has a certificate that no trusted CA has signed";
     }
     if (has(status, CertificateException.class)) {
@@ -52,11 +53,24 @@ final class Diagnosis {
     return "broke off the call (" + detail + ")";
   }
 
+  /** Explains a class that is missing, or is not the one that the client was built with. */
+  static String ofClassPath(Throwable error) {
+    return "the class path is incomplete or inconsistent ("
+        + error
+        + "); use cairn-client and cairn-spi of one version, keep opentelemetry-api, and do not"
+        + " minimize their jars";
+  }
+
   /** Whether either side has rejected the other's certificate. */
   static boolean isCertificateProblem(Status status) {
     return has(status, CertificateException.class)
         || (has(status, SSLException.class)
             && detail(status).matches(".*alert: .*(certificate|unknown_ca).*"));
+  }
+
+  private static boolean isUnknownIssuer(Throwable cause) {
+    return String.valueOf(cause.getMessage())
+        .startsWith("x509: certificate signed by unknown authority");
   }
 
   private static boolean has(Status status, Class<? extends Exception> type) {

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -24,14 +24,14 @@ final class Dialer {
 
   private final Transport transport;
   private final Loop loop;
-  private final Supplier<SSLContext> tls;
+  private final Settings settings;
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final Map<Endpoint, Integer> lookups = new HashMap<>();
 
-  Dialer(Transport transport, Loop loop, Supplier<SSLContext> tls) {
+  Dialer(Transport transport, Loop loop, Settings settings) {
     this.transport = transport;
     this.loop = loop;
-    this.tls = tls;
+    this.settings = settings;
   }
 
   /**
@@ -40,33 +40,35 @@ final class Dialer {
    */
   void resolve(Endpoint endpoint, Consumer<Target> found, Consumer<String> problem) {
     int turn = lookups.merge(endpoint, 1, Integer::sum) - 1;
-    Loop.BLOCKING.execute(() -> {
-      try {
-        InetAddress[] all = InetAddress.getAllByName(endpoint.host());
-        // The name is dropped, because gRPC rejects one with an underscore here.
-        InetAddress address =
-            InetAddress.getByAddress(all[Math.floorMod(turn, all.length)].getAddress());
-        Target target =
-            new Target(
-                endpoint,
-                new InetSocketAddress(address, endpoint.port()),
-                endpoint.isSecure() ? tls.get() : null);
-        loop.execute(() -> found.accept(target));
-      } catch (UnknownHostException e) {
-        loop.execute(() -> problem.accept(endpoint + " has an unknown host name"));
-      } catch (IllegalArgumentException badFile) {
-        loop.execute(() -> problem.accept(String.valueOf(badFile.getMessage())));
-      }
-    });
+    settings
+        .workers()
+        .execute(() -> {
+          try {
+            InetAddress[] all = InetAddress.getAllByName(endpoint.host());
+            // The name is dropped, because gRPC rejects one with an underscore here.
+            InetAddress address =
+                InetAddress.getByAddress(all[Math.floorMod(turn, all.length)].getAddress());
+            Target target =
+                new Target(
+                    endpoint,
+                    new InetSocketAddress(address, endpoint.port()),
+                    endpoint.isSecure() ? settings.tls().apply(nameOf(endpoint)) : null);
+            loop.execute(() -> found.accept(target));
+          } catch (UnknownHostException e) {
+            loop.execute(() -> problem.accept(endpoint + " has an unknown host name"));
+          } catch (IllegalArgumentException badFile) {
+            loop.execute(() -> problem.accept(String.valueOf(badFile.getMessage())));
+          }
+        });
   }
 
   Link open(Target target) {
     ManagedChannel channel =
         transport
             .channel(target.address(), target.tls())
-            .overrideAuthority(target.endpoint().authority())
+            .overrideAuthority(nameOf(target.endpoint()) + ":" + target.endpoint().port())
             .executor(loop)
-            .offloadExecutor(Loop.BLOCKING)
+            .offloadExecutor(settings.workers())
             .maxInboundMessageSize(Integer.MAX_VALUE)
             .userAgent("cairn-client")
             .build();
@@ -78,17 +80,23 @@ final class Dialer {
   /** Closes all links, and then stops the loop, which they need in order to close. */
   void close() {
     List<ManagedChannel> closing = channels.stream().map(ManagedChannel::shutdownNow).toList();
-    Loop.BLOCKING.execute(() -> {
-      long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
-      try {
-        for (ManagedChannel channel : closing) {
-          channel.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-      } finally {
-        transport.shutdown();
-      }
-    });
+    settings
+        .workers()
+        .execute(() -> {
+          long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
+          try {
+            for (ManagedChannel channel : closing) {
+              channel.awaitTermination(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          } finally {
+            transport.shutdown();
+          }
+        });
+  }
+
+  private String nameOf(Endpoint endpoint) {
+    return Objects.requireNonNullElse(settings.serverName(), endpoint.host());
   }
 }

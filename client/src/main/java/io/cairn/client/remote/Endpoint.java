@@ -26,17 +26,24 @@ public record Endpoint(String host, int port, boolean isSecure) {
     }
     if (hasTls && "http".equals(parts.group(1))) {
       throw new IllegalArgumentException(
-          "the endpoint '" + url + "' would ignore the certificates; use https");
+          "the endpoint '" + url + "' would ignore the TLS settings; use https");
     }
     return new Endpoint(parts.group(2), port, hasTls || "https".equals(parts.group(1)));
   }
 
-  String authority() {
-    return host + ":" + port;
+  /** Checks a name for TLS, and returns it in the form of a {@link #host}. */
+  public static String parseServerName(String name) {
+    String host = name.matches("[^\\[]*:.*:.*") ? "[" + name + "]" : name;
+    Matcher parts = FORM.matcher(host);
+    if (!parts.matches() || !parts.group(2).equals(host)) {
+      throw new IllegalArgumentException(
+          "a server name must be a host name or an address, without a scheme or a port");
+    }
+    return host;
   }
 
   @Override
   public String toString() {
-    return (isSecure ? "https://" : "http://") + authority();
+    return (isSecure ? "https://" : "http://") + host + ":" + port;
   }
 }

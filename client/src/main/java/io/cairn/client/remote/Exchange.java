@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * stream is not repeated after its first response, because only its reader knows where to resume.
  */
 @OnLane("cairn-client-io")
-abstract sealed class Exchange permits UnaryExchange, StreamExchange {
+abstract sealed class Exchange
+    permits UnaryExchange, StreamExchange, RenewalStream, SharedWatchStream {
   /** A token can be outdated on arrival, but one that is rejected this often is wrong. */
   private static final int REJECTED_TOKENS_MAX = 4;
 
@@ -49,29 +50,34 @@ abstract sealed class Exchange permits UnaryExchange, StreamExchange {
   /** Starts the call of one attempt, which must report its end to {@link #closed}. */
   abstract Link.Call send(Link link, Metadata headers);
 
-  /** Whether a call that has ended without an error has delivered all that was expected. */
-  abstract boolean isComplete();
+  /**
+   * Whether a call that has ended without an error has delivered all that was expected. The reader
+   * of a stream knows its last response, so a stream never has.
+   */
+  boolean isComplete() {
+    return false;
+  }
 
   /** Whether the caller has lost interest. */
-  abstract boolean isCancelled();
+  boolean isCancelled() {
+    return false;
+  }
 
   /** Reports the outcome, once. The argument is null after a success. */
   abstract void ended(@Nullable Failure failure);
 
   /** Any thread may call this. */
   final void start() {
-    boolean isQueued =
-        connection
-            .loop()
-            .offer(() -> {
-              if (connection.add(this)) {
-                attempt();
-              } else {
-                end(Failure.CLOSED);
-              }
-            });
-    if (!isQueued) {
+    if (!connection.loop().offer(this::startNow)) {
       ended(Failure.CLOSED);
+    }
+  }
+
+  final void startNow() {
+    if (connection.add(this)) {
+      attempt();
+    } else {
+      end(Failure.CLOSED);
     }
   }
 
@@ -83,7 +89,8 @@ abstract sealed class Exchange permits UnaryExchange, StreamExchange {
     return timeoutNanos - (System.nanoTime() - startNanos);
   }
 
-  final boolean hasWaited(long nanos) {
+  /** Whether a response has been due for this long. */
+  boolean hasWaited(long nanos) {
     return state == State.CALLING && System.nanoTime() - startNanos > nanos;
   }
 
@@ -91,7 +98,7 @@ abstract sealed class Exchange permits UnaryExchange, StreamExchange {
     return state == State.STREAMING;
   }
 
-  /** Marks the first response of a stream, after which the deadline does not apply. */
+  /** From here on, the deadline does not apply, and no further attempt follows. */
   final void beginStreaming() {
     state = State.STREAMING;
     timer.cancel();
@@ -130,6 +137,16 @@ abstract sealed class Exchange permits UnaryExchange, StreamExchange {
       end(null);
       return;
     }
+    if (Reasons.find(status) instanceof Reason.NotSupportedForLearner refusal
+        && (connection.router().knowsOnlyLearners() || rpc.equals(RemoteStore.GREETING))) {
+      end(
+          new Failure(
+              Failure.Kind.FINAL,
+              refusal,
+              closed.link().endpoint()
+                  + " is a learner, which serves only reads; add a voter to the endpoints"));
+      return;
+    }
     Failure failure = closed.failure(status);
     if (failure.blamesMember()) {
       connection.router().suspect(closed.link());
@@ -141,13 +158,19 @@ abstract sealed class Exchange permits UnaryExchange, StreamExchange {
     return usesToken() && connection.login().mayCure(failure, token);
   }
 
-  /** Ends the current attempt, and decides whether another one follows. */
-  final void failed(Failure failure) {
-    cancelCall();
-    boolean needsToken = state != State.WAITING && needsNewToken(failure);
+  /** Discards the token of this attempt if a new one may overcome the failure. */
+  final boolean discardsToken(Failure failure) {
+    boolean needsToken = needsNewToken(failure);
     if (needsToken) {
       connection.login().discard(token);
     }
+    return needsToken;
+  }
+
+  /** Ends the current attempt, and decides whether another one follows. */
+  final void failed(Failure failure) {
+    cancelCall();
+    boolean needsToken = state != State.WAITING && discardsToken(failure);
     if (state == State.STREAMING) {
       end(needsToken ? Failure.unavailable("the stream's token has expired") : failure);
     } else if (needsToken ? mayLogInAgain(failure) : mayRepeat(failure)) {
@@ -210,7 +233,7 @@ abstract sealed class Exchange permits UnaryExchange, StreamExchange {
       // A certificate or a password is checked against the users too, which may just have changed.
       case STALE_TOKEN -> failure.reason() instanceof Reason.AuthRevisionOld;
       case BUSY, UNAVAILABLE -> true;
-      case OUT_OF_MEMORY, INDEFINITE -> rpc.isRepeatable();
+      case OVERLOADED, INDEFINITE -> rpc.isRepeatable();
     };
   }
 

@@ -2,6 +2,7 @@
 package io.cairn.client.remote;
 
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
 import io.cairn.spi.store.StoreException;
 import io.grpc.Status;
 
@@ -14,8 +15,8 @@ record Failure(Kind kind, Reason reason, String message) {
     STALE_TOKEN,
     /** The request was not executed, and may succeed later. */
     BUSY,
-    /** The request may have been executed, but the member had no memory for the response. */
-    OUT_OF_MEMORY,
+    /** The member lacks memory, or a policy limits the client. Only a read is repeated. */
+    OVERLOADED,
     /** The request was not executed, and may succeed at another member. */
     UNAVAILABLE,
     /** The request may have been executed. The member may have failed. */
@@ -44,7 +45,7 @@ record Failure(Kind kind, Reason reason, String message) {
     Kind kind = kindOf(reason);
     String message = String.valueOf(new StoreException(reason).getMessage());
     return switch (kind) {
-      case FINAL, STALE_TOKEN, BUSY, OUT_OF_MEMORY -> new Failure(kind, reason, message);
+      case FINAL, STALE_TOKEN, BUSY, OVERLOADED -> new Failure(kind, reason, message);
       case UNAVAILABLE -> unavailable(endpoint + " reports that " + message);
       case INDEFINITE -> indefinite(endpoint + " reports that " + message);
     };
@@ -57,6 +58,11 @@ record Failure(Kind kind, Reason reason, String message) {
   static Failure indefinite(String message) {
     return new Failure(
         Kind.INDEFINITE, new Reason.TimedOut(Reason.TimedOut.Cause.CONNECTION_LOST), message);
+  }
+
+  static Failure ofClassPath(Throwable error) {
+    return new Failure(
+        Kind.FINAL, new Reason.Internal(error.toString()), Diagnosis.ofClassPath(error));
   }
 
   static Failure malformed(RuntimeException cause) {
@@ -79,8 +85,8 @@ record Failure(Kind kind, Reason reason, String message) {
       case Reason.InvalidAuthToken() -> Kind.STALE_TOKEN;
       case Reason.AuthRevisionOld() -> Kind.STALE_TOKEN;
       case Reason.TooManyRequests() -> Kind.BUSY;
-      case Reason.ResponsesExhausted() -> Kind.OUT_OF_MEMORY;
-      case Reason.ClientMemoryExhausted() -> Kind.OUT_OF_MEMORY;
+      case Reason.ResponsesExhausted() -> Kind.OVERLOADED;
+      case Reason.ClientMemoryExhausted() -> Kind.OVERLOADED;
       case Reason.NoLeader() -> Kind.UNAVAILABLE;
       case Reason.ProposalDropped() -> Kind.UNAVAILABLE;
       case Reason.NotPrimaryLessor() -> Kind.UNAVAILABLE;
@@ -91,6 +97,10 @@ record Failure(Kind kind, Reason reason, String message) {
       case Reason.DeadlineExceeded() -> Kind.INDEFINITE;
       case Reason.RequestCanceled() -> Kind.INDEFINITE;
       case Reason.CallCanceled() -> Kind.INDEFINITE;
+      case Reason.Refused refused
+          when refused.code() == Refusal.RESOURCE_EXHAUSTED
+              || refused.code() == Refusal.UNAVAILABLE ->
+          Kind.OVERLOADED;
       default -> Kind.FINAL;
     };
   }

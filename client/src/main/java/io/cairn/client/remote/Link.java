@@ -3,6 +3,7 @@ package io.cairn.client.remote;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -24,6 +25,7 @@ final class Link {
   private final Endpoint endpoint;
   private final ManagedChannel channel;
   private long receivedBytes;
+  private Traits traits = Traits.UNKNOWN;
 
   Link(Endpoint endpoint, ManagedChannel channel) {
     this.endpoint = endpoint;
@@ -36,6 +38,14 @@ final class Link {
 
   ManagedChannel channel() {
     return channel;
+  }
+
+  Traits traits() {
+    return traits;
+  }
+
+  void learn(Traits known) {
+    traits = known;
   }
 
   /** The bytes of all responses, including those that have arrived only in part. */
@@ -88,12 +98,15 @@ final class Link {
   /** A gRPC call that knows whether it has reached the transport. */
   final class Call extends ClientStreamTracer.Factory {
     private final ClientCall<Bytes, Bytes> grpc;
+    private final Rpc rpc;
     private boolean isCancelled;
+    private long heardNanos = System.nanoTime();
 
     // gRPC does not promise on which thread it calls a tracer. The loop reads this after the call.
     private volatile boolean mayBeSent;
 
     private Call(Rpc rpc, CallOptions options) {
+      this.rpc = rpc;
       grpc = channel.newCall(rpc.method(), options.withStreamTracerFactory(this));
     }
 
@@ -122,7 +135,24 @@ final class Link {
       grpc.request(Integer.MAX_VALUE);
     }
 
+    /** The time since a byte has arrived for this call. */
+    long silentNanos() {
+      return System.nanoTime() - heardNanos;
+    }
+
     Failure failure(Status status) {
+      // A stream exceeds such a limit with all its requests together, and can be opened again.
+      if (rpc.method().getType().clientSendsOneMessage()
+          && String.valueOf(status.getDescription()).contains("HTTP status code 413")) {
+        return new Failure(
+            Failure.Kind.FINAL,
+            new Reason.RequestTooLarge(),
+            "the proxy at "
+                + endpoint
+                + " refuses a request of this size (RequestTooLarge); raise its limit, such as"
+                + " client_max_body_size of nginx");
+      }
+
       return Failure.of(endpoint, status, mayBeSent);
     }
 
@@ -140,6 +170,7 @@ final class Link {
         @Override
         public void inboundWireSize(long bytes) {
           receivedBytes += bytes;
+          heardNanos = System.nanoTime();
         }
       };
     }

@@ -20,6 +20,7 @@ final class Login {
   private final Credentials credentials;
   private @Nullable String token;
   private boolean isRenewing;
+  private boolean hasWarnedOfProxy;
 
   Login(Connection connection, Credentials credentials) {
     this.connection = connection;
@@ -50,6 +51,14 @@ final class Login {
     }
   }
 
+  /** Replaces a token that a probe has found expired. The member would log each further use. */
+  void replace(String used) {
+    if (!used.isEmpty() && used.equals(token)) {
+      token = null;
+      renew();
+    }
+  }
+
   /** Obtains a token, and then resumes or fails the requests that wait. */
   void renew() {
     if (isRenewing) {
@@ -63,7 +72,7 @@ final class Login {
               RemoteAuth.authenticate(connection, login)
                   .thenApply(result -> ((AuthResult.Token) result).token());
           case Credentials.Tokens(var source) ->
-              CompletableFuture.supplyAsync(() -> checked(source.get()), Loop.BLOCKING)
+              CompletableFuture.supplyAsync(() -> checked(source.get()), connection.workers())
                   .orTimeout(connection.timeoutNanos(), TimeUnit.NANOSECONDS);
         };
     var unused = next.whenCompleteAsync(this::renewed, connection.loop());
@@ -83,6 +92,7 @@ final class Login {
       return;
     }
     Throwable cause = Objects.requireNonNullElse(thrown.getCause(), thrown);
+    connection.log().debug("no token was obtained: " + cause);
     if (!(cause instanceof StoreException refusal)) {
       connection.failWaiting(Failure.unavailable("the source of tokens failed (" + cause + ")"));
       return;
@@ -98,6 +108,15 @@ final class Login {
   }
 
   private void accept(@Nullable String next) {
+    if (!"".equals(next) && !hasWarnedOfProxy && connection.router().traits().isGrpcProxy()) {
+      hasWarnedOfProxy = true;
+      connection
+          .log()
+          .warn(
+              "etcd's grpc-proxy passes no login on with renewals, and hides the end of a watch"
+                  + " whose token has expired; connect to the members, or let the proxy log in by"
+                  + " its certificate");
+    }
     token = next;
     connection.resume();
   }

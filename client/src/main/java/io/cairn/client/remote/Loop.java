@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 /** The one thread on which a client's connections and requests live. */
 @ThreadSafe
 final class Loop implements Executor {
-  /** Runs what may block: name lookups, files, and the application's source of tokens. */
-  static final Executor BLOCKING = task -> Thread.ofVirtual().name("cairn-client").start(task);
 
   private static final long FIRST_BACKOFF_NANOS = 16_000_000;
   private static final int DOUBLINGS_MAX = 6;

@@ -20,6 +20,10 @@ final class Reasons {
   private static final Pattern PRINTED_STATUS =
       Pattern.compile("rpc error: code = (\\w+) desc = (.*)", Pattern.DOTALL);
 
+  /** etcd's proxy forwards no request above its limit. A member's limit for responses is 2 GiB. */
+  private static final Pattern TOO_LARGE_TO_FORWARD =
+      Pattern.compile("trying to send message larger than max \\(\\d+ vs\\. (?!2147483647)\\d+\\)");
+
   private static final Map<String, Reason> BY_TEXT =
       Map.ofEntries(
           entry("etcdserver: key is not provided", new Reason.KeyMissing()),
@@ -151,6 +155,8 @@ final class Reasons {
           entry(
               "etcdserver: request timed out, leader transfer took too long",
               new Reason.TimedOut(Cause.LEADER_TRANSFER)),
+          // A starting etcd has no cluster version yet, and executes nothing.
+          entry("etcdserver: not capable", new Reason.NoLeader()),
           // Older versions of etcd do not translate this error.
           entry("auth: revision in header is old", new Reason.AuthRevisionOld()));
 
@@ -165,6 +171,9 @@ final class Reasons {
     }
     if (text.startsWith(POLICY)) {
       return refused(status, text.substring(POLICY.length()));
+    }
+    if (TOO_LARGE_TO_FORWARD.matcher(text).lookingAt()) {
+      return new Reason.RequestTooLarge();
     }
     if (status.getCause() != null || text.contains("HTTP") || text.startsWith("unknown service")) {
       return null;

@@ -26,7 +26,7 @@ import java.util.concurrent.CompletionStage;
 
 /** The messages of the service KV. */
 record RemoteKv(Connection connection) implements KvService {
-  private static final Rpc RANGE = Rpc.read("KV/Range");
+  static final Rpc RANGE = Rpc.read("KV/Range");
   private static final Rpc PUT = Rpc.write("KV/Put");
   private static final Rpc DELETE = Rpc.write("KV/DeleteRange");
   private static final Rpc READING_TXN = Rpc.read("KV/Txn");

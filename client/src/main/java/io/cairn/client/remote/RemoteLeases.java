@@ -8,14 +8,11 @@ import io.cairn.spi.store.Reason;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/**
- * The messages of the service Lease. Each renewal is a call of its own, with a deadline and the
- * current token, so there is no stream that could stop unnoticed.
- */
-record RemoteLeases(Connection connection) implements LeaseService {
+/** The messages of the service Lease. */
+record RemoteLeases(Connection connection, Renewer renewer) implements LeaseService {
   private static final Rpc GRANT = Rpc.write("Lease/LeaseGrant");
   private static final Rpc REVOKE = Rpc.write("Lease/LeaseRevoke");
-  private static final Rpc KEEP_ALIVE = Rpc.read("Lease/LeaseKeepAlive");
+
   private static final Rpc TIME_TO_LIVE = Rpc.read("Lease/LeaseTimeToLive");
   private static final Rpc LIST = Rpc.read("Lease/LeaseLeases");
 
@@ -34,10 +31,7 @@ record RemoteLeases(Connection connection) implements LeaseService {
 
   @Override
   public CompletionStage<KeptAlive> keepAlive(Caller caller, long id) {
-    return connection.call(
-        KEEP_ALIVE,
-        new Request().number(1, id),
-        lease -> new KeptAlive(lease.header(), lease.number(2), lease.number(3)));
+    return renewer.renew(id);
   }
 
   @Override
@@ -50,7 +44,7 @@ record RemoteLeases(Connection connection) implements LeaseService {
 
       @Override
       public void close() {
-        // Nothing stays open between renewals.
+        // The stream belongs to the connection.
       }
     };
   }

@@ -14,8 +14,10 @@ import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.WatchService;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -27,11 +29,16 @@ import java.util.stream.Stream;
  */
 @ThreadSafe
 public final class RemoteStore implements StoreService, AutoCloseable {
+  /** Unlike an ordinary member list, this one does not look for a voter. */
+  static final Rpc GREETING = Rpc.read("Cluster/MemberList");
+
   private final Connection connection;
+  private final Renewer renewer;
 
   /** Begins to connect. Requests wait for the connection. */
   public RemoteStore(Settings settings) {
     connection = new Connection(settings);
+    renewer = new Renewer(connection);
   }
 
   /**
@@ -39,11 +46,7 @@ public final class RemoteStore implements StoreService, AutoCloseable {
    */
   public CompletionStage<Boolean> greet(Duration timeout) {
     return connection
-        .call(
-            RemoteCluster.LIST,
-            RemoteCluster.listRequest(false),
-            members -> true,
-            timeout.toNanos())
+        .call(GREETING, RemoteCluster.listRequest(false), members -> true, timeout.toNanos())
         .exceptionallyCompose(failure ->
             failure instanceof StoreException refusal && concernsOnlyTheList(refusal.reason())
                 ? CompletableFuture.completedFuture(true)
@@ -52,6 +55,7 @@ public final class RemoteStore implements StoreService, AutoCloseable {
 
   private static boolean concernsOnlyTheList(Reason reason) {
     return reason instanceof Reason.PermissionDenied
+        || reason instanceof Reason.NotSupportedForLearner
         || reason instanceof Reason.NotBuiltIn
         || reason instanceof Reason.Refused;
   }
@@ -68,7 +72,7 @@ public final class RemoteStore implements StoreService, AutoCloseable {
 
   @Override
   public LeaseService lease() {
-    return new RemoteLeases(connection);
+    return new RemoteLeases(connection, renewer);
   }
 
   @Override
@@ -86,12 +90,36 @@ public final class RemoteStore implements StoreService, AutoCloseable {
     return new RemoteAuth(connection);
   }
 
+  /** Returns a service whose watchers share their streams with each other, and with no others. */
+  public SharedWatches newSharedWatches() {
+    return new SharedWatches(connection);
+  }
+
+  /** Opens the stream of renewals ahead of time, so that no renewal has to wait for a free one. */
+  public void expectRenewals(long ttlSeconds) {
+    connection.loop().execute(() -> renewer.stayOpen(ttlSeconds));
+  }
+
   /**
-   * Whether the member is an etcd before 3.4.34 or 3.5.16. Its response to a progress request can
-   * overtake events, and it omits deletions at the compact revision.
+   * Whether the member is an old etcd, whose watches can omit deletions at the compact revision.
    */
-  public boolean isOldEtcd() {
-    return connection.router().isOldEtcd();
+  public boolean omitsDeletions() {
+    return connection.router().traits().omitsDeletions();
+  }
+
+  /** Says what is wrong with the endpoints, if no member is available. This blocks briefly. */
+  public Optional<String> findOutage() {
+    Router router = connection.router();
+    return CompletableFuture.supplyAsync(
+            () -> router.link() == null ? Optional.of(router.problem()) : Optional.<String>empty(),
+            connection.loop())
+        .completeOnTimeout(Optional.empty(), 1, TimeUnit.SECONDS)
+        .join();
+  }
+
+  /** Explains an error of the JVM that has kept the client from loading. */
+  public static String explain(LinkageError error) {
+    return Diagnosis.ofClassPath(error);
   }
 
   /**
@@ -116,6 +144,6 @@ public final class RemoteStore implements StoreService, AutoCloseable {
   /** Fails all requests, and returns when the connection's thread has exited. */
   @Override
   public void close() {
-    connection.close();
+    connection.close(renewer::close);
   }
 }

@@ -18,8 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("caller")
 final class RemoteWatch implements WatchStream {
-  private static final Rpc WATCH =
-      Rpc.of("Watch/Watch", MethodDescriptor.MethodType.BIDI_STREAMING, true);
+  static final Rpc WATCH = Rpc.of("Watch/Watch", MethodDescriptor.MethodType.BIDI_STREAMING, true);
   private static final int NO_PUT = 0;
   private static final int NO_DELETE = 1;
 
@@ -32,8 +31,7 @@ final class RemoteWatch implements WatchStream {
     this.wake = wake;
   }
 
-  @Override
-  public void create(WatchRequest watch) {
+  static Request creation(WatchRequest watch, long id, boolean wantsFragments) {
     Request request =
         new Request()
             .bytes(1, watch.key())
@@ -41,30 +39,43 @@ final class RemoteWatch implements WatchStream {
             .number(3, watch.startRevision())
             .flag(4, watch.progressNotify())
             .flag(6, watch.prevKv())
-            .number(7, watch.watchId())
-            .flag(8, watch.fragment());
+            .number(7, id)
+            .flag(8, wantsFragments);
     if (watch.noPut()) {
       request.explicitNumber(5, NO_PUT);
     }
     if (watch.noDelete()) {
       request.explicitNumber(5, NO_DELETE);
     }
+    return new Request().message(1, request);
+  }
+
+  static Request cancellation(long id) {
+    return new Request().message(2, new Request().number(1, id));
+  }
+
+  static Request progress() {
+    return new Request().message(3, new Request());
+  }
+
+  @Override
+  public void create(WatchRequest watch) {
     if (stream == null) {
       stream =
           new StreamExchange<>(connection, WATCH, RemoteWatch::decode, RemoteWatch::refusal, wake);
       stream.start();
     }
-    write(1, request);
+    write(creation(watch, watch.watchId(), watch.fragment()));
   }
 
   @Override
   public void cancel(long watchId) {
-    write(2, new Request().number(1, watchId));
+    write(cancellation(watchId));
   }
 
   @Override
   public void requestProgress() {
-    write(3, new Request());
+    write(progress());
   }
 
   @Override
@@ -79,13 +90,13 @@ final class RemoteWatch implements WatchStream {
     }
   }
 
-  private void write(int field, Request request) {
+  private void write(Request request) {
     if (stream != null) {
-      stream.write(new Request().message(field, request));
+      stream.write(request);
     }
   }
 
-  private static WatchMessage decode(Response response) {
+  static WatchMessage decode(Response response) {
     ResponseHeader header = response.header();
     long id = response.number(2);
     List<Bytes> events = response.events();

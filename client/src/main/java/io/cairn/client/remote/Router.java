@@ -3,7 +3,6 @@ package io.cairn.client.remote;
 
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Reason;
-import io.grpc.CallOptions;
 import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -11,35 +10,30 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the member that gets all requests.
  *
- * <p>A member qualifies by responding to a probe, which needs a leader and a quorum. An HTTP/2 ping
- * would not reveal a member that is cut off from its peers.
+ * <p>A member qualifies by responding to a {@link Probe}, which needs a leader and a quorum. An
+ * HTTP/2 ping would not reveal a member that is cut off from its peers.
  *
  * <p>Each check is a race in which the current link has a head start. Whenever a candidate fails or
  * stays silent, a new link to the next endpoint joins the race, and requests wait for the winner.
- * The current link is given up only when another has won, so a false suspicion costs little.
+ * The current link is given up only when another has won, so a false suspicion costs little. A
+ * learner that serves reads wins only if no voter does.
  */
 @OnLane("cairn-client-io")
 final class Router {
   private static final long HEAD_START_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
-  private static final long PROBE_SECONDS_MAX = 10;
 
   /** A name or a load balancer can stand for several members, of which only some are silent. */
   private static final int CANDIDATES_MIN = 3;
-
-  /** The versions of etcd before 3.4.34, and from 3.5.0 to 3.5.15. */
-  private static final Pattern OLD_ETCD =
-      Pattern.compile("3\\.([0-3]\\.\\d+|4\\.([12]?\\d|3[0-3])|5\\.(\\d|1[0-5]))(\\D.*)?");
 
   private final Connection connection;
   private final Dialer dialer;
@@ -48,10 +42,11 @@ final class Router {
 
   private @Nullable Link current;
   private boolean isSuspected;
+  private boolean knowsOnlyLearners;
   private @Nullable Race race;
 
   // The loop writes this before it uses a new link, and the threads of watches read it.
-  private volatile boolean isOldEtcd;
+  private volatile Traits traits = Traits.UNKNOWN;
 
   Router(Connection connection, Dialer dialer, Settings settings) {
     this.connection = connection;
@@ -66,8 +61,13 @@ final class Router {
     return isSuspected ? null : current;
   }
 
-  boolean isOldEtcd() {
-    return isOldEtcd;
+  Traits traits() {
+    return traits;
+  }
+
+  /** Whether all candidates of the last race were learners, so that a write need not wait. */
+  boolean knowsOnlyLearners() {
+    return knowsOnlyLearners;
   }
 
   /** Starts a race, unless one is in progress. */
@@ -107,6 +107,7 @@ final class Router {
     private final List<Link> opened = new ArrayList<>();
     private final Map<Endpoint, String> problems = new HashMap<>();
     private final Set<Endpoint> untrusted = new HashSet<>();
+    private final List<Link> learners = new ArrayList<>();
     private int candidates = endpoints.size();
 
     void start() {
@@ -141,6 +142,7 @@ final class Router {
     private void widen() {
       if (race == this && !untried.isEmpty()) {
         isSuspected = true;
+        knowsOnlyLearners = false;
         dial(untried.removeFirst(), 0);
         headStart.set(headStartNanos, this::widenAgain);
       }
@@ -156,7 +158,7 @@ final class Router {
     private void dial(Endpoint endpoint, int failures) {
       Consumer<String> failed =
           problem -> {
-            problems.put(endpoint, problem);
+            note(endpoint, problem);
             again(failures, () -> dial(endpoint, failures + 1));
           };
       dialer.resolve(
@@ -167,7 +169,11 @@ final class Router {
             }
             try {
               opened.add(dialer.open(target));
-            } catch (RuntimeException | LinkageError e) {
+            } catch (LinkageError | ServiceConfigurationError e) {
+              connection.failWaiting(Failure.ofClassPath(e));
+              failed.accept(Diagnosis.ofClassPath(e));
+              return;
+            } catch (RuntimeException e) {
               failed.accept("gRPC cannot open a channel to " + endpoint + " (" + e + ")");
               return;
             }
@@ -177,73 +183,62 @@ final class Router {
     }
 
     private void probe(Link link, int failures) {
-      ask(
-          link,
-          RemoteCluster.LIST,
-          RemoteCluster.listRequest(true),
-          members -> {},
-          status -> {
-            Failure failure = status.isOk() ? null : Failure.of(link.endpoint(), status, false);
-            if (failure != null && failure.blamesMember()) {
-              report(link, status, failure);
-              retry(link, status, failures);
-            } else if (link == current) {
-              win(link);
-            } else {
-              identify(link, failures);
-            }
-          });
-    }
-
-    /** Asks for the version. A member that wants a login for this is not an old etcd. */
-    private void identify(Link link, int failures) {
-      StringBuilder version = new StringBuilder();
-      ask(
-          link,
-          RemoteMaintenance.STATUS,
-          new Request(),
-          response -> version.append(response.string(2)),
-          status -> {
-            if (status.getCode() == Status.Code.UNAVAILABLE
-                || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-              retry(link, status, failures);
-            } else {
-              isOldEtcd = OLD_ETCD.matcher(version).matches();
-              win(link);
-            }
-          });
-    }
-
-    private void ask(
-        Link link,
-        Rpc rpc,
-        Request request,
-        Consumer<Response> onResponse,
-        Consumer<Status> onClose) {
-      String token = Objects.requireNonNullElse(connection.login().token(), "");
-      CallOptions options =
-          CallOptions.DEFAULT.withDeadlineAfter(PROBE_SECONDS_MAX, TimeUnit.SECONDS);
-      link.start(
-              rpc,
-              Link.headers(token),
-              options,
-              onResponse,
-              (call, status) -> {
-                if (race == this) {
-                  onClose.accept(status);
+      new Probe(
+              connection.login(),
+              link,
+              status -> {
+                if (race != this) {
+                  return;
+                }
+                if (!status.isOk()) {
+                  report(link, status);
+                  retry(link, status, failures);
+                } else if (link.traits().isLearner()
+                    && isSuspected
+                    && !(link == current && knowsOnlyLearners)) {
+                  reserve(link);
+                } else {
+                  win(link);
                 }
               })
-          .sendLast(request.encoded());
+          .start(link != current);
     }
 
-    private void report(Link link, Status status, Failure failure) {
+    /** Gives the other candidates one more head start, in which a voter may win. */
+    private void reserve(Link learner) {
+      learners.add(learner);
+      if (learners.size() == 1) {
+        while (!untried.isEmpty() || candidates < CANDIDATES_MIN) {
+          widenAgain();
+        }
+        headStart.set(
+            headStartNanos,
+            () -> {
+              if (race == this) {
+                win(learner);
+              }
+            });
+      } else if (learners.stream().filter(opened::contains).count() == candidates) {
+        knowsOnlyLearners = true;
+        win(learners.getFirst());
+      }
+    }
+
+    private void note(Endpoint endpoint, String problem) {
+      // Before the first connection, the caller of connect learns of all problems.
+      if (problems.put(endpoint, problem) == null && current != null && race == this) {
+        connection.log().warn(problem + "; the client is looking for a member");
+      }
+    }
+
+    private void report(Link link, Status status) {
       if (untrusted.contains(link.endpoint())) {
         return; // A later attempt may miss the TLS alert, and would explain less.
       }
-      problems.put(
+      note(
           link.endpoint(),
-          Reasons.find(status) != null
-              ? failure.message()
+          Reasons.find(status) != null && status.getCode() != Status.Code.UNIMPLEMENTED
+              ? Failure.of(link.endpoint(), status, false).message()
               : link.endpoint() + " " + Diagnosis.of(link.endpoint(), status, current != null));
       // Only the first connection fails early. Later, watches must outlast a rotation of
       // certificates.
@@ -292,7 +287,17 @@ final class Router {
       if (current != null && current != link) {
         current.channel().shutdown(); // Writes in flight may still get their responses.
       }
+      if (current == null) {
+        problems.forEach((endpoint, problem) -> {
+          if (!endpoint.equals(link.endpoint())) {
+            connection.log().warn(problem + "; the client uses " + link.endpoint());
+          }
+        });
+      } else if (current != link || !problems.isEmpty()) {
+        connection.log().info("the client continues with " + link.endpoint());
+      }
       current = link;
+      traits = link.traits();
       if (isSuspected) {
         isSuspected = false;
         connection.resume();

@@ -104,19 +104,6 @@ final class StreamExchange<T> extends Exchange {
     return call;
   }
 
-  /**
-   * A reader knows its last response, so the end of a stream is an error to a reader that sees it.
-   */
-  @Override
-  boolean isComplete() {
-    return false;
-  }
-
-  @Override
-  boolean isCancelled() {
-    return false;
-  }
-
   @Override
   void ended(@Nullable Failure cause) {
     failure = cause;
@@ -150,7 +137,7 @@ final class StreamExchange<T> extends Exchange {
     // An old etcd refuses a watcher with an expired token as if the user lacked permission.
     boolean mayHaveExpired =
         reason instanceof Reason.PermissionDenied
-            && connection.router().isOldEtcd()
+            && link.traits().misreportsProgress()
             && !hasRenewedToken();
     Failure refused =
         Failure.of(link.endpoint(), mayHaveExpired ? new Reason.InvalidAuthToken() : reason);

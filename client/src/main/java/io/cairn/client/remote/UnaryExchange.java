@@ -62,9 +62,23 @@ final class UnaryExchange<R> extends Exchange {
 
   @Override
   void ended(@Nullable Failure failure) {
-    if (observation != null) {
-      observation.end(failure);
+    if (observation == null) {
+      complete(failure);
+      return;
     }
+    // The application's exporter may block, and the loop carries the renewals.
+    connection
+        .workers()
+        .execute(() -> {
+          try {
+            observation.end(failure);
+          } finally {
+            complete(failure);
+          }
+        });
+  }
+
+  private void complete(@Nullable Failure failure) {
     if (failure != null) {
       result.completeExceptionally(failure.toException());
       return;

@@ -11,6 +11,15 @@ import java.util.function.BooleanSupplier;
 final class Await {
   private Await() {}
 
+  /** Like {@link #until}, but fails with the expectation after a minute. */
+  static void within(String expectation, BooleanSupplier condition) {
+    var deadline = new CompletableFuture<>().completeOnTimeout(true, 1, TimeUnit.MINUTES);
+    until(() -> {
+      assertThat(deadline).as(expectation).isNotDone();
+      return condition.getAsBoolean();
+    });
+  }
+
   static void until(BooleanSupplier condition) {
     while (!condition.getAsBoolean()) {
       new CompletableFuture<>().completeOnTimeout(true, 2, TimeUnit.MILLISECONDS).join();

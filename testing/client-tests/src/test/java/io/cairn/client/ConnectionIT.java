@@ -10,7 +10,6 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.store.WatchStream;
-import io.grpc.netty.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.opentelemetry.api.OpenTelemetry;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.sdk.testing.junit5.OpenTelemetryExtension;
@@ -21,8 +20,10 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -72,12 +73,8 @@ final class ConnectionIT {
 
   @Test
   void unreadEventsOfABrokenConnectionAreReleased(URI url, CairnClient local) throws Exception {
-    var find =
-        Class.forName("io.grpc.netty.shaded.io.grpc.netty.Utils")
-            .getDeclaredMethod("getByteBufAllocator", boolean.class);
-    find.setAccessible(true);
-    var buffers = (PooledByteBufAllocator) find.invoke(null, false);
-    long threshold = buffers.pinnedDirectMemory() + (256 << 10);
+
+    long threshold = pinnedBytes() + (256 << 10);
     try (Relay relay = new Relay(url);
         CairnClient cairn = builder(relay.url()).connect()) {
       WatchStream unread = cairn.store().watch().open(Caller.LOCAL, () -> {});
@@ -85,13 +82,13 @@ final class ConnectionIT {
           new WatchRequest(KeyRange.ZERO, KeyRange.ZERO, 0, false, false, false, false, 0, false));
       Await.until(() -> unread.next() != null);
       IntStream.range(0, 20).forEach(_ -> local.put("k", "x".repeat(100_000)));
-      Await.until(() -> buffers.pinnedDirectMemory() > threshold);
+      Await.until(() -> pinnedBytes() > threshold);
       relay.breakConnections();
       assertThat(cairn.get("absent")).isEmpty();
 
       unread.close();
 
-      Await.until(() -> buffers.pinnedDirectMemory() < threshold);
+      Await.until(() -> pinnedBytes() < threshold);
     }
   }
 
@@ -225,6 +222,94 @@ final class ConnectionIT {
         .doesNotContain("secret");
     assertThat(TELEMETRY.getMetrics())
         .anyMatch(metric -> metric.getName().equals("db.client.operation.duration"));
+  }
+
+  @Test
+  void revisionIsDeliveredWholeIfItsStreamBreaksBetweenFragments(URI url, CairnClient local)
+      throws IOException {
+    IntStream.range(0, 24).forEach(i -> local.put("k/" + i, new byte[1_000_000]));
+    try (Relay relay = new Relay(url);
+        CairnClient cairn = builder(relay.url()).connect()) {
+      List<Boolean> ends = new CopyOnWriteArrayList<>();
+      Watch watch = cairn.watch(Keys.all(), change -> ends.add(change.endsRevision()));
+      relay.breakAfterResponses(20 << 20);
+
+      local.delete(Keys.all());
+      watch.sync();
+
+      assertThat(ends).hasSize(24).containsOnlyOnce(true).endsWith(true);
+    }
+  }
+
+  @Test
+  void waiterKeepsItsPlaceWhenItsConnectionBreaks(URI url, CairnClient local) throws IOException {
+    try (Relay relay = new Relay(url);
+        CairnClient cairn = builder(relay.url()).connect()) {
+      Lock held = local.lock("l", LocksContract.TTL);
+      var waiter = LocksContract.queue(cairn, 2);
+      var _ = LocksContract.queue(local, 3);
+
+      relay.beginOutage();
+      relay.endOutage();
+      held.close();
+
+      assertThat(waiter).succeedsWithin(LONG).returns(held.fencingToken() + 1, Lock::fencingToken);
+    }
+  }
+
+  @Test
+  void registrationReturnsAfterAnOutage(URI url, CairnClient local) throws Exception {
+    try (Relay relay = new Relay(url);
+        CairnClient cairn = builder(relay.url()).connect()) {
+      BlockingQueue<Boolean> notices = new LinkedBlockingQueue<>();
+      var _ = cairn.register("k", "v", SHORT, notices::add);
+      long first = local.get("k").orElseThrow().lease();
+
+      relay.beginOutage();
+      assertThat(notices.take()).isFalse();
+      relay.endOutage();
+
+      assertThat(notices.take()).isTrue();
+      Await.until(() -> local.get("k").filter(entry -> entry.lease() != first).isPresent());
+    }
+  }
+
+  @Test
+  void waitsForAStuckListenerEnd(URI url, CairnClient local) {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    try (CairnClient cairn =
+        builder(url.toString()).timeout(Duration.ofSeconds(4)).connectTimeout(LONG).connect()) {
+      Watch watch = cairn.watch(Keys.all(), _ -> released.join());
+      local.put("k", "v");
+
+      assertThatThrownBy(watch::sync)
+          .isInstanceOf(CairnException.class)
+          .hasMessageContaining("listener");
+      watch.close();
+
+      assertThat(watch.ended()).isNotDone();
+      released.complete(null);
+      assertThat(watch.ended()).succeedsWithin(LONG);
+    }
+  }
+
+  /** The bytes that the client's Netty holds. Its classes have other names in the jar. */
+  private static long pinnedBytes() {
+    try {
+      String grpc =
+          Class.forName("io.cairn.client.remote.Link")
+              .getDeclaredField("channel")
+              .getType()
+              .getPackageName();
+      var find =
+          Class.forName(grpc + ".netty.Utils")
+              .getDeclaredMethod("getByteBufAllocator", boolean.class);
+      find.setAccessible(true);
+      Object buffers = find.invoke(null, false);
+      return (long) buffers.getClass().getMethod("pinnedDirectMemory").invoke(buffers);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("gRPC has changed", e);
+    }
   }
 
   private static long memberOf(CairnClient cairn) {

@@ -6,12 +6,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The API against a real etcd. {@code -Detcd=PROGRAM} selects another version. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class EtcdApiIT extends RemoteSuite {
+final class EtcdApiIT extends RemoteSuite implements MemberContract {
   private final String url = freeUrl();
   private Process etcd;
 
@@ -28,7 +29,7 @@ final class EtcdApiIT extends RemoteSuite {
             .redirectErrorStream(true)
             .redirectOutput(Path.of("target", "etcd.log").toFile())
             .start();
-    enableUsers(anonymous());
+    MemberContract.enableUsers(anonymous());
   }
 
   @AfterAll
@@ -36,8 +37,18 @@ final class EtcdApiIT extends RemoteSuite {
     etcd.destroyForcibly().waitFor();
   }
 
+  @Test
+  void busyThreadsDelayNeitherRenewalsNorNoticesNorOtherListeners() throws Exception {
+    SmallJvm.run("busy", url);
+  }
+
+  @Test
+  void backlogMayBeLargerThanTheHeap() throws Exception {
+    SmallJvm.run("backlog", url);
+  }
+
   @Override
-  ClientBuilder anonymous() {
+  public ClientBuilder anonymous() {
     return CairnClient.builder().endpoints(url).timeout(Duration.ofMinutes(1));
   }
 }

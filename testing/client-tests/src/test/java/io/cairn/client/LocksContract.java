@@ -5,11 +5,16 @@ import static io.cairn.client.Keys.prefix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.spi.store.Alarm;
+import io.cairn.spi.store.Caller;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Leases, locks and elections of the Java API, on any store. */
@@ -112,6 +117,53 @@ abstract class LocksContract {
     observer.sync();
 
     assertThat(seen).containsExactly("none", "ann", "ann again", "bob", "none");
+  }
+
+  @Test
+  void lockThatIsClosedDuringAnAlarmIsReleasedAfterIt(CairnClient cairn) {
+    Lock lock = cairn.lock("l", TTL);
+
+    duringAlarm(cairn, lock::close);
+
+    assertThat(cairn.tryLock("l", Duration.ofMinutes(1), TTL)).isPresent();
+  }
+
+  @Test
+  void registrationReturnsWhenItsKeyIsFree(CairnClient cairn) throws InterruptedException {
+    BlockingQueue<Boolean> notices = new LinkedBlockingQueue<>();
+    Registration old = cairn.register("k", "old", TTL, notices::add);
+
+    cairn.delete("k");
+    assertThat(List.of(notices.take(), notices.take())).containsExactly(false, true);
+    try (Registration successor = cairn.register("k", "new", TTL)) {
+      assertThat(notices.take()).isFalse();
+      assertThat(List.of(old.isPresent(), successor.isPresent())).containsExactly(false, true);
+      assertThat(cairn.get("k").map(Entry::value)).hasValue("new");
+    }
+    assertThat(notices.take()).isTrue();
+    assertThat(cairn.get("k").map(Entry::value)).hasValue("old");
+    old.close();
+
+    assertThat(cairn.get("k")).isEmpty();
+    assertThat(notices).isEmpty();
+  }
+
+  /** Runs {@code action} while the store refuses all writes. */
+  static void duringAlarm(CairnClient cairn, Runnable action) {
+    Consumer<Alarm.Action> set =
+        change ->
+            cairn
+                .store()
+                .maintenance()
+                .alarm(Caller.LOCAL, change, new Alarm(1, Alarm.Kind.CORRUPT))
+                .toCompletableFuture()
+                .join();
+    set.accept(Alarm.Action.ACTIVATE);
+    try {
+      action.run();
+    } finally {
+      set.accept(Alarm.Action.DEACTIVATE);
+    }
   }
 
   /** Returns when a new waiter is at {@code position} of the queue, which includes the holder. */

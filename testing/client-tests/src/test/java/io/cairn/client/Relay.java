@@ -7,12 +7,19 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** A TCP proxy in front of a store, which loses responses and connections on demand. */
+/**
+ * A TCP proxy in front of a store, which stalls, loses responses and connections, and delivers late
+ * on demand.
+ */
 final class Relay implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final List<Socket> clients = new CopyOnWriteArrayList<>();
@@ -21,6 +28,9 @@ final class Relay implements AutoCloseable {
   private volatile boolean isRefusing;
   private volatile boolean isNextDeaf;
   private volatile URI target;
+  private volatile CompletableFuture<?> stall = CompletableFuture.completedFuture(true);
+  private final Map<Socket, Long> lateMillis = new ConcurrentHashMap<>();
+  private final AtomicLong bytesUntilBreak = new AtomicLong(Long.MAX_VALUE);
 
   Relay(URI target) throws IOException {
     this.target = target;
@@ -38,6 +48,31 @@ final class Relay implements AutoCloseable {
 
   void loseResponsesOfNextConnection() {
     isNextDeaf = true;
+  }
+
+  /** Holds all bytes for a while, and then delivers them. */
+  void stall(long millis) {
+    stall = after(millis);
+  }
+
+  /** Each present connection breaks at its next request, which reaches the store later. */
+  void deliverLate(long millis) {
+    clients.forEach(client -> lateMillis.put(client, millis));
+  }
+
+  void breakAfterResponses(long bytes) {
+    bytesUntilBreak.set(bytes);
+  }
+
+  /** Withdraws the faults that have not struck yet. */
+  void heal() {
+    lateMillis.clear();
+    bytesUntilBreak.set(Long.MAX_VALUE);
+    stall.join();
+  }
+
+  static CompletableFuture<Boolean> after(long millis) {
+    return new CompletableFuture<Boolean>().completeOnTimeout(true, millis, TimeUnit.MILLISECONDS);
   }
 
   /** Puts another store behind the same address. */
@@ -93,12 +128,23 @@ final class Relay implements AutoCloseable {
   }
 
   private void copy(Socket from, Socket to) {
-    byte[] buffer = new byte[8192];
+    byte[] buffer = new byte[1 << 16];
     try (from;
         to) {
       to.setTcpNoDelay(true);
       for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
-        if (!deaf.contains(to)) {
+        stall.join();
+        Long delay = lateMillis.remove(from);
+        if (delay != null) {
+          deaf.add(from);
+          from.close();
+          after(delay).join();
+          to.getOutputStream().write(buffer, 0, length);
+          after(delay).join(); // The store would drop the request of a closed connection.
+        } else if (clients.contains(to) && bytesUntilBreak.addAndGet(-length) < 0) {
+          bytesUntilBreak.set(Long.MAX_VALUE);
+          return;
+        } else if (!deaf.contains(to)) {
           to.getOutputStream().write(buffer, 0, length);
         }
       }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The API against three members with mutual TLS and users. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-final class SecureClusterApiIT extends RemoteSuite {
+final class SecureClusterApiIT extends RemoteSuite implements MemberContract {
   private final List<EmbeddedServer> members = new CopyOnWriteArrayList<>();
   private Path directory;
 
@@ -50,7 +50,7 @@ final class SecureClusterApiIT extends RemoteSuite {
         started.get();
       }
     }
-    enableUsers(anonymous());
+    MemberContract.enableUsers(anonymous());
   }
 
   @AfterAll
@@ -59,7 +59,7 @@ final class SecureClusterApiIT extends RemoteSuite {
   }
 
   @Override
-  ClientBuilder anonymous() {
+  public ClientBuilder anonymous() {
     return bare().caCertificates(file("own-ca")).clientCertificate(file("own"), file("own-key"));
   }
 
@@ -87,7 +87,8 @@ final class SecureClusterApiIT extends RemoteSuite {
 
   @Test
   void sslContextReplacesTheFiles() {
-    SSLContext context = new PemFiles(file("own-ca"), file("own"), file("own-key")).read();
+    SSLContext context =
+        new PemFiles(file("own-ca"), file("own"), file("own-key")).read("127.0.0.1", _ -> {});
 
     try (CairnClient cairn = bare().sslContext(context).password("root", "secret").connect()) {
       assertThat(cairn.put("k", "v")).isPositive();
@@ -99,7 +100,7 @@ final class SecureClusterApiIT extends RemoteSuite {
     assertRejected(bare(), "no trusted CA");
     assertRejected(anonymous().caCertificates(file("foreign-ca")), "no trusted CA");
     assertRejected(
-        anonymous().endpoints(urls().replace("127.0.0.1", "localhost")), "matching localhost");
+        anonymous().endpoints(urls().replace("127.0.0.1", "localhost")), "not localhost");
     assertRejected(bare().caCertificates(file("own-ca")), "client certificate");
     assertRejected(
         anonymous().clientCertificate(file("foreign"), file("foreign-key")), "client certificate");

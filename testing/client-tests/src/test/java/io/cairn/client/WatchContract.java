@@ -13,8 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Phaser;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Watches and mirrors of the Java API, on any store. */
@@ -63,7 +65,7 @@ abstract class WatchContract {
               released.join();
               changes.add(change.key());
             });
-    List<String> keys = IntStream.range(0, 10).mapToObj(i -> "k/" + i).toList();
+    List<String> keys = IntStream.range(0, 30).mapToObj(i -> "k/" + i).toList();
 
     try {
       keys.forEach(key -> cairn.put(key, new byte[500_000]));
@@ -74,6 +76,52 @@ abstract class WatchContract {
     slow.sync();
 
     assertThat(changes).isEqualTo(keys);
+  }
+
+  @Test
+  void revisionAboveTheFragmentSizeArrivesWhole(CairnClient cairn) {
+    IntStream.range(0, 20).forEach(i -> cairn.put("k/" + i, new byte[1_000_000]));
+    Mirror mirror = cairn.mirror(prefix("k/"));
+    Watch watch =
+        cairn.watch(prefix("k/"), change -> changes.add(change.endsRevision() ? "." : ""));
+
+    cairn.delete(prefix("k/"));
+    mirror.sync();
+    watch.sync();
+
+    assertThat(mirror.entries().size()).isZero();
+    assertThat(changes).hasSize(20).containsOnlyOnce(".").endsWith(".");
+  }
+
+  @Test
+  void watchesThatStartInTheFutureDoNotHoldUpAnother(CairnClient cairn) {
+    Watch quiet = cairn.watch(prefix("quiet/"), this::record);
+    long revision = cairn.put("other", "");
+    Mirror next = cairn.mirror(prefix("k/"));
+    Watch later = cairn.watch(prefix("k/"), revision + 2, this::record);
+
+    quiet.sync();
+    cairn.put("k/a", "0");
+    cairn.put("k/a", "1");
+    next.sync();
+    later.sync();
+
+    assertThat(next.toMap()).isEqualTo(Map.of("k/a", "1"));
+    assertThat(changes).containsExactly("k/a 0>1");
+  }
+
+  @Test
+  void moreListenersMayBlockThanThereAreThreads(CairnClient cairn) {
+    Phaser all = new Phaser(300);
+    List<Watch> watches =
+        Stream.generate(() -> cairn.watch(prefix("k"), _ -> all.arriveAndAwaitAdvance()))
+            .limit(300)
+            .toList();
+
+    cairn.put("k", "");
+    watches.forEach(Watch::sync);
+
+    assertThat(all.getPhase()).isOne();
   }
 
   @Test

@@ -11,6 +11,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.time.Instant;
 import java.util.Date;
+import org.assertj.core.api.Assertions;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
@@ -44,6 +45,7 @@ final class PemFilesTest {
     }
 
     assertThat(file).content().contains(label);
-    assertThatNoException().isThrownBy(new PemFiles(file, file, file)::read);
+    assertThatNoException()
+        .isThrownBy(() -> new PemFiles(file, file, file).read("test", Assertions::fail));
   }
 }

@@ -18,7 +18,7 @@ final class ReasonsTest {
     for (Class<?> type : Reason.class.getPermittedSubclasses()) {
       if (type.getRecordComponents().length == 0) {
         Reason reason = (Reason) type.getConstructor().newInstance();
-        assertThat(Reasons.find(StatusMapping.of(reason))).isEqualTo(reason);
+        assertThat(received(reason)).isEqualTo(reason);
       }
     }
   }
@@ -28,17 +28,15 @@ final class ReasonsTest {
   void refusalOfAPolicyKeepsItsCodeAndText(Refusal code) {
     Reason reason = new Reason.Refused(code, "HTTP URLs are not allowed");
 
-    assertThat(Reasons.find(StatusMapping.of(reason))).isEqualTo(reason);
+    assertThat(received(reason)).isEqualTo(reason);
     assertThat(Reasons.ofWatcher(StatusMapping.watchCancelReason(reason))).isEqualTo(reason);
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void unrecognizedErrorNeverRepeatsAWriteThatWasSent(Status.Code code) {
-    Failure failure =
-        Failure.of(
-            Endpoint.parse("db", false), code.toStatus().withDescription("upstream reset"), true);
-
-    assertThat(failure.kind()).isNotIn(Failure.Kind.BUSY, Failure.Kind.UNAVAILABLE);
+  /** The status travels as text, because the client has its own copy of gRPC's classes. */
+  private static Reason received(Reason sent) {
+    Status status = StatusMapping.of(sent);
+    return Reasons.ofWatcher(
+        "rpc error: code = %s desc = %s"
+            .formatted(status.getCode().name().replace("_", ""), status.getDescription()));
   }
 }

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.client.ChangeFeed.Batch;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.RangeResult;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * Notices when a key is deleted or taken over. It runs on the timer thread, so no listener can
+ * delay it.
+ */
+@OnLane("cairn-client-timer")
+final class KeyMonitor implements AutoCloseable {
+  private final Session session;
+  private final Key key;
+  private final Predicate<Entry> isIntact;
+  private final ChangeFeed feed;
+  private final CompletableFuture<Void> established = new CompletableFuture<>();
+  private final CompletableFuture<Void> gone = new CompletableFuture<>();
+  private boolean isReading;
+
+  private KeyMonitor(Session session, Key key, Predicate<Entry> isIntact) {
+    this.session = session;
+    this.key = key;
+    this.isIntact = isIntact;
+    this.feed = new ChangeFeed(session, session.monitors(), key, 0, this::wake);
+  }
+
+  /** Monitors a key that was intact at {@code revision}. Any thread may call this. */
+  static KeyMonitor start(Session session, Key key, long revision, Predicate<Entry> isIntact) {
+    KeyMonitor monitor = new KeyMonitor(session, key, isIntact);
+    monitor.feed.skipPast(revision);
+    monitor.wake();
+    return monitor;
+  }
+
+  /**
+   * Makes {@code lease} lost as soon as its key is no longer intact. This blocks until the store
+   * has accepted the watch, or the lease is lost.
+   */
+  static void guard(Session session, Lease lease, Key key, Predicate<Entry> isIntact) {
+    String loss = "its key " + key + " was deleted or replaced";
+    RangeResult now = session.read(key, RangeRequest.of(key.range()));
+    if (!holds(now, isIntact)) {
+      lease.lose(loss);
+      return;
+    }
+    KeyMonitor monitor = start(session, key, now.header().revision(), isIntact);
+    try {
+      if (!Session.awaitEvent(
+          CompletableFuture.anyOf(monitor.established, monitor.gone, lease.end()),
+          session.timeoutNanos(),
+          "watch " + key)) {
+        throw CairnException.timedOut("watch " + key, session.explainSilence(monitor.feed));
+      }
+    } catch (CairnException e) {
+      monitor.close();
+      throw e;
+    }
+    var unused =
+        monitor.gone.whenComplete((value, thrown) ->
+            lease.lose(thrown == null ? loss : String.valueOf(thrown.getMessage())));
+    unused = lease.end().thenRun(monitor::close);
+  }
+
+  /** Completes when the key is no longer intact. It fails if the key cannot be watched. */
+  CompletableFuture<Void> gone() {
+    return gone;
+  }
+
+  /** Any thread may call this. */
+  @Override
+  public void close() {
+    gone.complete(null);
+    wake();
+  }
+
+  private void wake() {
+    session.timer().execute(this::poll);
+  }
+
+  private void poll() {
+    try {
+      for (Batch batch; !isReading && !gone.isDone() && (batch = feed.poll()) != null; ) {
+        established.complete(null);
+        if (batch.changes().stream()
+            .anyMatch(change -> change.entry().filter(isIntact).isEmpty())) {
+          gone.complete(null);
+        }
+      }
+    } catch (RuntimeException e) {
+      if (e instanceof CairnException failure && failure.isGap()) {
+        readAgain();
+      } else {
+        gone.completeExceptionally(e);
+      }
+    }
+    if (gone.isDone()) {
+      feed.disconnect();
+    }
+  }
+
+  private void readAgain() {
+    isReading = true;
+    var unused =
+        session
+            .send(store -> store.kv().range(Caller.LOCAL, RangeRequest.of(key.range())))
+            .whenCompleteAsync(
+                (now, thrown) -> {
+                  isReading = false;
+                  if (thrown != null) {
+                    feed.retryLater(CairnException.of("read " + key, thrown, false));
+                  } else if (holds(now, isIntact)) {
+                    feed.skipPast(now.header().revision());
+                    poll();
+                  } else {
+                    gone.complete(null);
+                  }
+                },
+                session.timer());
+  }
+
+  private static boolean holds(RangeResult found, Predicate<Entry> isIntact) {
+    return found.kvs().stream().map(Entry::decode).anyMatch(isIntact);
+  }
+}

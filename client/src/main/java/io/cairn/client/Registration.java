@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A key that exists while this process runs, such as the address of a service. The key is attached
+ * to a {@link Lease}. If the lease is lost or the key is deleted, the registration is away, and
+ * writes the key again as soon as it can.
+ *
+ * <p>A new registration takes the key from whoever has it. A registration that returns never does;
+ * it stays away until the key is free. A restarted process therefore replaces its predecessor, and
+ * two processes do not take turns.
+ */
+@ThreadSafe
+public final class Registration implements AutoCloseable {
+  /** The first attempt may only have met the old lease's revocation, so the second warns. */
+  private static final int ATTEMPTS_PER_WARNING = 100;
+
+  private final Session session;
+  private final Key key;
+  private final Bytes value;
+  private final Duration ttl;
+  private final Listener listener;
+
+  // One attempt runs at a time. It sets the lease before it reads isClosed, and close() does the
+  // opposite.
+  private volatile Lease lease;
+  private volatile boolean isClosed;
+
+  /** The last lease with which the key was written and watched. */
+  private volatile Lease confirmed;
+
+  /** The last call of the listener. Only the timer thread uses this. */
+  private CompletableFuture<Void> told = CompletableFuture.completedFuture(null);
+
+  /** Learns when a registration is away. Calls come one at a time, and may block. */
+  @FunctionalInterface
+  public interface Listener {
+    /**
+     * Is called with false when others may no longer see the key, and with true when it has
+     * returned. Closing causes no call.
+     */
+    void presenceChanged(boolean isPresent);
+  }
+
+  Registration(Session session, Key key, Bytes value, Duration ttl, Listener listener) {
+    this.session = session;
+    this.key = key;
+    this.value = value;
+    this.ttl = ttl;
+    this.listener = Objects.requireNonNull(listener);
+    this.lease = Lease.keptAlive(session, ttl);
+    this.confirmed = lease;
+    try {
+      var unused = write(List.of());
+    } catch (CairnException e) {
+      lease.close();
+      throw e;
+    }
+    awaitLoss();
+  }
+
+  /** Whether the key exists, as far as the client knows. This does not contact the store. */
+  public boolean isPresent() {
+    return confirmed.isAlive();
+  }
+
+  /**
+   * Deletes the key by {@linkplain Lease#close closing its lease}, unless another writer has taken
+   * it.
+   */
+  @Override
+  public void close() {
+    isClosed = true;
+    lease.close();
+    confirmed.close();
+  }
+
+  private boolean hasEnded() {
+    return isClosed || session.isClosed();
+  }
+
+  private boolean write(List<Condition> conditions) {
+    long id = lease.id();
+    if (!new Transaction.When(session, conditions)
+        .then(new Op.Put(key, value, id))
+        .commit()
+        .succeeded()) {
+      return false;
+    }
+    KeyMonitor.guard(session, lease, key, entry -> entry.lease() == id);
+    confirmed = lease;
+    return true;
+  }
+
+  private void awaitLoss() {
+    var unused =
+        confirmed
+            .end()
+            .thenRunAsync(
+                () -> {
+                  tell(false);
+                  returnLater(0);
+                },
+                session.timer());
+  }
+
+  private void returnLater(int attempt) {
+    if (!hasEnded()) {
+      session
+          .timer()
+          .schedule(
+              Backoff.backgroundNanos(attempt),
+              () -> session.threads().background().execute(() -> attemptReturn(attempt)));
+    }
+  }
+
+  private void attemptReturn(int attempt) {
+    String obstacle = "another writer has the key";
+    try {
+      if (tryReturn()) {
+        session
+            .timer()
+            .execute(() -> {
+              tell(true);
+              awaitLoss();
+            });
+        return;
+      }
+    } catch (CairnException e) {
+      obstacle = e.getMessage();
+      if (e.reason() instanceof Reason.LeaseNotFound) {
+        lease.close();
+      }
+    }
+    if (attempt % ATTEMPTS_PER_WARNING == 1 && !hasEnded()) {
+      session.log().warn("the registration of " + key + " is away: " + obstacle + "; trying again");
+    }
+    returnLater(attempt + 1);
+  }
+
+  /** The write is guarded, so that it does no harm however late it arrives. */
+  private boolean tryReturn() {
+    Optional<Entry> found = session.get(key);
+    if (found
+        .filter(entry -> entry.lease() != confirmed.id() && entry.lease() != lease.id())
+        .isPresent()) {
+      return false;
+    }
+    if (!lease.isAlive()) {
+      lease = Lease.keptAlive(session, ttl);
+    }
+    if (isClosed) {
+      lease.close();
+      return false;
+    }
+    return write(List.of(found.map(Entry::isUnchanged).orElseGet(key::isAbsent)));
+  }
+
+  private void tell(boolean isPresent) {
+    if (!hasEnded()) {
+      told =
+          told.thenRunAsync(() -> listener.presenceChanged(isPresent), Threads::notice)
+              .exceptionally(thrown -> {
+                session
+                    .log()
+                    .warn(
+                        "the listener of the registration of "
+                            + key
+                            + " has failed: "
+                            + CairnException.unwrap(thrown));
+                return null;
+              });
+    }
+  }
+}

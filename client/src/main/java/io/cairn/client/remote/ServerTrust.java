@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client.remote;
+
+import io.cairn.certificates.ChainVerifier;
+import io.cairn.certificates.ParsedCertificate;
+import io.cairn.certificates.TrustedCas;
+import io.cairn.spi.environment.ThreadSafe;
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * Accepts a server whose certificate etcdctl accepts. A certificate that only the JDK accepts is
+ * accepted with a warning, because released programs rely on it.
+ */
+@ThreadSafe
+final class ServerTrust extends X509ExtendedTrustManager {
+  private final String host;
+  private final List<TrustedCas> sources;
+  private final X509ExtendedTrustManager jdk;
+  private final Consumer<String> warnings;
+
+  /** The host is not taken from the engine, because gRPC garbles a name with an underscore. */
+  ServerTrust(
+      String host,
+      List<TrustedCas> sources,
+      X509ExtendedTrustManager jdk,
+      Consumer<String> warnings) {
+    this.host = host;
+    this.sources = sources;
+    this.jdk = jdk;
+    this.warnings = warnings;
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws CertificateException {
+    try {
+      checkServerTrusted(chain, type);
+    } catch (CertificateException refusal) {
+      if (!isAcceptedByJdk(chain, type, engine)) {
+        throw refusal;
+      }
+      warnings.accept(
+          "the certificate of "
+              + host
+              + " is accepted, but etcdctl would refuse it: "
+              + refusal.getMessage());
+    }
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+      throws CertificateException {
+    checkServerTrusted(chain, type);
+  }
+
+  @Override
+  public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    verify(List.of(chain)).names().requireMatch(host);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+      throws CertificateException {
+    checkClientTrusted(chain, type);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+      throws CertificateException {
+    checkClientTrusted(chain, type);
+  }
+
+  @Override
+  public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+    throw new CertificateException("a client accepts no connections");
+  }
+
+  @Override
+  public X509Certificate[] getAcceptedIssuers() {
+    return jdk.getAcceptedIssuers();
+  }
+
+  private ParsedCertificate verify(List<X509Certificate> chain) throws CertificateException {
+    List<CertificateException> refusals = new ArrayList<>();
+    for (TrustedCas cas : sources) {
+      try {
+        return ChainVerifier.verify(chain, cas, ChainVerifier.Usage.SERVER, Instant.now())
+            .getFirst();
+      } catch (CertificateException e) {
+        refusals.add(e);
+      }
+    }
+    throw refusals.getFirst();
+  }
+
+  private boolean isAcceptedByJdk(X509Certificate[] chain, String type, SSLEngine engine) {
+    try {
+      jdk.checkServerTrusted(chain, type, engine);
+      // Without this setting, the JDK has not looked at the name.
+      return "HTTPS".equals(engine.getSSLParameters().getEndpointIdentificationAlgorithm());
+    } catch (CertificateException e) {
+      return false; // The other refusal is reported, because it has the remedy.
+    }
+  }
+}

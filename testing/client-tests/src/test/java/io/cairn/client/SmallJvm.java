@@ -1,0 +1,95 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/**
+ * Applications that run with one processor and a small heap. Each fails by an exception, or does
+ * not end.
+ */
+final class SmallJvm {
+  private SmallJvm() {}
+
+  /** Runs one of the programs in a new JVM. */
+  static void run(String program, String url) throws IOException, InterruptedException {
+    Path log = Path.of("target", "small-jvm-" + program + ".log");
+    Process jvm =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:ActiveProcessorCount=1",
+                "-Xmx96m",
+                "-cp",
+                System.getProperty("java.class.path"),
+                SmallJvm.class.getName(),
+                program,
+                url)
+            .redirectErrorStream(true)
+            .redirectOutput(log.toFile())
+            .start();
+    try {
+      assertThat(jvm.waitFor(3, TimeUnit.MINUTES) && jvm.exitValue() == 0)
+          .as(Files.readString(log))
+          .isTrue();
+    } finally {
+      jvm.destroyForcibly();
+    }
+  }
+
+  public static void main(String[] arguments) {
+    CairnClient cairn =
+        CairnClient.builder()
+            .endpoints(arguments[1])
+            .password("root", "secret")
+            .timeout(Duration.ofMinutes(1))
+            .connect();
+    if (arguments[0].equals("busy")) {
+      holdLockWhileBusy(cairn);
+    } else {
+      readBacklog(cairn);
+    }
+  }
+
+  private static void holdLockWhileBusy(CairnClient cairn) {
+    Thread.startVirtualThread(SmallJvm::computeForEver);
+    var _ = cairn.watch(Keys.all(), _ -> computeForEver());
+    Mirror other = cairn.mirror(Keys.all());
+    Lock lock = cairn.lock("l", Duration.ofSeconds(6));
+    CompletableFuture<Void> lost = lock.lost();
+
+    cairn.put("clock", "", Duration.ofSeconds(7));
+    other.sync();
+    Await.until(() -> other.get("clock").isEmpty());
+    assertThat(lock.isHeld()).isTrue();
+
+    cairn.delete(Keys.prefix("l/"));
+    lost.join();
+  }
+
+  /** With their previous values, these changes are one response of 140 MB to etcd. */
+  private static void readBacklog(CairnClient cairn) {
+    long first = cairn.put("k", "") + 1;
+    IntStream.range(0, 140).forEach(_ -> cairn.put("k", new byte[500_000]));
+    List<Long> seen = new CopyOnWriteArrayList<>();
+
+    cairn.watch(Keys.key("k"), first, change -> seen.add(change.revision())).sync();
+
+    assertThat(seen).isEqualTo(LongStream.range(first, first + 140).boxed().toList());
+  }
+
+  private static void computeForEver() {
+    while (!Thread.interrupted()) {
+      Thread.onSpinWait();
+    }
+  }
+}
