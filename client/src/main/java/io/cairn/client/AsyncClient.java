@@ -75,7 +75,7 @@ public final class AsyncClient {
    */
   public <T> CompletableFuture<T> call(Function<CairnClient, T> operation) {
     CompletableFuture<T> future = new CompletableFuture<>();
-    Runnable traced = Context.current().wrap(() -> run(operation, future));
+    Runnable traced = traced(() -> run(operation, future));
     Thread worker = Thread.ofVirtual().name("cairn-client").start(traced);
     var unused =
         future.whenComplete((value, failure) -> {
@@ -87,6 +87,15 @@ public final class AsyncClient {
           }
         });
     return future;
+  }
+
+  /** A client of an embedded store may have only its own jar and the SPI, and no OpenTelemetry. */
+  private static Runnable traced(Runnable task) {
+    try {
+      return Context.current().wrap(task);
+    } catch (NoClassDefFoundError e) {
+      return task;
+    }
   }
 
   private <T> void run(Function<CairnClient, T> operation, CompletableFuture<T> future) {
