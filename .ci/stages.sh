@@ -118,7 +118,7 @@ main() {
   done
   # These stages install packages, mount file systems or create namespaces.
   if ((EUID != 0)) && [[ " ${*:-${stages[*]}} " =~ \ (tools|integration|tagged)\  ]]; then
-    rerun_step "$@"
+    rerun_as_root "$@"
   fi
   if (($# == 0)); then
     rm -rf "$results"
