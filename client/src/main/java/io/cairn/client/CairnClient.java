@@ -202,12 +202,17 @@ public final class CairnClient implements AutoCloseable {
 
   /** Calls {@code listener} for each future change to {@code keys}, exactly once and in order. */
   public Watch watch(Keys keys, Consumer<Change> listener) {
-    return Watch.start(session, keys, 0, Watch.Subscriber.of(listener));
+    return Watch.start(session, session.watches(), keys, 0, Watch.Subscriber.of(listener));
   }
 
   /** Calls {@code listener} for each change of {@code keys} at or after {@code revision}. */
   public Watch watch(Keys keys, long revision, Consumer<Change> listener) {
-    return Watch.start(session, keys, requirePositive(revision), Watch.Subscriber.of(listener));
+    return Watch.start(
+        session,
+        session.backlogs(),
+        keys,
+        requirePositive(revision),
+        Watch.Subscriber.of(listener));
   }
 
   /** Loads {@code keys} into memory, and keeps that copy current until it is closed. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client;
 
+import io.cairn.client.remote.SharedWatches;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.EventFormat;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the changes to a set of keys, in whole revisions, without blocking. After a temporary
  * failure it opens a new stream at the first revision that it has not returned.
  *
- * <p><b>Threads.</b> One at a time, except for {@link #problem}.
+ * <p><b>Threads.</b> One at a time, except for the three methods that describe the feed to a
+ * waiting thread.
  */
 final class ChangeFeed {
   /** After this many failures in a row, the problem is no brief one. */
@@ -32,7 +34,7 @@ final class ChangeFeed {
   record Batch(List<Change> changes, long revision) {}
 
   private final Session session;
-  private final WatchService service;
+
   private final Keys keys;
   private final Runnable wake;
 
@@ -52,8 +54,9 @@ final class ChangeFeed {
   private int failures;
   private long retryAtNanos = System.nanoTime();
 
-  // The reading thread writes this, and a thread that has waited in vain reads it.
-  private volatile @Nullable String problem;
+  // The reading thread writes these, and a thread that waits for the feed reads them.
+  private volatile WatchService service;
+  private volatile @Nullable CairnException problem;
 
   /**
    * Creates a feed that starts at {@code revision}, or after the current revision if that is 0.
@@ -83,7 +86,9 @@ final class ChangeFeed {
       return message == null ? null : take(message);
     } catch (StoreException refusal) {
       CairnException failure = failure(refusal);
-      if (!failure.isRetryable() || !(isEstablished || session.isRemote())) {
+      // A source of tokens may supply the old one for a while.
+      if (!(failure.isRetryable() || failure.reason() instanceof Reason.InvalidAuthToken)
+          || !(isEstablished || session.isRemote())) {
         throw failure;
       }
       retryLater(failure);
@@ -94,7 +99,7 @@ final class ChangeFeed {
   /** Makes the feed wait a little, and then begin again at its position. */
   void retryLater(CairnException failure) {
     String message = failure.getMessage() + "; trying again";
-    problem = failure.getMessage();
+    problem = failure;
     // A connection reports its outages itself, once for all watches.
     boolean isOutage =
         session.isRemote()
@@ -123,8 +128,16 @@ final class ChangeFeed {
   }
 
   /** The last failure, unless the feed has recovered. */
-  Optional<String> problem() {
+  Optional<CairnException> problem() {
     return Optional.ofNullable(problem);
+  }
+
+  boolean reportsProgress() {
+    return !(service instanceof SharedWatches shared) || shared.reportsProgress();
+  }
+
+  boolean isDownloading() {
+    return service instanceof SharedWatches shared && shared.isDownloading();
   }
 
   void disconnect() {
@@ -186,7 +199,9 @@ final class ChangeFeed {
         throw isEstablished ? refusal : failure(refusal); // A new watch learns of a limit at once.
       }
       case WatchMessage.Canceled ended -> {
-        if (ended.reason() != null) {
+        if (ended.reason() instanceof Reason.ResponsesExhausted && session.isRemote()) {
+          service = session.backlogs();
+        } else if (ended.reason() != null) {
           throw new StoreException(ended.reason());
         }
         if (ended.compactRevision() != 0) {

@@ -55,7 +55,7 @@ final class KeyMonitor implements AutoCloseable {
           CompletableFuture.anyOf(monitor.established, monitor.gone, lease.end()),
           session.timeoutNanos(),
           "watch " + key)) {
-        throw CairnException.timedOut("watch " + key, session.explainSilence(monitor.feed));
+        throw session.silence("watch " + key, monitor.feed);
       }
     } catch (CairnException e) {
       monitor.close();
@@ -63,7 +63,7 @@ final class KeyMonitor implements AutoCloseable {
     }
     var unused =
         monitor.gone.whenComplete((value, thrown) ->
-            lease.lose(thrown == null ? loss : String.valueOf(thrown.getMessage())));
+            lease.lose(thrown == null ? loss : "the client " + thrown.getMessage()));
     unused = lease.end().thenRun(monitor::close);
   }
 

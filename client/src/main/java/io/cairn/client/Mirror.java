@@ -57,6 +57,7 @@ public final class Mirror implements AutoCloseable {
     this.watch =
         Watch.start(
             session,
+            session.watches(),
             keys,
             initial.revision() + 1,
             new Watch.Subscriber() {

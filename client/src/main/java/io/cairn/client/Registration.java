@@ -21,7 +21,11 @@ import java.util.concurrent.CompletableFuture;
  */
 @ThreadSafe
 public final class Registration implements AutoCloseable {
-  /** The first attempt may only have met the old lease's revocation, so the second warns. */
+  /**
+   * These take about a second, in which a program can close a registration that it has replaced.
+   */
+  private static final int QUIET_ATTEMPTS = 8;
+
   private static final int ATTEMPTS_PER_WARNING = 100;
 
   private final Session session;
@@ -96,7 +100,11 @@ public final class Registration implements AutoCloseable {
         .succeeded()) {
       return false;
     }
-    KeyMonitor.guard(session, lease, key, entry -> entry.lease() == id);
+    KeyMonitor.guard(
+        session,
+        lease,
+        key,
+        entry -> entry.lease() == id && Bytes.of(entry.valueBytes()).equals(value));
     confirmed = lease;
     return true;
   }
@@ -141,7 +149,7 @@ public final class Registration implements AutoCloseable {
         lease.close();
       }
     }
-    if (attempt % ATTEMPTS_PER_WARNING == 1 && !hasEnded()) {
+    if (attempt % ATTEMPTS_PER_WARNING == QUIET_ATTEMPTS && !hasEnded()) {
       session.log().warn("the registration of " + key + " is away: " + obstacle + "; trying again");
     }
     returnLater(attempt + 1);
@@ -166,19 +174,23 @@ public final class Registration implements AutoCloseable {
   }
 
   private void tell(boolean isPresent) {
-    if (!hasEnded()) {
-      told =
-          told.thenRunAsync(() -> listener.presenceChanged(isPresent), Threads::notice)
-              .exceptionally(thrown -> {
-                session
-                    .log()
-                    .warn(
-                        "the listener of the registration of "
-                            + key
-                            + " has failed: "
-                            + CairnException.unwrap(thrown));
-                return null;
-              });
-    }
+    told =
+        told.thenRunAsync(
+                () -> {
+                  if (!hasEnded()) {
+                    listener.presenceChanged(isPresent);
+                  }
+                },
+                Threads::notice)
+            .exceptionally(thrown -> {
+              session
+                  .log()
+                  .warn(
+                      "the listener of the registration of "
+                          + key
+                          + " has failed: "
+                          + CairnException.unwrap(thrown));
+              return null;
+            });
   }
 }

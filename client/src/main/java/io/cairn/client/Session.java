@@ -3,7 +3,6 @@ package io.cairn.client;
 
 import io.cairn.client.remote.Log;
 import io.cairn.client.remote.RemoteStore;
-import io.cairn.client.remote.SharedWatches;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
@@ -38,11 +37,14 @@ final class Session {
    */
   private static final int READ_ATTEMPTS = 3;
 
+  private static final int PAGE_BYTES_MAX = 4 << 20;
+
   private final StoreService store;
   private final Runnable disconnect;
   private final Threads threads;
   private final long timeoutNanos;
   private final WatchService watches;
+  private final WatchService backlogs;
   private final WatchService monitors;
   private final Set<Resource> resources = ConcurrentHashMap.newKeySet();
 
@@ -66,6 +68,7 @@ final class Session {
     this.threads = threads;
     this.disconnect = disconnect;
     this.watches = newWatches(store);
+    this.backlogs = newWatches(store);
     this.monitors = newWatches(store);
   }
 
@@ -88,13 +91,17 @@ final class Session {
     return store instanceof RemoteStore remote && remote.omitsDeletions();
   }
 
-  boolean reportsProgress() {
-    return !(watches instanceof SharedWatches shared) || shared.reportsProgress();
-  }
-
   /** The service for the application's watches. */
   WatchService watches() {
     return watches;
+  }
+
+  /**
+   * The service for watches that start in the past or have fallen behind. etcd sends a backlog as
+   * one response, which would delay all others.
+   */
+  WatchService backlogs() {
+    return backlogs;
   }
 
   /**
@@ -117,11 +124,14 @@ final class Session {
     return threads.log();
   }
 
-  /** Says why a feed has not delivered in time. */
-  String explainSilence(ChangeFeed feed) {
-    return (store instanceof RemoteStore remote ? remote.findOutage() : Optional.<String>empty())
-        .or(feed::problem)
-        .orElse("the store did not respond in time");
+  /** Reports that a feed has not delivered in time, with the best known cause. */
+  CairnException silence(String action, ChangeFeed feed) {
+    Optional<String> outage =
+        store instanceof RemoteStore remote ? remote.findOutage() : Optional.empty();
+    Optional<CairnException> problem = feed.problem();
+    return outage.isEmpty() && problem.isPresent()
+        ? CairnException.of(action, problem.get(), false)
+        : CairnException.timedOut(action, outage.orElse("the store did not respond in time"));
   }
 
   long timeoutNanos() {
@@ -170,10 +180,21 @@ final class Session {
 
   /**
    * Reads up to {@code limit} keys from the range {@code rest}, which is a subrange of {@code
-   * keys}.
+   * keys}. A cluster is asked for fewer if the values turn out to be large.
    */
   RangeResult page(Keys keys, KeyRange rest, int limit, long revision) {
-    return read(keys, request(rest, limit, revision, false));
+    RangeRequest request = request(rest, limit, revision, false);
+    if (limit == 1 || !(store instanceof RemoteStore remote)) {
+      return read(keys, request);
+    }
+    try {
+      return read(() -> "read " + keys, ignored -> remote.range(request, PAGE_BYTES_MAX));
+    } catch (CairnException e) {
+      if (!(e.reason() instanceof Reason.AnswerTooLarge)) {
+        throw e;
+      }
+      return page(keys, rest, Math.max(1, limit / 8), revision);
+    }
   }
 
   private static RangeRequest request(KeyRange range, int limit, long revision, boolean count) {

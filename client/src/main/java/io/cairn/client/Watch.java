@@ -4,6 +4,8 @@ package io.cairn.client;
 import io.cairn.client.ChangeFeed.Batch;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.RangeResult;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.WatchService;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -94,24 +96,28 @@ public final class Watch implements AutoCloseable {
     }
   }
 
-  private Watch(Session session, Keys keys, long revision, Subscriber subscriber) {
+  private Watch(
+      Session session, WatchService service, Keys keys, long revision, Subscriber subscriber) {
     this.session = session;
     this.keys = keys;
     this.subscriber = subscriber;
-    this.feed = new ChangeFeed(session, session.watches(), keys, revision, this::wake);
+    this.feed = new ChangeFeed(session, service, keys, revision, this::wake);
   }
 
   /**
    * Starts a watch at {@code revision}, and waits until the watch is established. A value of 0
    * means the next revision.
    */
-  static Watch start(Session session, Keys keys, long revision, Subscriber subscriber) {
-    Watch watch = new Watch(session, keys, revision, subscriber);
+  static Watch start(
+      Session session, WatchService service, Keys keys, long revision, Subscriber subscriber) {
+    Watch watch = new Watch(session, service, keys, revision, subscriber);
     session.register(watch.resource, () -> "watch " + keys);
     watch.wake();
     try {
-      if (!Session.awaitEvent(watch.established, session.timeoutNanos(), "watch " + keys)) {
-        throw CairnException.timedOut("watch " + keys, session.explainSilence(watch.feed));
+      while (!Session.awaitEvent(watch.established, session.timeoutNanos(), "watch " + keys)) {
+        if (!watch.feed.isDownloading()) {
+          throw session.silence("watch " + keys, watch.feed);
+        }
       }
     } catch (CairnException e) {
       var unused = watch.abort();
@@ -148,23 +154,28 @@ public final class Watch implements AutoCloseable {
     if (CURRENT.get() == this) {
       throw new IllegalStateException("a listener must not wait for its own watch");
     }
+    if (failure() != null) {
+      throw stopped();
+    }
     long wanted = session.revision(keys);
     long seen = -1;
     long deadlineNanos = 0;
     for (int attempt = 0; !hasDelivered(wanted); attempt++) {
       if (ended.isDone()) {
-        throw new IllegalStateException("the watch of " + keys + " has stopped", failure());
+        throw stopped();
       }
       long advance = steps.get() + delivered.revision();
       if (advance != seen) {
         seen = advance;
         deadlineNanos = System.nanoTime() + session.timeoutNanos();
       } else if (deadlineNanos - System.nanoTime() <= 0) {
-        throw CairnException.timedOut(
-            "wait for the watch of " + keys,
-            wakes.get() > 0
-                ? "its listener has not returned in time"
-                : session.explainSilence(feed));
+        if (wakes.get() > 0) {
+          throw CairnException.timedOut(waiting(), "its listener has not returned in time");
+        }
+        if (!feed.isDownloading()) {
+          throw session.silence(waiting(), feed);
+        }
+        deadlineNanos = System.nanoTime() + session.timeoutNanos();
       }
       wantsProgress.set(true);
       wake();
@@ -172,9 +183,17 @@ public final class Watch implements AutoCloseable {
     }
   }
 
+  private String waiting() {
+    return "wait for the watch of " + keys;
+  }
+
+  private IllegalStateException stopped() {
+    return new IllegalStateException("the watch of " + keys + " has stopped", failure());
+  }
+
   private boolean hasDelivered(long wanted) {
     Position position = delivered;
-    return position.revision() >= wanted || (!session.reportsProgress() && isCurrent(position));
+    return position.revision() >= wanted || (!feed.reportsProgress() && isCurrent(position));
   }
 
   /**
@@ -184,10 +203,24 @@ public final class Watch implements AutoCloseable {
   private boolean isCurrent(Position position) {
     RangeResult now = session.writtenSince(keys, position.revision());
     return now.kvs().isEmpty()
-        && now.count()
-            == position
-                .keyCount()
-                .orElseGet(() -> session.count(keys, Math.max(1, position.revision())).count());
+        && now.count() == position.keyCount().orElseGet(() -> countAt(position.revision()));
+  }
+
+  private long countAt(long revision) {
+    try {
+      return session.count(keys, Math.max(1, revision)).count();
+    } catch (CairnException e) {
+      if (!(e.reason() instanceof Reason.Compacted)) {
+        throw e;
+      }
+      throw new CairnException(
+          "cannot "
+              + waiting()
+              + ": its last revision has been compacted, and the endpoint reports no progress; use"
+              + " a mirror",
+          e.reason(),
+          false);
+    }
   }
 
   private void awaitBriefly(long wanted, long nanos) {
@@ -198,7 +231,7 @@ public final class Watch implements AutoCloseable {
         var unused = waiter.reached().await(nanos, TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
-      throw CairnException.interrupted("wait for the watch of " + keys, false);
+      throw CairnException.interrupted(waiting(), false);
     } finally {
       waiters.remove(waiter);
     }

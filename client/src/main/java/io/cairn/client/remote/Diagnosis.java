@@ -21,6 +21,9 @@ final class Diagnosis {
       return SILENT;
     }
     String detail = detail(status);
+    if (has(status, OutOfMemoryError.class)) {
+      return "sent more than this JVM has memory for (" + detail + ")";
+    }
     if (has(status, CertPathBuilderException.class)
         || causes(status).anyMatch(Diagnosis::isUnknownIssuer)) {
       return "has a certificate that no trusted CA has signed";
@@ -73,7 +76,7 @@ final class Diagnosis {
         .startsWith("x509: certificate signed by unknown authority");
   }
 
-  private static boolean has(Status status, Class<? extends Exception> type) {
+  private static boolean has(Status status, Class<? extends Throwable> type) {
     return causes(status).anyMatch(type::isInstance);
   }
 

@@ -69,7 +69,6 @@ final class Dialer {
             .overrideAuthority(nameOf(target.endpoint()) + ":" + target.endpoint().port())
             .executor(loop)
             .offloadExecutor(settings.workers())
-            .maxInboundMessageSize(Integer.MAX_VALUE)
             .userAgent("cairn-client")
             .build();
     channels.removeIf(ManagedChannel::isTerminated);

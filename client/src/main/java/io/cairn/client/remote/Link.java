@@ -107,7 +107,12 @@ final class Link {
 
     private Call(Rpc rpc, CallOptions options) {
       this.rpc = rpc;
-      grpc = channel.newCall(rpc.method(), options.withStreamTracerFactory(this));
+      grpc =
+          channel.newCall(
+              rpc.method(),
+              options
+                  .withStreamTracerFactory(this)
+                  .withMaxInboundMessageSize(rpc.responseBytesMax()));
     }
 
     Link link() {
@@ -141,6 +146,11 @@ final class Link {
     }
 
     Failure failure(Status status) {
+      if (String.valueOf(status.getDescription())
+          .contains("exceeds maximum size " + rpc.responseBytesMax() + ":")) {
+        return Failure.of(endpoint, new Reason.AnswerTooLarge());
+      }
+
       // A stream exceeds such a limit with all its requests together, and can be opened again.
       if (rpc.method().getType().clientSendsOneMessage()
           && String.valueOf(status.getDescription()).contains("HTTP status code 413")) {

@@ -10,6 +10,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The one thread on which a client's connections and requests live. */
@@ -45,6 +46,16 @@ final class Loop implements Executor {
     } catch (RejectedExecutionException stopped) {
       return false;
     }
+  }
+
+  /**
+   * Asks the loop from another thread, and returns {@code otherwise} if it does not respond within
+   * a second.
+   */
+  <T> T ask(Supplier<T> question, T otherwise) {
+    return CompletableFuture.supplyAsync(question, this)
+        .completeOnTimeout(otherwise, 1, TimeUnit.SECONDS)
+        .join();
   }
 
   /** Returns a timer, which only the loop may use. */

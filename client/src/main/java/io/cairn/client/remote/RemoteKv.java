@@ -38,6 +38,11 @@ record RemoteKv(Connection connection) implements KvService {
     return connection.call(RANGE, encodeRange(request), RemoteKv::rangeResult);
   }
 
+  CompletionStage<RangeResult> range(RangeRequest request, int bytesMax) {
+    return connection.call(
+        RANGE.withResponseBytesMax(bytesMax), encodeRange(request), RemoteKv::rangeResult);
+  }
+
   @Override
   public CompletionStage<RangeStream> rangeStream(Caller caller, RangeRequest request) {
     return CompletableFuture.failedFuture(

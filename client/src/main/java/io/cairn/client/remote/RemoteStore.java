@@ -8,6 +8,7 @@ import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
@@ -17,7 +18,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -110,11 +110,19 @@ public final class RemoteStore implements StoreService, AutoCloseable {
   /** Says what is wrong with the endpoints, if no member is available. This blocks briefly. */
   public Optional<String> findOutage() {
     Router router = connection.router();
-    return CompletableFuture.supplyAsync(
-            () -> router.link() == null ? Optional.of(router.problem()) : Optional.<String>empty(),
-            connection.loop())
-        .completeOnTimeout(Optional.empty(), 1, TimeUnit.SECONDS)
-        .join();
+    return connection
+        .loop()
+        .ask(
+            () -> router.link() == null ? Optional.of(router.problem()) : Optional.empty(),
+            Optional.<String>empty());
+  }
+
+  /**
+   * Reads a range, or fails with {@code AnswerTooLarge} before it downloads more than {@code
+   * bytesMax}.
+   */
+  public CompletionStage<RangeResult> range(RangeRequest request, int bytesMax) {
+    return new RemoteKv(connection).range(request, bytesMax);
   }
 
   /** Explains an error of the JVM that has kept the client from loading. */

@@ -16,8 +16,9 @@ import java.io.UncheckedIOException;
  * A method of etcd's API.
  *
  * @param isRepeatable whether a request may be sent again although it may have been executed
+ * @param responseBytesMax the size above which a response is refused with {@code AnswerTooLarge}
  */
-record Rpc(MethodDescriptor<Bytes, Bytes> method, boolean isRepeatable) {
+record Rpc(MethodDescriptor<Bytes, Bytes> method, boolean isRepeatable, int responseBytesMax) {
   static Rpc read(String name) {
     return of(name, MethodType.UNARY, true);
   }
@@ -33,7 +34,12 @@ record Rpc(MethodDescriptor<Bytes, Bytes> method, boolean isRepeatable) {
             .setType(type)
             .setFullMethodName("etcdserverpb." + name)
             .build(),
-        isRepeatable);
+        isRepeatable,
+        Integer.MAX_VALUE);
+  }
+
+  Rpc withResponseBytesMax(int bytes) {
+    return new Rpc(method, isRepeatable, bytes);
   }
 
   private static final class Verbatim implements MethodDescriptor.Marshaller<Bytes> {

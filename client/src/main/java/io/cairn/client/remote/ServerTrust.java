@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.client.remote;
 
+import io.cairn.certificates.CertificateNames;
 import io.cairn.certificates.ChainVerifier;
 import io.cairn.certificates.ParsedCertificate;
+import io.cairn.certificates.Refusals;
 import io.cairn.certificates.TrustedCas;
 import io.cairn.spi.environment.ThreadSafe;
 import java.net.Socket;
@@ -63,7 +65,14 @@ final class ServerTrust extends X509ExtendedTrustManager {
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-    verify(List.of(chain)).names().requireMatch(host);
+    CertificateNames names = verify(List.of(chain)).names();
+    if (!names.matches(host) && !names.all().isEmpty()) {
+      throw Refusals.of(
+          "x509: certificate is valid for %s, not %s; use one of those in the endpoint, or as the"
+              + " serverName of a Java client",
+          Refusals.list(names.all()), host);
+    }
+    names.requireMatch(host);
   }
 
   @Override

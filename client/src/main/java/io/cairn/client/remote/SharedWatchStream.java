@@ -70,6 +70,7 @@ final class SharedWatchStream extends Exchange {
 
   private Link.@Nullable Call wire;
   private long lastId;
+  private long messageNanos = System.nanoTime();
   private long requestBytes;
   private boolean keepsOrder;
   private boolean reportsProgress;
@@ -78,7 +79,12 @@ final class SharedWatchStream extends Exchange {
 
   SharedWatchStream(
       Connection connection, SharedWatches watches, boolean wantsFragments, int silences) {
-    super(connection, RemoteWatch.WATCH, connection.timeoutNanos());
+    super(
+        connection,
+        wantsFragments
+            ? RemoteWatch.WATCH
+            : RemoteWatch.WATCH.withResponseBytesMax(RESPONSE_BYTES_MAX),
+        connection.timeoutNanos());
     this.watches = watches;
     this.wantsFragments = wantsFragments;
     this.silenceNanosMax = HEARTBEAT_NANOS << Math.min(silences, 6);
@@ -97,6 +103,13 @@ final class SharedWatchStream extends Exchange {
 
   boolean hasExpiredToken() {
     return hasExpiredToken;
+  }
+
+  /** Whether one long response is arriving. */
+  boolean isDownloading() {
+    return wire != null
+        && wire.silentNanos() < HEARTBEAT_NANOS
+        && System.nanoTime() - messageNanos - wire.silentNanos() > SUSPENSION_NANOS_MAX;
   }
 
   void add(Subscription subscription, WatchRequest request) {
@@ -138,17 +151,15 @@ final class SharedWatchStream extends Exchange {
   @Override
   Link.Call send(Link link, Metadata headers) {
     beginStreaming();
-    CallOptions options =
-        CallOptions.DEFAULT.withMaxInboundMessageSize(
-            wantsFragments ? Integer.MAX_VALUE : RESPONSE_BYTES_MAX);
+
     Link.Call call =
         link.start(
             rpc,
             headers,
-            options,
+            CallOptions.DEFAULT,
             response -> received(link, response),
             (closed, status) -> {
-              if (String.valueOf(status.getDescription()).contains("exceeds maximum size")) {
+              if (closed.failure(status).reason() instanceof Reason.AnswerTooLarge) {
                 watches.wantFragments();
                 dissolve();
               } else {
@@ -249,6 +260,7 @@ final class SharedWatchStream extends Exchange {
 
   private void received(Link link, Response response) {
     Objects.requireNonNull(wire).requestResponse();
+    messageNanos = System.nanoTime();
     WatchMessage message = RemoteWatch.decode(response);
     switch (message) {
       case WatchMessage.Created created -> confirmed(link, unconfirmed.remove(), created);
@@ -384,7 +396,7 @@ final class SharedWatchStream extends Exchange {
       }
     } else if (subscription.isFull()) {
       remove(subscription);
-      subscription.interrupt();
+      subscription.overflow();
     } else {
       subscription.deliver(message, bytes);
     }

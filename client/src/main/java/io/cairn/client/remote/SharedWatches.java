@@ -57,6 +57,15 @@ public final class SharedWatches implements WatchService {
     return reportsProgress;
   }
 
+  /**
+   * Whether a long response is arriving, behind which watchers have to wait. This blocks briefly.
+   */
+  public boolean isDownloading() {
+    return connection
+        .loop()
+        .ask(() -> streams.stream().anyMatch(SharedWatchStream::isDownloading), false);
+  }
+
   void add(Subscription subscription, WatchRequest request) {
     SharedWatchStream newest = streams.isEmpty() ? null : streams.getLast();
     if (newest != null

@@ -4,6 +4,7 @@ package io.cairn.client.remote;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.EventFormat;
 import io.cairn.spi.store.KeyValueFormat;
+import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.WatchMessage;
 import io.cairn.spi.store.WatchRequest;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * One watcher on a shared stream, which looks like a stream of its own to its reader.
  *
  * <p>A shared stream cannot wait for one reader. If too much is unread, the watcher is cancelled
- * without a reason. The reader gets the messages up to that point, and then subscribes again.
+ * with {@code ResponsesExhausted}. The reader gets the messages up to that point, and then
+ * subscribes again.
  *
  * <p>No lock is shared with the reader, which may be a virtual thread that gets no processor.
  */
@@ -129,7 +131,12 @@ final class Subscription implements WatchStream {
 
   /** Tells the reader to subscribe again. */
   void interrupt() {
-    deliver(new WatchMessage.Canceled(new ResponseHeader(0, 0, 0, 0), 0, 0, null), 0);
+    cancelWith(null);
+  }
+
+  /** Tells the reader that it has fallen behind. */
+  void overflow() {
+    cancelWith(new Reason.ResponsesExhausted());
   }
 
   void fail(Failure cause) {
@@ -161,6 +168,10 @@ final class Subscription implements WatchStream {
   private void count(long bytes) {
     unreadBytes.addAndGet(bytes);
     watches.countUnread(bytes);
+  }
+
+  private void cancelWith(@Nullable Reason reason) {
+    deliver(new WatchMessage.Canceled(new ResponseHeader(0, 0, 0, 0), 0, 0, reason), 0);
   }
 
   private void leave() {

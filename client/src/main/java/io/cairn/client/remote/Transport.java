@@ -4,6 +4,7 @@ package io.cairn.client.remote;
 import io.cairn.spi.environment.ThreadSafe;
 import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.internal.AbstractClientStream;
 import io.grpc.internal.PickFirstLoadBalancerProvider;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
@@ -20,6 +21,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +40,12 @@ final class Transport {
    */
   private static final int WRITE_BUFFER_BYTES = 1 << 20;
 
+  /** The field keeps the logger, and so its level, from being collected. */
+  private static final Logger STREAM_LOG = Logger.getLogger(AbstractClientStream.class.getName());
+
   static {
+    STREAM_LOG.setLevel(Level.WARNING); // It reports each frame of a response that was refused.
+
     // gRPC would find this in a service file, which the packaging of an application may drop.
     LoadBalancerRegistry.getDefaultRegistry().register(new PickFirstLoadBalancerProvider());
   }

@@ -47,6 +47,11 @@ final class EtcdApiIT extends RemoteSuite implements MemberContract {
     SmallJvm.run("backlog", url);
   }
 
+  @Test
+  void listingMayBeLargerThanTheHeap() throws Exception {
+    SmallJvm.run("listing", url);
+  }
+
   @Override
   public ClientBuilder anonymous() {
     return CairnClient.builder().endpoints(url).timeout(Duration.ofMinutes(1));

@@ -135,6 +135,8 @@ abstract class LocksContract {
 
     cairn.delete("k");
     assertThat(List.of(notices.take(), notices.take())).containsExactly(false, true);
+    cairn.update("k", _ -> "changed, with the same lease");
+    assertThat(List.of(notices.take(), notices.take())).containsExactly(false, true);
     try (Registration successor = cairn.register("k", "new", TTL)) {
       assertThat(notices.take()).isFalse();
       assertThat(List.of(old.isPresent(), successor.isPresent())).containsExactly(false, true);

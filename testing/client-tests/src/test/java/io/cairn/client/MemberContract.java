@@ -15,6 +15,8 @@ import io.cairn.spi.store.Member;
 import io.cairn.spi.store.StoreService;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Logins and the member list, which need calls that reach a member unchanged. */
@@ -84,6 +86,25 @@ interface MemberContract {
               }
             })
         .hasMessageContaining("InvalidAuthToken");
+  }
+
+  @Test
+  default void mirrorAndLockOutliveASourceOfStaleTokens(CairnClient root) {
+    var login = new AuthRequest.Authenticate("root", "secret");
+    Supplier<String> fresh = () -> ((AuthResult.Token) execute(root, login)).token();
+    String old = fresh.get();
+    AtomicInteger calls = new AtomicInteger();
+    try (CairnClient cairn =
+        anonymous().token(() -> calls.incrementAndGet() < 20 ? old : fresh.get()).connect()) {
+      Mirror mirror = cairn.mirror(Keys.key("k"));
+      Lock lock = cairn.lock("l", LocksContract.TTL);
+
+      execute(root, new AuthRequest.UserChangePassword("root", "secret"));
+      root.put("k", "v");
+
+      Await.until(() -> mirror.get("k").isPresent());
+      assertThat(lock.isHeld()).isTrue();
+    }
   }
 
   @Test

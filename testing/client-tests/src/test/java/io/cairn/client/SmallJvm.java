@@ -53,10 +53,10 @@ final class SmallJvm {
             .password("root", "secret")
             .timeout(Duration.ofMinutes(1))
             .connect();
-    if (arguments[0].equals("busy")) {
-      holdLockWhileBusy(cairn);
-    } else {
-      readBacklog(cairn);
+    switch (arguments[0]) {
+      case "busy" -> holdLockWhileBusy(cairn);
+      case "backlog" -> readBacklog(cairn);
+      default -> listUnevenValues(cairn);
     }
   }
 
@@ -85,6 +85,15 @@ final class SmallJvm {
     cairn.watch(Keys.key("k"), first, change -> seen.add(change.revision())).sync();
 
     assertThat(seen).isEqualTo(LongStream.range(first, first + 140).boxed().toList());
+  }
+
+  /** The small values make the pages grow, until one would hold all the large ones. */
+  private static void listUnevenValues(CairnClient cairn) {
+    IntStream.range(0, 224).forEach(i -> cairn.put("uneven/a" + i, ""));
+    IntStream.range(0, 100).forEach(i -> cairn.put("uneven/b" + i, new byte[1_000_000]));
+
+    assertThat(cairn.list(Keys.prefix("uneven/")).stream().map(Entry::key).distinct()).hasSize(324);
+    cairn.delete(Keys.all());
   }
 
   private static void computeForEver() {

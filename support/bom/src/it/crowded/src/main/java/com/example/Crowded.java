@@ -17,7 +17,8 @@ public final class Crowded {
 
   public static void main(String[] arguments) {
     String url = arguments[0];
-    try (Client jetcd = Client.builder().endpoints(url).build();
+    // The jar's service files are not merged, so jetcd lacks its default policy.
+    try (Client jetcd = Client.builder().loadBalancerPolicy("pick_first").endpoints(url).build();
         CairnClient cairn =
             CairnClient.builder().endpoints(url).timeout(Duration.ofMinutes(1)).connect();
         Lock lock = cairn.lock("lock")) {
