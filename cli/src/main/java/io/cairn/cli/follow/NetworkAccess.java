@@ -89,7 +89,9 @@ final class NetworkAccess implements Access {
         (HttpURLConnection) URI.create(endpoint(url) + path).toURL().openConnection(Proxy.NO_PROXY);
     try {
       if (request instanceof HttpsURLConnection secure) {
-        secure.setSSLSocketFactory(certificates.read().getSocketFactory());
+        // The client has read the same files, and has reported their warnings.
+        var tls = certificates.read(endpoint(url).host(), _ -> {});
+        secure.setSSLSocketFactory(tls.getSocketFactory());
       }
       request.setInstanceFollowRedirects(false);
       request.setConnectTimeout(TIMEOUT_MILLIS);
