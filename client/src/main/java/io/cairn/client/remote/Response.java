@@ -73,15 +73,22 @@ record Response(Bytes encoded) {
     return Collections.unmodifiableList(all);
   }
 
-  /** Returns the events of a watch response, each with its tag and length (V3). */
+  /** Returns the events of a watch response, in as few runs as possible (V4). */
   List<Bytes> events() {
     List<Bytes> all = new ArrayList<>();
     WireCursor cursor = new WireCursor(encoded);
+    int start = 0;
+    int end = 0;
     while (seek(cursor, EventFormat.TAG_EVENT)) {
-      int start = cursor.position() - 1;
+      if (cursor.position() - 1 != end) {
+        all.add(encoded.slice(start, end));
+        start = cursor.position() - 1;
+      }
       cursor.skip(EventFormat.TAG_EVENT);
-      all.add(encoded.slice(start, cursor.position()));
+      end = cursor.position();
     }
+    all.add(encoded.slice(start, end));
+    all.removeIf(Bytes::isEmpty);
     return all;
   }
 

@@ -146,7 +146,10 @@ final class Subscription implements WatchStream {
 
   /** The fragments of etcd can span many revisions. */
   private void noteRevisions(WatchMessage.Events events) {
-    hasWholeRevision = !events.fragment();
+    if (!events.fragment()) {
+      hasWholeRevision = true;
+      return;
+    }
     EventFormat.forEach(
         events.runs().getLast(),
         (deletion, kv, previous) -> {
