@@ -180,7 +180,7 @@ final class Session {
 
   /**
    * Reads up to {@code limit} keys from the range {@code rest}, which is a subrange of {@code
-   * keys}. A cluster is asked for fewer if the values turn out to be large.
+   * keys}. A cluster is asked for fewer if the values turn out to be large, or the link to be slow.
    */
   RangeResult page(Keys keys, KeyRange rest, int limit, long revision) {
     RangeRequest request = request(rest, limit, revision, false);
@@ -190,6 +190,9 @@ final class Session {
     try {
       return read(() -> "read " + keys, ignored -> remote.range(request, PAGE_BYTES_MAX));
     } catch (CairnException e) {
+      if (e.reason() instanceof Reason.TimedOut) {
+        return page(keys, rest, 1, revision);
+      }
       if (!(e.reason() instanceof Reason.AnswerTooLarge)) {
         throw e;
       }

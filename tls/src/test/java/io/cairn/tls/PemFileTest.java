@@ -28,7 +28,15 @@ final class PemFileTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"rsa-pkcs1", "rsa-pkcs8", "ec-p256-sec1", "ec-p384-pkcs8", "ed25519"})
+  @ValueSource(
+      strings = {
+        "rsa-pkcs1",
+        "rsa-pkcs8",
+        "rsa-three-primes",
+        "ec-p256-sec1",
+        "ec-p384-pkcs8",
+        "ed25519"
+      })
   void everyKindOfKeySecuresConnections(String kind) throws Exception {
     Optional<Credentials> own =
         Optional.of(new Credentials.Files(resource(kind + ".crt"), resource(kind + ".key")));

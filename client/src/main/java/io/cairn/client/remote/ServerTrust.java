@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -23,6 +25,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
  */
 @ThreadSafe
 final class ServerTrust extends X509ExtendedTrustManager {
+  private interface JdkCheck {
+    void run() throws CertificateException;
+  }
+
   private final String host;
   private final List<TrustedCas> sources;
   private final X509ExtendedTrustManager jdk;
@@ -43,24 +49,18 @@ final class ServerTrust extends X509ExtendedTrustManager {
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
       throws CertificateException {
-    try {
-      checkServerTrusted(chain, type);
-    } catch (CertificateException refusal) {
-      if (!isAcceptedByJdk(chain, type, engine)) {
-        throw refusal;
-      }
-      warnings.accept(
-          "the certificate of "
-              + host
-              + " is accepted, but etcdctl would refuse it: "
-              + refusal.getMessage());
-    }
+    checkByBoth(
+        chain, type, engine.getSSLParameters(), () -> jdk.checkServerTrusted(chain, type, engine));
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
       throws CertificateException {
-    checkServerTrusted(chain, type);
+    checkByBoth(
+        chain,
+        type,
+        ((SSLSocket) socket).getSSLParameters(),
+        () -> jdk.checkServerTrusted(chain, type, socket));
   }
 
   @Override
@@ -110,11 +110,28 @@ final class ServerTrust extends X509ExtendedTrustManager {
     throw refusals.getFirst();
   }
 
-  private boolean isAcceptedByJdk(X509Certificate[] chain, String type, SSLEngine engine) {
+  private void checkByBoth(
+      X509Certificate[] chain, String type, SSLParameters parameters, JdkCheck fallback)
+      throws CertificateException {
     try {
-      jdk.checkServerTrusted(chain, type, engine);
+      checkServerTrusted(chain, type);
+    } catch (CertificateException refusal) {
+      if (!isAcceptedByJdk(fallback, parameters)) {
+        throw refusal;
+      }
+      warnings.accept(
+          "the certificate of "
+              + host
+              + " is accepted, but etcdctl would refuse it: "
+              + refusal.getMessage());
+    }
+  }
+
+  private static boolean isAcceptedByJdk(JdkCheck check, SSLParameters parameters) {
+    try {
+      check.run();
       // Without this setting, the JDK has not looked at the name.
-      return "HTTPS".equals(engine.getSSLParameters().getEndpointIdentificationAlgorithm());
+      return "HTTPS".equals(parameters.getEndpointIdentificationAlgorithm());
     } catch (CertificateException e) {
       return false; // The other refusal is reported, because it has the remedy.
     }

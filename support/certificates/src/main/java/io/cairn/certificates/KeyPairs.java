@@ -11,8 +11,13 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.X509Certificate;
+import java.security.spec.KeySpec;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.RSAPrivateKeySpec;
+import java.util.Objects;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.asn1.pkcs.RSAPrivateKey;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
@@ -28,16 +33,12 @@ public final class KeyPairs {
       X509Certificate certificate, Path certificateFile, PrivateKeyInfo parsed, Path keyFile)
       throws IOException {
     PublicKey wanted = certificate.getPublicKey();
-    // A key in SEC 1 need not name its curve.
-    AlgorithmIdentifier type = SubjectPublicKeyInfo.getInstance(wanted.getEncoded()).getAlgorithm();
     try {
-      byte[] pkcs8 = new PrivateKeyInfo(type, parsed.getPrivateKey().getOctets()).getEncoded();
       PrivateKey key =
-          KeyFactory.getInstance(wanted.getAlgorithm())
-              .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+          KeyFactory.getInstance(wanted.getAlgorithm()).generatePrivate(specOf(parsed, wanted));
       requirePair(key, wanted);
       return key;
-    } catch (GeneralSecurityException e) {
+    } catch (GeneralSecurityException | RuntimeException e) {
       throw new IOException(
           "the key in '%s' does not match the certificate in '%s'"
               .formatted(keyFile, certificateFile),
@@ -52,6 +53,21 @@ public final class KeyPairs {
       case "EC" -> "SHA256withECDSA";
       default -> key.getAlgorithm();
     };
+  }
+
+  private static KeySpec specOf(PrivateKeyInfo parsed, PublicKey wanted) throws IOException {
+    byte[] key = parsed.getPrivateKey().getOctets();
+    if (Objects.equals(
+        parsed.getPrivateKeyAlgorithm().getAlgorithm(), PKCSObjectIdentifiers.rsaEncryption)) {
+      RSAPrivateKey rsa = RSAPrivateKey.getInstance(key);
+      if (rsa.getVersion().signum()
+          > 0) { // It has more than two primes, which the JDK cannot parse.
+        return new RSAPrivateKeySpec(rsa.getModulus(), rsa.getPrivateExponent());
+      }
+    }
+    // A key in SEC 1 need not name its curve.
+    AlgorithmIdentifier type = SubjectPublicKeyInfo.getInstance(wanted.getEncoded()).getAlgorithm();
+    return new PKCS8EncodedKeySpec(new PrivateKeyInfo(type, key).getEncoded());
   }
 
   private static void requirePair(PrivateKey key, PublicKey wanted)

@@ -275,6 +275,18 @@ final class ConnectionIT {
   }
 
   @Test
+  void pageThatTheLinkCannotCarryInTimeShrinks(URI url, CairnClient local) throws IOException {
+    IntStream.range(0, 32).forEach(i -> local.put("k/" + i, new byte[125_000]));
+    try (Relay relay = new Relay(url);
+        CairnClient cairn =
+            builder(relay.url()).timeout(Duration.ofSeconds(6)).connectTimeout(LONG).connect()) {
+      relay.throttle();
+
+      assertThat(cairn.list(Keys.all()).iterator().next().key()).isEqualTo("k/0");
+    }
+  }
+
+  @Test
   void waitsForAStuckListenerEnd(URI url, CairnClient local) {
     CompletableFuture<Void> released = new CompletableFuture<>();
     try (CairnClient cairn =

@@ -26,6 +26,7 @@ final class Relay implements AutoCloseable {
   private final Set<Socket> deaf = ConcurrentHashMap.newKeySet();
   private final AtomicInteger refused = new AtomicInteger();
   private volatile boolean isRefusing;
+  private volatile boolean isThrottled;
   private volatile boolean isNextDeaf;
   private volatile URI target;
   private volatile CompletableFuture<?> stall = CompletableFuture.completedFuture(true);
@@ -58,6 +59,11 @@ final class Relay implements AutoCloseable {
   /** Each present connection breaks at its next request, which reaches the store later. */
   void deliverLate(long millis) {
     clients.forEach(client -> lateMillis.put(client, millis));
+  }
+
+  /** Slows all connections down to at most 640 kB a second. */
+  void throttle() {
+    isThrottled = true;
   }
 
   void breakAfterResponses(long bytes) {
@@ -134,6 +140,9 @@ final class Relay implements AutoCloseable {
       to.setTcpNoDelay(true);
       for (int length; (length = from.getInputStream().read(buffer)) >= 0; ) {
         stall.join();
+        if (isThrottled) {
+          after(length / 640).join();
+        }
         Long delay = lateMillis.remove(from);
         if (delay != null) {
           deaf.add(from);
