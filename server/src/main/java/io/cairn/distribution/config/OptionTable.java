@@ -166,8 +166,8 @@ final class OptionTable {
             new Configuration.Notice(
                 true,
                 ("%s has an option with the name of one of Cairn's, which therefore keeps its"
-                     + " default; to set both, give the plugin's option a name that begins with"
-                     + " 'plugin-'")
+                        + " default; to set both, give the plugin's option a name that begins with"
+                        + " 'plugin-'")
                     .formatted(owners.get(name)),
                 "option",
                 "--" + name))

@@ -16,7 +16,7 @@ final class SourceTreeTest {
   @Test
   void everyModuleOfTheProductIsFound() {
     assertThat(SourceTree.ofThisBuild().modules())
-        .hasSize(38)
+        .hasSize(39)
         .allSatisfy(module -> assertThat(module.resolve("src")).isDirectory());
   }
 
