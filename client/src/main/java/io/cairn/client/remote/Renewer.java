@@ -82,6 +82,8 @@ final class Renewer {
     lastFailure = failure;
     if (failure.kind() == Failure.Kind.FINAL) {
       if (oldest == null) {
+        openUntilNanos = System.nanoTime(); // Only a renewal is worth another refused login.
+
         failAll(failure);
       } else {
         fail(oldest, failure);

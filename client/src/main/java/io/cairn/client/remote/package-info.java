@@ -4,7 +4,8 @@
  * This package is not part of the published API.
  *
  * <p>{@code Router} chooses the member, {@code Exchange} decides what is repeated, and {@code
- * Failure} interprets errors. All their state belongs to the client's one event loop.
+ * Failure} interprets errors. {@code SharedWatches} and {@code Renewer} own the shared streams. All
+ * their state belongs to the client's one event loop.
  */
 @NullMarked
 package io.cairn.client.remote;
