@@ -129,21 +129,8 @@ public record PemFile(Path path, String content) {
       throw unusable("the key is encrypted; decrypt it with 'openssl pkey'", null);
     }
     byte[] der = decode(keyBlock());
-    try (var in = new ASN1InputStream(der)) {
-      ASN1Sequence key = ASN1Sequence.getInstance(in.readObject());
-      return switch (key.getObjectAt(1)) {
-        case ASN1Integer modulus ->
-            new PrivateKeyInfo(
-                new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE),
-                key);
-        case ASN1OctetString scalar ->
-            new PrivateKeyInfo(
-                new AlgorithmIdentifier(
-                    X9ObjectIdentifiers.id_ecPublicKey,
-                    ECPrivateKey.getInstance(key).getParametersObject()),
-                key);
-        default -> PrivateKeyInfo.getInstance(key);
-      };
+    try (var in = new KeyReader(der)) {
+      return in.readKey();
     } catch (IOException | RuntimeException e) {
       // Bouncy Castle reports unexpected structures by exceptions of many kinds.
       throw unusable("the key is damaged, or is not in PKCS #8, PKCS #1 or SEC 1", e);
@@ -234,5 +221,32 @@ public record PemFile(Path path, String content) {
   private static X509Certificate parse(byte[] der) throws CertificateException {
     return (X509Certificate)
         CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
+  }
+
+  /**
+   * As a subclass, this stays out of the start-up cache. There, its verification would make each
+   * start open Bouncy Castle's signed jar.
+   */
+  private static final class KeyReader extends ASN1InputStream {
+    KeyReader(byte[] der) {
+      super(der);
+    }
+
+    PrivateKeyInfo readKey() throws IOException {
+      ASN1Sequence key = ASN1Sequence.getInstance(readObject());
+      return switch (key.getObjectAt(1)) {
+        case ASN1Integer modulus ->
+            new PrivateKeyInfo(
+                new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE),
+                key);
+        case ASN1OctetString scalar ->
+            new PrivateKeyInfo(
+                new AlgorithmIdentifier(
+                    X9ObjectIdentifiers.id_ecPublicKey,
+                    ECPrivateKey.getInstance(key).getParametersObject()),
+                key);
+        default -> PrivateKeyInfo.getInstance(key);
+      };
+    }
   }
 }
