@@ -3,6 +3,7 @@ package io.cairn.interceptorratelimit;
 
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
+import java.net.Inet6Address;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,7 +45,7 @@ record Limits(long rate, Map<String, Long> overrides, long burst, long waitNanos
         throw new IllegalArgumentException(
             "--%s needs NAME=RATE, not '%s'".formatted(OVERRIDES, entry));
       }
-      String name = entry.substring(0, equals).strip();
+      String name = clientName(entry.substring(0, equals).strip());
       if (overrides.put(name, count(OVERRIDES, entry.substring(equals + 1).strip())) != null) {
         throw new IllegalArgumentException("--%s names '%s' twice".formatted(OVERRIDES, name));
       }
@@ -60,6 +61,21 @@ record Limits(long rate, Map<String, Long> overrides, long burst, long waitNanos
 
   boolean isEnabled() {
     return rate > 0 || overrides.values().stream().anyMatch(each -> each > 0);
+  }
+
+  /** Spells an IPv6 address as transports do, and refuses an address that matches no client. */
+  private static String clientName(String typed) {
+    if (typed.matches("(\\d+(\\.\\d+){3}|\\[.*])[:/]\\d+|[\\p{XDigit}:]*::/\\d+")) {
+      throw new IllegalArgumentException(
+          "--%s needs an address without a port or a prefix length, not '%s'"
+              .formatted(OVERRIDES, typed));
+    }
+    try {
+      String host = Inet6Address.ofLiteral(typed).getHostAddress();
+      return host.contains(":") ? "[" + host + "]" : host;
+    } catch (IllegalArgumentException notAnAddress) {
+      return typed;
+    }
   }
 
   private static long count(String option, String text) {

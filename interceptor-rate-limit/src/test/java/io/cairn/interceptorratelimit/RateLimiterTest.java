@@ -95,7 +95,9 @@ final class RateLimiterTest extends InterceptorConformance {
   @Test
   void clientIsItsUserOrCertificateOrHost() {
     AsyncInterceptor limiter =
-        limiter(Map.of("rate-limit", "1", "rate-limit-overrides", "ann=2, app=3, root=0"));
+        limiter(Map.of("rate-limit", "1", "rate-limit-overrides", "ann=2, app=3, root=0, ::1=4"));
+
+    assertThat(allowed(limiter, client("", "", "[0:0:0:0:0:0:0:1]:1"))).isEqualTo(4);
 
     assertThat(allowed(limiter, client("ann", "app", "127.0.0.1:1"))).isEqualTo(2);
     assertThat(allowed(limiter, client("", "app", "127.0.0.1:1"))).isEqualTo(3);
@@ -124,6 +126,9 @@ final class RateLimiterTest extends InterceptorConformance {
     "rate-limit-burst, 99999999999",
     "rate-limit-wait, 2m",
     "rate-limit-overrides, ann",
+    "rate-limit-overrides, 127.0.0.1:80=1",
+    "rate-limit-overrides, 127.0.0.0/8=1",
+    "rate-limit-overrides, '::1=1,[::1]=2'",
     "rate-limit-overrides, ann=-1",
     "rate-limit-overrides, 'a=1,a=2'"
   })

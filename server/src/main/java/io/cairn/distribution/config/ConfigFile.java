@@ -300,6 +300,11 @@ final class ConfigFile {
   }
 
   private String text(Option option, Object value) {
+    if (option.type() == Option.Type.WORDS && value instanceof Map<?, ?> pairs) {
+      return pairs.entrySet().stream()
+          .map(pair -> pair.getKey() + "=" + scalar(pair.getValue()))
+          .collect(Collectors.joining(","));
+    }
     return switch (option.type()) {
       case DURATION -> value instanceof Number ? scalar(value) + "ns" : scalar(value);
       case BOOL -> {

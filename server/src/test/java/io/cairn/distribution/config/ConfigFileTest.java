@@ -52,6 +52,11 @@ final class ConfigFileTest {
   }
 
   @Test
+  void mapIsAListOfPairs() throws IOException {
+    assertThat(read("log-outputs: {a: 1, b: 0}")).containsEntry("log-outputs", "a=1,b=0");
+  }
+
+  @Test
   void otherEncodingIsRefusedWithTheLineThatShowsIt() {
     assertThatThrownBy(() -> read("data-dir: x\nname: mémbre\n".getBytes(ISO_8859_1)))
         .hasMessageContainingAll("UTF-8", "line 2", "0xE9");
