@@ -179,9 +179,9 @@ public final class GatewayServices {
    *
    * @return the status with which the request is refused; empty if the request is allowed
    */
-  public CompletionStage<Optional<Status>> checkLogin(Metadata headers, Attributes connection) {
+  public CompletionStage<Optional<Status>> checkLogin(Caller caller) {
     return environment
-        .authorizeLargeRequest(callerOf(headers, connection))
+        .authorizeLargeRequest(caller)
         .handle((_, failure) -> Optional.ofNullable(failure).map(environment::statusOf));
   }
 

@@ -60,7 +60,6 @@ import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.KvService;
-import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.WatchService;
@@ -124,15 +123,17 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * @param scrubNanos the period in which the whole engine is verified; 0 for never
    * @param rebuild present if the member rebuilds a damaged engine after it has stopped
    * @param clients present if the value cache, leases and users share the heap with clients
+   * @param labels what the member announces in addition to its features
    */
   public record Policy(
       JoinMode joinMode,
       boolean learnerServesReads,
       long scrubNanos,
       Optional<DamagedStorage.Rebuild> rebuild,
-      Optional<ClientMemory> clients) {
+      Optional<ClientMemory> clients,
+      List<String> labels) {
     public static final Policy NONE =
-        new Policy(JoinMode.MANUAL, false, 0, Optional.empty(), Optional.empty());
+        new Policy(JoinMode.MANUAL, false, 0, Optional.empty(), Optional.empty(), List.of());
   }
 
   private final Replica replica;
@@ -284,6 +285,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             replica.members,
             parts.network(),
             policy.joinMode(),
+            policy.labels(),
             cluster,
             () -> replica.whenDamaged.soundness() instanceof PeerResponse.Sound);
     this.historyComparison =
@@ -450,7 +452,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   @Override
-  public LeaseService lease() {
+  public LeaseFacade lease() {
     return lease;
   }
 

@@ -50,7 +50,8 @@ interface KernelModule {
         settings.start().learnerServesReads(),
         settings.upkeep().scrubNanos(),
         repair.callbacks(),
-        host.clientMemory());
+        host.clientMemory(),
+        host.plugins().labels());
   }
 
   @Provides

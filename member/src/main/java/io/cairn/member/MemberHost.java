@@ -47,6 +47,16 @@ public interface MemberHost {
     return Optional.empty();
   }
 
+  /** What this member tells the others about its plugins. */
+  default AnnouncedPlugins plugins() {
+    return new AnnouncedPlugins(List.of(), List.of());
+  }
+
+  /** Whether a plugin of this name runs. Any thread may call this after {@link #connected}. */
+  default boolean runs(String plugin) {
+    return false;
+  }
+
   /** Publishes the metrics of a part. */
   default void publish(MetricSource source) {}
 

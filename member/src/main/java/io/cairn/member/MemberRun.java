@@ -227,8 +227,14 @@ public final class MemberRun implements AutoCloseable {
           if (repair.reported().isDone()) {
             repair.finish(kernel);
           }
-          awaitUsers(kernel, steps);
+          awaitPlugins(kernel, steps);
         });
+  }
+
+  /** The member keeps voting while it waits, so that the others can withdraw a requirement. */
+  private void awaitPlugins(Kernel kernel, Steps steps) {
+    var plugins = new PluginComparison(kernel.members(), home.identity().memberId(), host, log);
+    steps.after(CompletableFuture.anyOf(plugins.start(), departed), _ -> awaitUsers(kernel, steps));
   }
 
   private void awaitUsers(Kernel kernel, Steps steps) throws IOException {

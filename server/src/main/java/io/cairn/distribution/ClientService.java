@@ -163,14 +163,17 @@ final class ClientService {
     metrics.add(records);
     repairs.listen(repair -> records.add(repair, time.wallMillis()));
     AccessPlugin.Parts access = parts.access();
-    return new AuditedStore(
-        store,
-        audit,
-        records,
-        access.control(),
-        access.authenticator(),
-        time,
-        listeners.getFirst().transport()::errorText);
+    var audited =
+        new AuditedStore(
+            store,
+            audit,
+            records,
+            access.control(),
+            access.authenticator(),
+            time,
+            listeners.getFirst().transport()::errorText);
+    parts.requestPlugins().audit(audited);
+    return audited;
   }
 
   private static OutputStream open(AuditOptions audit) throws IOException {

@@ -31,6 +31,7 @@ import io.cairn.kernel.directory.Repairs;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.options.SpareMemory;
 import io.cairn.kernel.state.Tables;
+import io.cairn.member.AnnouncedPlugins;
 import io.cairn.member.ConsensusSource;
 import io.cairn.member.FirstState;
 import io.cairn.member.MemberComponent;
@@ -357,6 +358,16 @@ final class MemberAssembly {
     @Override
     public Optional<ClientMemory> clientMemory() {
       return parts.find(ClientMemory.class);
+    }
+
+    @Override
+    public AnnouncedPlugins plugins() {
+      return new AnnouncedPlugins(parts.requestPlugins().interceptorNames(), parts.required());
+    }
+
+    @Override
+    public boolean runs(String plugin) {
+      return parts.runs(plugin);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.cairn.distribution.config.ClientOptions;
 import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.config.FeatureGates;
+import io.cairn.distribution.config.MemberOptions;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.BackendStack;
 import io.cairn.distribution.plugins.Choice;
@@ -19,6 +20,7 @@ import io.cairn.distribution.plugins.Plugins;
 import io.cairn.distribution.process.MemoryPlan;
 import io.cairn.distribution.requests.RequestPlugins;
 import io.cairn.environment.SplitMixRng;
+import io.cairn.environment.TypedText;
 import io.cairn.spi.archive.ArchivePlugin;
 import io.cairn.spi.archive.ObjectStore;
 import io.cairn.spi.auth.AccessControl;
@@ -67,6 +69,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -368,6 +371,40 @@ final class MemberParts implements PluginContext {
       }
     }
     return part;
+  }
+
+  /** The names in {@code --required-plugins}. */
+  List<String> required() {
+    return config.get(MemberOptions.REQUIRED_PLUGINS).stream()
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .toList();
+  }
+
+  /** Whether a plugin of this name has created its part. Any thread may call this method. */
+  boolean runs(String name) {
+    return registry.running().stream().anyMatch(each -> each.descriptor().name().equals(name));
+  }
+
+  /** Checks the required plugins before the data directory is touched. */
+  void requireInstalled() {
+    require(
+        name -> plugins().all().stream().anyMatch(each -> each.name().equals(name)),
+        "is not installed; check the plugins directory");
+  }
+
+  /** Checks the required plugins once all parts exist. */
+  void requireRunning() {
+    require(this::runs, "is not chosen or not enabled; check its options");
+  }
+
+  private void require(Predicate<String> isPresent, String otherwise) {
+    for (String name : required()) {
+      if (!isPresent.test(name)) {
+        throw new PluginException(
+            "the plugin '%s' of --required-plugins %s".formatted(TypedText.name(name), otherwise));
+      }
+    }
   }
 
   /** Logs the drop-in jars. */

@@ -210,6 +210,7 @@ public final class Server {
     descriptors.requireEnough();
     ProcessLimits.requireThreads(THREADS);
     parts.logDropIns();
+    parts.requireInstalled();
     FileVolume volume = new FileVolume(config.dataDir(), parts.get(Disk.class), config.walDir());
     started.add("data directory", volume::unlock);
     if (parts.get(RequestTracer.class) instanceof AutoCloseable tracer) {
@@ -262,7 +263,6 @@ public final class Server {
             .requestPlugins()
             .start(
                 kernel,
-                kernel.callers(),
                 parts.get(MetricRegistry.class),
                 stop -> started.addOutward("interceptor or route", stop::run));
     exit.handOverWith(() -> handOver(kernel));
@@ -272,6 +272,7 @@ public final class Server {
     }
     parts.findBoundNetwork().ifPresent(network -> network.open(store()));
     parts.logRunning();
+    parts.requireRunning();
   }
 
   private void stopArchiver(MemberRun run) throws InterruptedException, ExecutionException {

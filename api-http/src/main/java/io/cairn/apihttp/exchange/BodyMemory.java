@@ -31,7 +31,7 @@ public final class BodyMemory {
   private static final int COPIES = 2;
 
   private final GatewayServices services;
-  private final HttpRequest request;
+
   private final HttpResponder response;
   private final Consumer<ApiError> refuse;
   private final MemoryCharge charge;
@@ -63,7 +63,7 @@ public final class BodyMemory {
       int bytesMax,
       Consumer<ApiError> refuse) {
     this.services = services;
-    this.request = request;
+
     this.response = response;
     this.refuse = refuse;
     this.charge = response.newCharge();
@@ -84,9 +84,7 @@ public final class BodyMemory {
       return;
     }
     CompletableFuture<Optional<Status>> checked =
-        services
-            .checkLogin(GatewayHeaders.metadataOf(request), response.attributes())
-            .toCompletableFuture();
+        services.checkLogin(response.caller()).toCompletableFuture();
     if (checked.isDone()) {
       admit(checked.resultNow());
       return;

@@ -9,6 +9,7 @@ import io.cairn.apigrpc.call.CallEnvironment;
 import io.cairn.apigrpc.call.RequestMetadata;
 import io.cairn.apigrpc.call.ResponseClient;
 import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
+import io.cairn.grpctls.TlsGate;
 import io.cairn.http2.ConnectionMemory;
 import io.cairn.http2.Http2Handler;
 import io.cairn.spi.environment.EventLog;
@@ -16,6 +17,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.MemoryCharge;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.StoreException;
+import io.cairn.spi.tls.TlsIdentity;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.netty.buffer.ByteBuf;
@@ -71,6 +73,7 @@ public final class HttpResponder implements ResponseClient {
   private ResponseSink sink;
   private State state = State.PENDING;
   private boolean isWebSocket;
+  private @Nullable TlsIdentity certificate;
 
   /**
    * Creates the responder for {@code request}.
@@ -109,9 +112,24 @@ public final class HttpResponder implements ResponseClient {
         .build();
   }
 
+  /**
+   * Lets the client's certificate identify the caller, unless a foreign web page has caused the
+   * request. A browser presents its certificate for any page.
+   */
+  public void acceptCertificate() {
+    certificate = OriginPolicy.isForeign(request) ? null : TlsGate.identityOf(channel);
+  }
+
+  private Caller certified(Caller caller) {
+    return certificate == null
+        ? caller
+        : new Caller(
+            caller.token(), certificate.commonName(), caller.requireLeader(), false, caller.call());
+  }
+
   /** Creates the {@code Caller} for a request that is not part of etcd's API. */
   public Caller caller() {
-    return GatewayServices.callerOf(GatewayHeaders.metadataOf(request), attributes());
+    return certified(GatewayServices.callerOf(GatewayHeaders.metadataOf(request), attributes()));
   }
 
   /**
@@ -128,8 +146,8 @@ public final class HttpResponder implements ResponseClient {
             RequestMetadata.remoteAddress(attributes()),
             this::execute);
     call.onEnd(room::end);
-    return RequestMetadata.caller(
-        RequestMetadata.of(GatewayHeaders.metadataOf(request)), null, call);
+    return certified(
+        RequestMetadata.caller(RequestMetadata.of(GatewayHeaders.metadataOf(request)), null, call));
   }
 
   public ByteBufAllocator allocator() {

@@ -63,6 +63,15 @@ public final class OriginPolicy {
     return onlyReads || isSameOrigin(origin, headers);
   }
 
+  /** Whether a browser says that a page of another origin has caused {@code request}. */
+  static boolean isForeign(HttpRequest request) {
+    HttpHeaders headers = request.headers();
+    String origin = headers.get(HttpHeaderNames.ORIGIN);
+    return origin == null
+        ? headers.get("Sec-Fetch-Site", "").endsWith("-site")
+        : !isSameOrigin(origin, headers);
+  }
+
   private boolean isListed(String origin) {
     return !origin.equals(ANY) && origins.contains(origin);
   }

@@ -58,6 +58,7 @@ public final class RouteEndpoints {
               .collect(Collectors.joining(", ")));
       return Exchange.IGNORES_BODY;
     }
+    response.acceptCertificate();
     return new RouteExchange(services, plugin, route.get(), request, response);
   }
 

@@ -3,6 +3,7 @@ package io.cairn.apihttp.routes;
 
 import com.google.protobuf.ByteString;
 import io.cairn.apigrpc.GatewayServices;
+import io.cairn.apigrpc.call.CallEnvironment;
 import io.cairn.apihttp.exchange.ApiError;
 import io.cairn.apihttp.exchange.BodyMemory;
 import io.cairn.apihttp.exchange.Exchange;
@@ -15,6 +16,9 @@ import io.cairn.spi.route.RouteRequest;
 import io.cairn.spi.route.RouteResponse;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
+import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
@@ -124,8 +128,18 @@ final class RouteExchange implements Exchange {
               charge.close();
               // Release the results of the store. The connection is charged for the response.
               response.execute(this::completed);
-            }),
+            })
+            .exceptionallyCompose(failure -> CompletableFuture.failedStage(translated(failure))),
         this::send);
+  }
+
+  /** etcd's API reports a missing login with the status 400, which routes need not imitate. */
+  private static Throwable translated(Throwable failure) {
+    return CallEnvironment.causeOf(failure) instanceof StoreException refusal
+            && refusal.reason() instanceof Reason.UserEmpty
+        ? new ApiError.Failure(
+            new ApiError(Status.Code.UNAUTHENTICATED, GatewayServices.textOf(refusal)))
+        : failure;
   }
 
   private void send(RouteResponse result) {

@@ -36,6 +36,7 @@ public final class MemberLifecycle {
    * Creates the instance, which immediately starts serving the cluster description. The member
    * registry must already have been recovered.
    *
+   * @param labels what this member announces in addition to its features
    * @param isSound whether this member's engine is free of known damage
    */
   public MemberLifecycle(
@@ -43,6 +44,7 @@ public final class MemberLifecycle {
       MemberRegistry members,
       PeerNetwork network,
       JoinMode joinMode,
+      List<String> labels,
       ClusterFacade cluster,
       BooleanSupplier isSound) {
     this.context = context;
@@ -57,7 +59,8 @@ public final class MemberLifecycle {
                 options.memberId(),
                 options.cluster().name(),
                 options.cluster().clientUrls(),
-                Feature.announce(ApiVersion.SERVER, List.of(Feature.values())),
+                Feature.withLabels(
+                    Feature.announce(ApiVersion.SERVER, List.of(Feature.values())), labels),
                 members.newestLevel()),
             context.proposer(),
             context.scheduler(),

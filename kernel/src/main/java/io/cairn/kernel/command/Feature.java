@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.command;
 
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /**
@@ -39,6 +39,16 @@ public enum Feature {
         .collect(Collectors.joining(".", version + "+", ""));
   }
 
+  /** Appends labels that are not features to the result of {@link #announce}. */
+  public static String withLabels(String version, List<String> labels) {
+    return labels.stream().map(label -> "." + label).collect(Collectors.joining("", version, ""));
+  }
+
+  /** Splits a published version into its numbers and labels. */
+  public static List<String> labelsOf(String version) {
+    return List.of(version.split("[+.]", -1));
+  }
+
   /** The name in announcements and metrics. It has only letters and hyphens, and never changes. */
   public String label() {
     return label;
@@ -46,6 +56,6 @@ public enum Feature {
 
   /** Whether the member that has published {@code version} has this feature. */
   public boolean isAnnouncedIn(String version) {
-    return Arrays.asList(version.split("[+.]", -1)).contains(label);
+    return labelsOf(version).contains(label);
   }
 }

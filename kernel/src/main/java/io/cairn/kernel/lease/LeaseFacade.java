@@ -30,6 +30,7 @@ import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.HeaderResult;
+import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
@@ -262,6 +263,18 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     return CompletableFuture.completedFuture(
         new Leases(
             header(), byDeadline != null ? byDeadline : leases.stream().map(Lease::id).toList()));
+  }
+
+  /** Reads linearizably whether a key in {@code range} is attached to a lease. */
+  public CompletionStage<Boolean> hasKeyIn(long id, KeyRange range, Caller.Call call) {
+    AttachedKeys keys = AttachedKeys.published(statePublisher);
+    // The scan stops for a call that has ended, so abandoned requests do not pile up.
+    return StoreFutures.then(
+        barrier.pass(),
+        _ ->
+            reads.run(() ->
+                CompletableFuture.completedFuture(
+                    !keys.allMatch(id, key -> !call.ended() && !range.contains(key)))));
   }
 
   /** Handles a keep-alive that another member has forwarded to the leader. */

@@ -133,14 +133,19 @@ public final class KernelWorld implements AutoCloseable {
 
   /** Sets the member's join mode from its next start on. */
   public void joinMode(JoinMode next) {
-    policy = new Kernel.Policy(next, false, 0, Optional.empty(), Optional.empty());
+    policy = new Kernel.Policy(next, false, 0, Optional.empty(), Optional.empty(), List.of());
   }
 
   /** Starts the member again with another policy. */
   public void restartWith(boolean learnerServesReads, long scrubNanos) {
     policy =
         new Kernel.Policy(
-            policy.joinMode(), learnerServesReads, scrubNanos, Optional.empty(), Optional.empty());
+            policy.joinMode(),
+            learnerServesReads,
+            scrubNanos,
+            Optional.empty(),
+            Optional.empty(),
+            List.of());
     crash(engine.commits());
   }
 

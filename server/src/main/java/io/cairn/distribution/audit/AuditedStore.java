@@ -5,7 +5,9 @@ import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Authenticator;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.route.RouteResponse;
 import io.cairn.spi.store.AuthService;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
@@ -13,7 +15,10 @@ import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.WatchService;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A store that records calls and their callers in the audit log. It records every
@@ -23,6 +28,7 @@ import java.util.function.Function;
 @ThreadSafe
 public final class AuditedStore implements StoreService {
   private final StoreService store;
+  private final Recorder recorder;
   private final KvService kv;
   private final WatchService watch;
   private final ClusterService cluster;
@@ -41,7 +47,7 @@ public final class AuditedStore implements StoreService {
       Authenticator authenticator,
       TimeSource time,
       Function<StoreException, String> errorText) {
-    Recorder recorder = new Recorder(log, access, authenticator, time, errorText);
+    this.recorder = new Recorder(log, access, authenticator, time, errorText);
     this.store = store;
     this.kv = new AuditedKeys(store.kv(), options, recorder);
     this.watch =
@@ -52,6 +58,20 @@ public final class AuditedStore implements StoreService {
     this.cluster = new AuditedCluster(store.cluster(), recorder);
     this.maintenance = new AuditedMaintenance(store.maintenance(), recorder);
     this.auth = new AuditedUsers(store.auth(), recorder);
+  }
+
+  /** Runs and records the call of a plugin's route. */
+  public <R> CompletionStage<R> route(
+      Caller caller, String name, Supplier<CompletionStage<R>> call) {
+    return recorder.call(
+        caller,
+        result ->
+            List.of(
+                result instanceof RouteResponse response
+                    ? Recorder.What.of(
+                        Recorder.What.ROUTE, "route", name, "status", "" + response.status())
+                    : Recorder.What.of(Recorder.What.ROUTE, "route", name)),
+        call);
   }
 
   @Override

@@ -191,17 +191,19 @@ final class Recorder {
    * @param keys the keys that the call concerns
    */
   record What(String call, List<Detail> details, @Nullable KeyRange keys) {
+    static final String ROUTE = "Route";
+
     static What of(String call, KeyRange keys) {
       return new What(call, List.of(), keys);
     }
 
     /**
-     * Whether the call reads or writes keys. A key range alone does not show this, because some
-     * administrative calls have one too. Those calls are recognized by their non-empty {@code
-     * details}.
+     * Whether the call reads or writes keys, or calls a route. A key range alone does not show
+     * this, because some administrative calls have one too. Those calls are recognized by their
+     * non-empty {@code details}.
      */
     boolean isAboutData() {
-      return keys != null && details.isEmpty();
+      return call.equals(ROUTE) || (keys != null && details.isEmpty());
     }
 
     /** Describes a call with up to two details, given as alternating names and values. */

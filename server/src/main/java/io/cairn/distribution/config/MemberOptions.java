@@ -6,6 +6,7 @@ import io.cairn.distribution.option.OptionSection;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** The options for a member's name and files. */
@@ -27,6 +28,10 @@ public final class MemberOptions {
           "quota-backend-bytes",
           0,
           "Storage in use at which puts are refused; 0 means 2 GiB, and -1 no quota.");
+  public static final Flag<List<String>> REQUIRED_PLUGINS =
+      SECTION.protecting(
+          SECTION.words(
+              "required-plugins", "", "Plugins without which no member begins to serve clients."));
   static final Flag<Boolean> NO_FSYNC =
       SECTION.bool("unsafe-no-fsync", false, "Disable fsync; a power cut loses data.");
   static final Flag<String> CONFIG_FILE =

@@ -2,9 +2,13 @@
 package io.cairn.distribution.plugins;
 
 import io.cairn.spi.plugin.Plugin;
+import io.cairn.spi.storage.files.NativeLibrary;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Driver;
 import java.sql.DriverManager;
@@ -12,6 +16,7 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -91,6 +96,47 @@ final class PluginLoader extends URLClassLoader {
       }
       return shared.loadClass(name);
     }
+  }
+
+  /**
+   * Keeps a plugin from loading a native library of the server. A file can belong to only one class
+   * loader, and the server may not have loaded it yet.
+   */
+  @Override
+  protected @Nullable String findLibrary(String name) {
+    String file = System.mapLibraryName(name);
+    Path servers =
+        NativeLibrary.findInstalled(file)
+            .filter(path -> path.endsWith("lib/native/" + file))
+            .orElse(null);
+    if (servers == null) {
+      return null;
+    }
+    try {
+      if (bundles(file)) {
+        // Libraries unpack their own version after this error.
+        throw new UnsatisfiedLinkError("'" + servers + "' belongs to the server");
+      }
+      Path copy = Files.createTempFile("cairn-", "-" + file);
+      copy.toFile().deleteOnExit();
+      try (OutputStream out = Files.newOutputStream(copy)) {
+        Files.copy(servers, out);
+      }
+      return copy.toAbsolutePath().toString();
+    } catch (IOException e) {
+      throw new PluginException("'" + servers + "' cannot be copied for the " + getName(), e);
+    }
+  }
+
+  private boolean bundles(String file) throws IOException {
+    for (URL url : getURLs()) {
+      try (var jar = new ZipFile(Path.of(URI.create(url.toString())).toFile())) {
+        if (jar.stream().anyMatch(entry -> entry.getName().endsWith(file))) {
+          return true;
+        }
+      }
+    }
+    return shared != null && shared.bundles(file);
   }
 
   @Override

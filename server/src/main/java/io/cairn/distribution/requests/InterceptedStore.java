@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.requests;
 
+import io.cairn.kernel.Kernel;
+import io.cairn.kernel.lease.LeaseFacade;
+import io.cairn.kernel.request.StoreFutures;
 import io.cairn.spi.auth.Requester;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.interceptor.Request;
@@ -11,6 +14,7 @@ import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.DeleteResult;
 import io.cairn.spi.store.HeaderResult;
+import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.MaintenanceService;
@@ -23,6 +27,7 @@ import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.RangeStream;
 import io.cairn.spi.store.RangeUsage;
 import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.Refusal;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
@@ -42,7 +47,7 @@ record InterceptedStore(
     MaintenanceService maintenance,
     AuthService auth)
     implements StoreService {
-  InterceptedStore(StoreService store, InterceptorChain chain) {
+  InterceptedStore(Kernel store, InterceptorChain chain) {
     this(
         new Keys(store.kv(), chain),
         new Watches(store.watch(), chain),
@@ -120,7 +125,7 @@ record InterceptedStore(
     }
   }
 
-  private record LeaseCalls(LeaseService leases, InterceptorChain chain) implements LeaseService {
+  private record LeaseCalls(LeaseFacade leases, InterceptorChain chain) implements LeaseService {
     @Override
     public CompletionStage<LeaseService.Granted> grant(Caller caller, long id, long ttlSeconds) {
       return chain.write(
@@ -132,7 +137,20 @@ record InterceptedStore(
     @Override
     public CompletionStage<HeaderResult> revoke(Caller caller, long id) {
       return chain.write(
-          caller, described(Request.Kind.LEASE_REVOKE), () -> leases.revoke(caller, id));
+          caller,
+          requester -> Request.ofLeaseRevoke(requester, id, range -> hasKeyIn(caller, id, range)),
+          () -> leases.revoke(caller, id));
+    }
+
+    /** Fails with a refusal, so that an outage does not count as a fault of the plugin. */
+    private CompletionStage<Boolean> hasKeyIn(Caller caller, long id, KeyRange range) {
+      return leases
+          .hasKeyIn(id, range, caller.call())
+          .exceptionally(failure -> {
+            throw Refusal.UNAVAILABLE.because(
+                "the keys of the lease cannot be read: "
+                    + StoreFutures.cause(failure).getMessage());
+          });
     }
 
     @Override

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.distribution.requests;
 
+import io.cairn.distribution.audit.AuditedStore;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.PluginException;
-import io.cairn.kernel.request.Callers;
+import io.cairn.kernel.Kernel;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.LazyLane;
 import io.cairn.spi.environment.Scheduler;
@@ -76,6 +77,16 @@ public final class RequestPlugins {
     return added;
   }
 
+  /** The names of the interceptors, in their order. */
+  public List<String> interceptorNames() {
+    return interceptors.stream().map(link -> link.calls().name()).toList();
+  }
+
+  /** Records all later calls of routes. */
+  public void audit(AuditedStore log) {
+    routes.forEach(each -> each.audit(log));
+  }
+
   /** The routes, for transports. */
   public List<MountedRoutes> routes() {
     return List.copyOf(routes);
@@ -85,12 +96,10 @@ public final class RequestPlugins {
    * Starts the plugins, and returns the store for all clients and extensions. Without interceptors,
    * that is {@code store} itself.
    *
-   * @param callers identifies callers as {@code store} does
    * @param stops receives the action that stops each plugin
    */
-  public StoreService start(
-      StoreService store, Callers callers, MetricRegistry metrics, Consumer<Runnable> stops) {
-    var started = new InterceptorChain(List.copyOf(interceptors), callers);
+  public StoreService start(Kernel store, MetricRegistry metrics, Consumer<Runnable> stops) {
+    var started = new InterceptorChain(List.copyOf(interceptors), store.callers());
     chain = started;
     if (interceptors.isEmpty() && routes.isEmpty()) {
       return store;
@@ -105,8 +114,7 @@ public final class RequestPlugins {
         .log()
         .info(
             "started interceptors and routes",
-            EventLog.field(
-                "interceptors-in-order", checks.stream().map(PluginCalls::name).toList()),
+            EventLog.field("interceptors-in-order", interceptorNames()),
             EventLog.field("routes", routeOwners.keySet().stream().sorted().toList()));
     return served;
   }

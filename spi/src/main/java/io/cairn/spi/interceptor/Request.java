@@ -12,6 +12,9 @@ import io.cairn.spi.store.TxnRequest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +41,7 @@ public final class Request {
     COMPACT,
     /** The grant of a lease. */
     LEASE_GRANT,
-    /** The revocation of a lease. The keys that it deletes are not known in advance. */
+    /** The revocation of a lease. {@link Request#deletesIn} tells which keys it deletes. */
     LEASE_REVOKE,
     /** A query for all leases, or for the time to live and the key names of one lease. */
     LEASE_QUERY,
@@ -46,14 +49,27 @@ public final class Request {
     ROUTE
   }
 
+  private record Revoked(long id, Function<KeyRange, CompletionStage<Boolean>> hasKeyIn) {}
+
   private final Requester requester;
   private final Kind kind;
   private final long ttlSeconds;
+  private final @Nullable Revoked revoked;
   private final List<PutRequest> puts = new ArrayList<>();
   private final List<KeyRange> deletes = new ArrayList<>();
   private final List<KeyRange> reads = new ArrayList<>();
 
   private Request(Requester requester, Kind kind, long ttlSeconds, @Nullable Operation operation) {
+    this(requester, kind, ttlSeconds, operation, null);
+  }
+
+  private Request(
+      Requester requester,
+      Kind kind,
+      long ttlSeconds,
+      @Nullable Operation operation,
+      @Nullable Revoked revoked) {
+    this.revoked = revoked;
     this.requester = requester;
     this.kind = kind;
     this.ttlSeconds = ttlSeconds;
@@ -90,6 +106,16 @@ public final class Request {
     return new Request(requester, Kind.LEASE_GRANT, ttlSeconds, null);
   }
 
+  /**
+   * Describes the revocation of a lease.
+   *
+   * @param hasKeyIn tells whether a key in a range is attached to the lease
+   */
+  public static Request ofLeaseRevoke(
+      Requester requester, long id, Function<KeyRange, CompletionStage<Boolean>> hasKeyIn) {
+    return new Request(requester, Kind.LEASE_REVOKE, 0, null, new Revoked(id, hasKeyIn));
+  }
+
   /** The sender. */
   public Requester requester() {
     return requester;
@@ -111,9 +137,26 @@ public final class Request {
     return puts.stream().filter(put -> !put.ignoreValue() && put.key().startsWith(start)).toList();
   }
 
-  /** The ranges to delete. Test them with {@link KeyRange#overlaps}. */
+  /** The ranges to delete, without the keys of a revoked lease. See {@link #deletesIn}. */
   public List<KeyRange> deletes() {
     return Collections.unmodifiableList(deletes);
+  }
+
+  /**
+   * Whether the request may delete a key in {@code range}, directly or by revoking its lease.
+   *
+   * <p>A revocation needs a linearizable read, which fails with a refusal if the cluster is
+   * unavailable. For other requests, the stage is already complete.
+   */
+  public CompletionStage<Boolean> deletesIn(KeyRange range) {
+    return revoked == null
+        ? CompletableFuture.completedFuture(deletes.stream().anyMatch(range::overlaps))
+        : revoked.hasKeyIn.apply(range);
+  }
+
+  /** The lease that a {@link Kind#LEASE_REVOKE} names; 0 for the other kinds. */
+  public long leaseId() {
+    return revoked == null ? 0 : revoked.id;
   }
 
   /** The ranges that are read, watched or compared, or whose previous values a write returns. */

@@ -43,6 +43,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -327,6 +328,44 @@ final class InterceptorsTest {
           .isEqualTo("204");
       assertThat(server.http("GET", "/metrics", "").lines())
           .anyMatch(line -> line.matches("cairn_rate_limit_requests_total.*\"refused\".* 1"));
+    }
+  }
+
+  @Test
+  void policyRefusesOnlyTheRevocationThatDeletesItsKeys() throws Exception {
+    Interceptor keep =
+        request -> {
+          if (await(request.deletesIn(KeyRange.prefix(Bytes.utf8("/ann/"))))) {
+            refuse(request);
+          }
+        };
+    try (PluginServer server = start(new Given("keep", 0, LONG, keep))) {
+      LeaseService leases = server.store().lease();
+      var _ = await(leases.grant(CLIENT, 1, 600));
+      var _ = await(leases.grant(CLIENT, 2, 600));
+      Map.of("/a", 1, "/ann/a", 1, "/bob/a", 2)
+          .forEach((key, lease) ->
+              await(
+                  server
+                      .store()
+                      .kv()
+                      .put(
+                          CLIENT,
+                          new PutRequest(
+                              Bytes.utf8(key), Bytes.EMPTY, lease, false, false, false))));
+
+      assertRefused(leases.revoke(CLIENT, 1), Refusal.PERMISSION_DENIED);
+      assertThat(leases.revoke(CLIENT, 2)).succeedsWithin(LONG);
+      assertThat(seen).map(Request::leaseId).containsExactly(1L);
+    }
+  }
+
+  @Test
+  void requiredPluginMustBeInstalledAndEnabled() {
+    for (String name : List.of("absent", "rate-limit")) {
+      assertThatThrownBy(() -> new PluginServer(directory, List.of(), "--required-plugins=" + name))
+          .isInstanceOf(StartException.class)
+          .hasMessageContainingAll(name, "--required-plugins");
     }
   }
 

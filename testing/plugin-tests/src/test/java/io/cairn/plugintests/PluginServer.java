@@ -23,14 +23,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** The default distribution with further plugins, and its clients. */
 final class PluginServer implements AutoCloseable {
   final EmbeddedServer embedded;
   final ManagedChannel channel;
-  private final HttpClient http =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   PluginServer(Path directory, List<Plugin> plugins, String... options) throws StartException {
     Distribution distribution = new StandardDistribution();
@@ -58,6 +58,11 @@ final class PluginServer implements AutoCloseable {
 
   static Caller caller(@Nullable String token) {
     return new Caller(token, null, false, false, Caller.Call.ENDLESS);
+  }
+
+  void useTls(SSLContext context) {
+    http.close();
+    http = HttpClient.newBuilder().sslContext(context).build();
   }
 
   StoreService store() {

@@ -19,10 +19,15 @@ import io.cairn.spi.route.Routes;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.Refusal;
+import io.cairn.tls.CertificateAuthority;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.netty.handler.ssl.JdkSslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +75,7 @@ final class RoutesTest {
       assertThat(server.http("GET", "/plugins/count/keys?prefix=/bob/", "", "Authorization", token))
           .startsWith("403");
       assertThat(server.http("GET", "/plugins/count/keys", ""))
-          .isEqualTo("400 etcdserver: user name is empty");
+          .isEqualTo("401 etcdserver: user name is empty");
     }
   }
 
@@ -168,6 +173,59 @@ final class RoutesTest {
 
       assertThatThrownBy(() -> length(server, "four")).hasMessageContaining("user name is empty");
     }
+  }
+
+  @Test
+  void certificateLogsInUnlessAForeignPageCallsAndEachCallIsAudited() throws Exception {
+    var ca = CertificateAuthority.create("test", 2);
+    Path trusted = directory.resolve("ca.crt");
+    Path certificate = directory.resolve("ann.crt");
+    Path key = directory.resolve("ann.key");
+    Path audit = directory.resolve("audit");
+    ca.material().write(trusted, directory.resolve("ca.key"));
+    ca.issue("ann", List.of("127.0.0.1"), CertificateAuthority.Purpose.MEMBER, 2)
+        .write(certificate, key);
+    var tls =
+        (JdkSslContext)
+            SslContextBuilder.forClient()
+                .sslProvider(SslProvider.JDK)
+                .trustManager(trusted.toFile())
+                .keyManager(certificate.toFile(), key.toFile())
+                .build();
+    Route me =
+        new Route.Http(
+            "POST",
+            "/me",
+            (_, context) ->
+                RouteResponse.text(
+                    context.requester().user() + "/" + context.requester().certificateName()));
+    try (var server =
+        new PluginServer(
+            directory,
+            List.of(new Given("t", me)),
+            "--listen-client-urls=https://127.0.0.1:0",
+            "--cert-file=" + certificate,
+            "--key-file=" + key,
+            "--trusted-ca-file=" + trusted,
+            "--client-cert-auth",
+            "--audit-log=" + audit)) {
+      server.useTls(tls.context());
+      var _ = server.enableUsers();
+
+      assertThat(server.http("POST", "/plugins/t/me", "b".repeat(200_000)))
+          .isEqualTo("200 ann/ann");
+      assertThat(server.http("POST", "/plugins/t/me", "", "Authorization", server.logIn("root")))
+          .isEqualTo("200 root/ann");
+      assertThat(server.http("POST", "/plugins/t/me", "", "Origin", "https://other.example"))
+          .startsWith("401");
+      assertThat(server.http("POST", "/plugins/t/me", "", "Sec-Fetch-Site", "cross-site"))
+          .startsWith("401");
+    }
+    assertThat(Files.readAllLines(audit))
+        .filteredOn(line -> line.contains("POST /plugins/t/me"))
+        .hasSize(4)
+        .anyMatch(line -> line.contains("\"ann\"") && line.contains("\"200\""))
+        .anyMatch(line -> line.contains("user name is empty"));
   }
 
   @Test
