@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Applies random operations to a log and tracks the expected content. The log must contain
@@ -78,9 +77,6 @@ final class LogScript {
   /** The entries that a persist has declared to be committed. */
   private final TreeMap<Long, Entry> committed = new TreeMap<>();
 
-  /** The indexes of committed entries that a crash has removed from the end of the log. */
-  private final TreeSet<Long> lost = new TreeSet<>();
-
   LogScript(Random dice, VirtualDisk disk) throws IOException {
     this.dice = dice;
     this.disk = disk;
@@ -135,15 +131,10 @@ final class LogScript {
   private void checkCommitted(Model found) {
     long commit = found.hardState.commit();
     for (Entry entry : found.entries.headMap(commit, true).values()) {
-      if (!lost.contains(entry.index()) && !entry.equals(committed.get(entry.index()))) {
+      if (!entry.equals(committed.get(entry.index()))) {
         throw new AssertionError("entry " + entry + " passes for committed in " + describe(found));
       }
     }
-    // Other members may have committed the entries that this log has lost. This test allows those
-    // indexes to be written again.
-    // An earlier batch may still call them committed. A real leader would send the same entries.
-    lost.addAll(committed.tailMap(found.last(), false).keySet());
-    committed.tailMap(commit, false).clear();
   }
 
   static Model found(RecoveredLog recovered) {
@@ -199,24 +190,39 @@ final class LogScript {
     Model before = latest();
     HardState state = before.hardState;
     long from = before.last() + 1;
-    long truncateFrom = 0;
-    long term = Math.max(1, state.term());
+
+    long term = Math.max(committedTerm(), state.term());
     if (dice.nextInt(5) == 0) {
-      term = state.term() + 1;
+      term++;
       if (before.last() > before.base && dice.nextBoolean()) {
         from = Math.max(before.base + 1, before.last() - dice.nextInt(4));
         // Committed entries are never replaced, and compacted ones are committed.
         from = Math.max(from, Math.max(wal.cutIndex(), state.commit()) + 1);
-        truncateFrom = from <= before.last() ? from : 0;
       }
     }
+    // Other members keep the committed entries that a crash has taken, and a leader sends them
+    // again.
+    for (Entry entry : committed.tailMap(Math.max(before.base, wal.cutIndex()), false).values()) {
+      if (!entry.equals(before.entries.get(entry.index()))) {
+        from = entry.index();
+        break;
+      }
+      from = Math.max(from, entry.index() + 1);
+    }
+    if (from > before.last() + 1 || committed.tailMap(from).size() <= committedIndex() - from) {
+      installSnapshot(); // The crash has also taken a snapshot.
+      return;
+    }
+    long truncateFrom = from <= before.last() ? from : 0;
     HardState next = new HardState(term, dice.nextInt(3), state.commit());
     next = term == state.term() ? new HardState(term, state.vote(), state.commit()) : next;
     List<Entry> entries = new ArrayList<>();
     for (int i = dice.nextInt(4); i >= 0; i--) {
       byte[] payload = new byte[dice.nextInt(dice.nextInt(10) == 0 ? 3000 : 200)];
       dice.nextBytes(payload);
-      entries.add(Entry.of(from++, term, EntryKind.COMMAND, Bytes.of(payload)));
+      entries.add(
+          committed.getOrDefault(from, Entry.of(from, term, EntryKind.COMMAND, Bytes.of(payload))));
+      from++;
     }
     long uncommitted = Math.max(0, from - 1 - state.commit());
     long commit = state.commit() + dice.nextInt((int) uncommitted + 1);
@@ -234,14 +240,24 @@ final class LogScript {
    */
   private void installSnapshot() throws IOException {
     Model before = latest();
-    long committedBefore = Math.max(wal.cutIndex(), before.hardState.commit());
+    long committedBefore =
+        Math.max(committedIndex(), Math.max(wal.cutIndex(), before.hardState.commit()));
     long index = Math.max(committedBefore + 1, before.last() - 3 + dice.nextInt(9));
-    HardState later = new HardState(before.hardState.term() + 1, 0, index);
+    HardState later =
+        new HardState(Math.max(committedTerm(), before.hardState.term()) + 1, 0, index);
     SnapshotPoint point = new SnapshotPoint(index, later.term(), MEMBERS);
     append(new Persist(++token, later, point, 0, List.of()));
     if (dice.nextBoolean()) {
       sync();
     }
+  }
+
+  private long committedIndex() {
+    return committed.isEmpty() ? 0 : committed.lastKey();
+  }
+
+  private long committedTerm() {
+    return committed.values().stream().mapToLong(Entry::term).max().orElse(1);
   }
 
   private void append(Persist persist) throws IOException {
