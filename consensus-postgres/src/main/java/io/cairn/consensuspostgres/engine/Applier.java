@@ -105,6 +105,11 @@ final class Applier {
     lane.execute(machine::makeDurable);
   }
 
+  /** Like {@link #makeDurable}, but later entries need not wait. */
+  void beginMakingDurable() {
+    lane.execute(machine::beginMakingDurable);
+  }
+
   /** Runs {@code next} after all queued work has finished. No more work may be queued. */
   void stop(Runnable next) {
     lane.execute(() -> seen.close(next));

@@ -76,6 +76,9 @@ final class ExchangeLoop {
   /** Whether the state has been made durable since the last confirmed exchange. */
   private boolean isSaved;
 
+  /** The end of the last closed segment for which the state has been made durable. */
+  private long savedBoundary;
+
   // The journal lane writes these two fields. Their values are immutable, so any thread may read
   // them. When a response arrives, `leadership` is updated before any waiting reads are completed
   // (C16).
@@ -336,6 +339,12 @@ final class ExchangeLoop {
     reads.complete(confirmed.index());
     if (response.receipt().sequence() == sequence) {
       hintOthers(applied.configuration(), confirmed.index());
+    }
+    // A closed segment is soon dropped. A member that lost its entries in a crash would depend on
+    // the snapshot, which a diverged leader may have stored.
+    if (savedBoundary < confirmed.boundary() && confirmed.boundary() <= applied.index()) {
+      savedBoundary = confirmed.boundary();
+      applier.beginMakingDurable();
     }
     gate.observe(response.members());
     attendance.observe(response.members(), applied.configuration(), confirmedNanos);

@@ -285,6 +285,11 @@ public final class ReplicatedState implements StateMachine {
   }
 
   @Override
+  public void beginMakingDurable() {
+    var _ = flush.flushDurably();
+  }
+
+  @Override
   public boolean appliesBeforeLogged() {
     return flush.canHoldMore();
   }

@@ -322,6 +322,11 @@ final class ObservedConsensus implements Consensus {
     }
 
     @Override
+    public void beginMakingDurable() {
+      machine.beginMakingDurable();
+    }
+
+    @Override
     public long revision() {
       return machine.revision();
     }

@@ -142,6 +142,10 @@ final class Mishaps {
       remedies.disarm();
     } else {
       site.await("a rebuild", () -> !machine.isServing() || machine.kernel() != diverged);
+      if (site.sharesLog()) {
+        // The healthy members have the only trusted data until they have stored a snapshot.
+        site.others(machine).stream().filter(_ -> !site.oneIn(4)).forEach(each -> each.crash(true));
+      }
       site.riskStorm();
     }
   }

@@ -75,13 +75,7 @@ public final class Operator implements AutoCloseable {
         mishaps.startFormerVolume(machine);
       }
       case SWAPPED_ADDRESSES -> mishaps.swapAddresses();
-      case DIVERGENCE -> {
-        mishaps.diverge();
-        if (!remedies.awaitTrustedData()) {
-          site.reached.count("advice: restore a backup");
-          disasters.restore(before);
-        }
-      }
+      case DIVERGENCE -> mishaps.diverge();
       case DRILL -> mishaps.drill();
       case CLOCK_STEP -> mishaps.stepClock();
       case ARCHIVE_OUTAGE -> mishaps.interruptArchive();

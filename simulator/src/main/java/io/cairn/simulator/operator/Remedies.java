@@ -49,23 +49,6 @@ final class Remedies {
         () -> !site.isStormy() && machines.stream().allMatch(Machine::isServing));
   }
 
-  /**
-   * Waits until all members serve after a divergence. Returns false if all need the distrusted
-   * snapshot instead, because the healthy members have crashed before they could replace it.
-   */
-  boolean awaitTrustedData() {
-    BooleanSupplier isLost =
-        () ->
-            site.machines.stream()
-                .allMatch(each -> !each.isServing() && each.hasSaid("If none is left, restore"));
-    followUntil(
-        "trusted data",
-        () ->
-            !site.isStormy()
-                && (isLost.getAsBoolean() || site.machines.stream().allMatch(Machine::isServing)));
-    return !isLost.getAsBoolean();
-  }
-
   private void follow(Machine machine) {
     for (Advice each : advice) {
       if (machine.hasSaid(each.words())) {

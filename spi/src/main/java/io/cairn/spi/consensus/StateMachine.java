@@ -65,6 +65,11 @@ public interface StateMachine {
    */
   default void makeDurable() {}
 
+  /** Like {@link #makeDurable}, but may finish in the background. */
+  default void beginMakingDurable() {
+    makeDurable();
+  }
+
   /** The revision of the applied state as clients see it, or 0 if the state has no revisions. */
   default long revision() {
     return 0;
