@@ -4,7 +4,7 @@ package io.cairn.member;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.cluster.ClusterDescription;
 import io.cairn.kernel.cluster.Joiner;
-import io.cairn.kernel.cluster.MemberIds;
+import io.cairn.kernel.directory.Finding;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.directory.Repair;
 import io.cairn.kernel.directory.Repairs;
@@ -143,7 +143,7 @@ final class AutoRejoin {
       if (findPending().filter(repair -> !replaces(repair, replaced)).isPresent()) {
         repairs.abandon();
       }
-      repairs.begin(Repair.Kind.REJOIN, prefixOf(replaced) + why);
+      repairs.begin(Finding.lostLog(replaced, why));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -185,10 +185,6 @@ final class AutoRejoin {
   }
 
   private static boolean replaces(Repair repair, long member) {
-    return repair.cause().startsWith(prefixOf(member));
-  }
-
-  private static String prefixOf(long member) {
-    return (member == 0 ? "unknown member" : "member " + MemberIds.text(member)) + ": ";
+    return repair.finding().member() == member;
   }
 }

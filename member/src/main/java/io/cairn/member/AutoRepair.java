@@ -5,6 +5,7 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.EngineDirectories;
+import io.cairn.kernel.directory.Finding;
 import io.cairn.kernel.directory.Repair;
 import io.cairn.kernel.directory.Repairs;
 import io.cairn.kernel.maintenance.DamagedStorage;
@@ -92,7 +93,7 @@ final class AutoRepair {
    * Prepares the engines of an open data directory. Returns the damage if the member must {@link
    * #fetch} a snapshot instead of opening the store.
    */
-  Optional<String> prepare(EngineDirectories engines, Consensus consensus) throws IOException {
+  Optional<Finding> prepare(EngineDirectories engines, Consensus consensus) throws IOException {
     // Disable repairs under --force-new-cluster. A repair restarts the server with the same
     // options, which would remove any members that have joined since the last start.
     if (settings.upkeep().autoRepair()
@@ -100,7 +101,7 @@ final class AutoRepair {
         && EngineRebuild.isPossibleWith(consensus)) {
       source = () -> !consensus.needsMajority() || stopped.hasMetOthers(disk);
     }
-    Optional<String> cause = rebuild.findCause(engines);
+    Optional<Finding> cause = rebuild.findCause(engines);
     StartAction.Engine action =
         StartAction.Engine.decide(cause.isPresent(), source != null, consensus.needsMajority());
     switch (action) {
@@ -112,7 +113,10 @@ final class AutoRepair {
       case REFILL -> rebuild.refill(engines, cause.orElseThrow());
     }
     // The member may have stopped before its report of the divergence was stored.
-    if (repairs.findPending().map(Repair::cause).filter(DamagedStorage::isDivergence).isPresent()) {
+    if (repairs
+        .findPending()
+        .filter(each -> each.finding().kind() == Finding.Kind.DIVERGENCE)
+        .isPresent()) {
       reported = consensus.distrustSnapshot().toCompletableFuture();
     }
     if (!repairs.history().isEmpty()) {
@@ -122,12 +126,12 @@ final class AutoRepair {
   }
 
   /** Begins to fetch a snapshot. */
-  EngineRebuild.Fetch fetch(EngineRebuild.Parts parts) {
-    return rebuild.fetch(parts);
+  EngineRebuild.Fetch fetch(EngineRebuild.Parts parts, Finding cause) {
+    return rebuild.fetch(parts, cause);
   }
 
   /** Counts the fetch as a repair, and frees space for it. No peer may be connected yet. */
-  void recordFetch(EngineDirectories engines, String damage) throws IOException {
+  void recordFetch(EngineDirectories engines, Finding damage) throws IOException {
     rebuild.prepareFetch(engines, damage);
   }
 

@@ -9,6 +9,7 @@ import io.cairn.kernel.Kernel;
 import io.cairn.kernel.cluster.IdAssignedException;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.EngineDirectories;
+import io.cairn.kernel.directory.Finding;
 import io.cairn.kernel.directory.MemberIdentity;
 import io.cairn.kernel.repair.EngineRebuild;
 import io.cairn.kernel.request.StoreFutures;
@@ -133,7 +134,7 @@ public final class MemberRun implements AutoCloseable {
     if (replication.rejoins()) {
       parts.consensus.get().whenLogIsLost(this::takeOverLoss);
     }
-    Optional<String> damage = repair.prepare(parts.engines.get(), parts.consensus.get());
+    Optional<Finding> damage = repair.prepare(parts.engines.get(), parts.consensus.get());
     if (damage.isPresent()) {
       fetchEngine(damage.get(), steps);
       return;
@@ -167,22 +168,25 @@ public final class MemberRun implements AutoCloseable {
     network.start(self.clusterId(), self.memberId(), self.incarnation(), self.boot());
   }
 
-  private void fetchEngine(String damage, Steps steps) throws IOException {
+  private void fetchEngine(Finding damage, Steps steps) throws IOException {
     // No leader would send a snapshot to a removed member.
     var _ = steps.untilEnd(rejoin.watchRemoval(home.identity())).thenAccept(departed::complete);
-    EngineRebuild.Fetch begun = repair.fetch(parts.rebuild.get());
+    EngineRebuild.Fetch begun = repair.fetch(parts.rebuild.get(), damage);
     fetch = Optional.of(begun);
     // Consensus has accepted the log by now. If the log is lost, a record of the rebuild would only
     // displace that of a pending rejoin.
     repair.recordFetch(parts.engines.get(), damage);
     connect();
-    CompletableFuture<?> ended = CompletableFuture.anyOf(begun.installed(), departed, loss);
+    CompletableFuture<?> ended =
+        CompletableFuture.anyOf(begun.installed(), begun.cleared(), departed, loss);
     steps.after(
         explained(ended, "the storage engine cannot be rebuilt"),
         _ -> {
           requireLogKept();
           if (departed.isDone()) {
             leave(steps);
+          } else if (begun.cleared().isDone()) {
+            restart("the storage engine is readable again; restarting to use it", steps);
           } else {
             restart("the storage engine has been replaced; restarting to use it", steps);
           }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.DamageMarks;
+import io.cairn.kernel.directory.EngineDirectories;
+import io.cairn.kernel.directory.Finding;
 import io.cairn.kernel.directory.MemberDirectory;
 import io.cairn.kernel.directory.Repair;
 import io.cairn.kernel.directory.Repairs;
@@ -18,6 +20,11 @@ import io.cairn.spi.consensus.ConsensusException;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.Probe;
 import io.cairn.spi.network.MemberNetwork;
+import io.cairn.spi.storage.Cursor;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
+import io.cairn.spi.storage.StorageView;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.virtualtime.VirtualDisk;
 import io.cairn.virtualtime.VirtualTime;
@@ -42,11 +49,15 @@ final class MemberRunTest {
   private final Repairs repairs = new Repairs(disk, time, log, 1);
   private Predicate<ConsensusException> takesOver = _ -> false;
   private boolean isConnected;
+  private EngineDirectories.Opener opener =
+      _ -> {
+        throw new AssertionError("a damaged engine is opened");
+      };
 
   @BeforeEach
   void damageTheEngine() throws IOException {
     var _ = new MemberDirectory(disk, "data").create("fake", 1, 2, 3);
-    new DamageMarks(disk).mark("a flipped bit");
+    new DamageMarks(disk).mark(Finding.damage("a flipped bit"));
   }
 
   @Test
@@ -74,7 +85,7 @@ final class MemberRunTest {
   /** Only the record tells the member that it has asked for its own removal. */
   @Test
   void interruptedRejoinKeepsItsRecord() throws IOException {
-    repairs.begin(Repair.Kind.REJOIN, "member 2: refused");
+    repairs.begin(Finding.lostLog(2, "refused"));
 
     assertRejoins(
         start(() -> {
@@ -85,7 +96,7 @@ final class MemberRunTest {
 
   @Test
   void noPeerIsConnectedBeyondTheLimitOfRepairs() throws IOException {
-    repairs.begin(Repair.Kind.REBUILD, "earlier damage");
+    repairs.begin(Finding.damage("earlier damage"));
     repairs.finish();
 
     assertThat(start(CompletableFuture::new))
@@ -95,13 +106,60 @@ final class MemberRunTest {
     assertThat(isConnected).isFalse();
   }
 
+  @Test
+  void markIsClearedOnlyIfAnUnreadableEngineBecomesReadable() throws IOException {
+    disk.createDirectories("member/engine-1");
+    disk.create("member/engine-1/data").close();
+    assertThat(waitWith(_ -> readableEngine())).as("a record may be missing").isNotDone();
+    assertThat(
+            waitWith(_ -> {
+              throw new StorageException.Damaged("tag mismatch");
+            }))
+        .isNotDone();
+
+    assertThat(waitWith(_ -> readableEngine()))
+        .isCompletedWithValueMatching(StartResult.Restart.class::isInstance);
+    assertThat(new DamageMarks(disk).findCause()).isEmpty();
+    assertThat(repairs.findPending()).isEmpty();
+  }
+
+  @Test
+  void divergedEngineIsNotExamined() throws IOException {
+    disk.createDirectories("member/engine-1");
+    disk.create("member/engine-1/data").close();
+    new DamageMarks(disk).mark(Finding.of(Finding.divergence(5)));
+
+    assertThat(waitWith(opener)).isNotDone();
+  }
+
+  private CompletableFuture<StartResult> waitWith(EngineDirectories.Opener engines) {
+    opener = engines;
+    CompletableFuture<StartResult> result = start(CompletableFuture::new);
+    time.passMillis(11_000);
+    return result;
+  }
+
+  /** Returns an engine that has an applied index, and no other row. */
+  private static StorageEngine readableEngine() {
+    StorageView view =
+        fake(
+            StorageView.class,
+            (method, arguments) -> {
+              if (method.equals("get")) {
+                ((StorageView.Found) arguments[2]).value(0, Bytes.utf8("12345678"));
+              }
+              return fake(Cursor.class, (_, _) -> false);
+            });
+    return fake(StorageEngine.class, (_, _) -> view);
+  }
+
   private static void assertRejoins(CompletableFuture<StartResult> start) {
     assertThat(start)
         .isCompletedWithValueMatching(
             result -> result instanceof StartResult.Restart restart && restart.rejoins());
   }
 
-  @SuppressWarnings("unchecked") // whenLogIsLost has a parameter of this type.
+  @SuppressWarnings({"unchecked", "FutureReturnValueIgnored"}) // Fakes are untyped.
   private CompletableFuture<StartResult> start(Supplier<CompletableFuture<Void>> fetch) {
     Consensus consensus =
         fake(
@@ -135,15 +193,15 @@ final class MemberRunTest {
                 SpareMemory.NONE))
         .volume(() -> disk)
         .repairs(repairs)
-        .network(fake(MemberNetwork.class, (method, _) -> isConnected |= method.equals("start")))
-        .naming(Naming.LITERAL)
-        .storage(
-            new StorageSource(
-                "fake",
-                true,
-                _ -> {
-                  throw new AssertionError("a damaged engine is opened");
+        .network(
+            fake(
+                MemberNetwork.class,
+                (method, _) -> {
+                  isConnected |= method.equals("start");
+                  return new CompletableFuture<>();
                 }))
+        .naming(Naming.LITERAL)
+        .storage(new StorageSource("fake", true, opener))
         .consensus(new ConsensusSource(_ -> consensus, _ -> true, Optional.empty()))
         .access(new AccessPlugin.Parts(AccessControl.open(), Authenticator.ANONYMOUS))
         .host((self, _) -> KernelOptions.defaults(self.clusterId(), self.memberId()))

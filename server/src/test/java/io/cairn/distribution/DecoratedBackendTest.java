@@ -11,6 +11,7 @@ import io.cairn.spi.decorator.ValueCodec;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.StorageBackend;
 import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageOptions;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The server and its tools keep the rules D5 and D6. */
+/** The server and its tools keep the rules D5 to D7. */
 final class DecoratedBackendTest {
   private static final Distribution PLAIN = Distribution.installed();
   private static final Distribution DECORATED =
@@ -110,6 +111,18 @@ final class DecoratedBackendTest {
     }
   }
 
+  @Test
+  void wrongKeyIsRefusedAndIsNotDamage() throws Exception {
+    write("sqlite+a");
+    Distribution wrong = PLAIN.with(new Labelling("a", "other"));
+
+    assertThatThrownBy(() -> start(wrong, "data", "sqlite+a"))
+        .hasCauseInstanceOf(StorageException.Failed.class)
+        .hasMessageContainingAll("sqlite+a", "options");
+    assertThat(tool(wrong, "defrag", dataDir("data"))).contains("exit 1", "options");
+    assertServes("data", "sqlite+a");
+  }
+
   private void write(String backend) throws StartException {
     try (EmbeddedServer server = start(DECORATED, "data", backend)) {
       server.client().put("key", "stored");
@@ -151,8 +164,12 @@ final class DecoratedBackendTest {
     return SmallDistributionRestoreTest.tool(distribution, arguments);
   }
 
-  /** Puts its name before each value. */
-  private record Labelling(String name) implements StorageDecorator, ValueCodec {
+  /** Puts its key before each value. */
+  private record Labelling(String name, String key) implements StorageDecorator, ValueCodec {
+    Labelling(String name) {
+      this(name, name);
+    }
+
     @Override
     public PluginDescriptor descriptor() {
       return PluginDescriptor.of(
@@ -180,7 +197,7 @@ final class DecoratedBackendTest {
     }
 
     private Bytes label() {
-      return Bytes.utf8("<" + name + ">");
+      return Bytes.utf8("<" + key + ">");
     }
   }
 }

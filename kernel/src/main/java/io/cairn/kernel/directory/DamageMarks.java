@@ -25,14 +25,24 @@ public final class DamageMarks {
   }
 
   /** Durably marks the current engine as damaged. */
-  public void mark(String cause) throws IOException {
+  public void mark(Finding cause) throws IOException {
+    mark(current(), cause);
+  }
+
+  /** Durably marks the engine in a directory, which a snapshot may be replacing. */
+  public void mark(String engine, Finding cause) throws IOException {
     SmallFile.replace(
-        disk, ofCurrent(), cause.substring(0, Math.min(cause.length(), CAUSE_LENGTH_MAX)) + "\n");
+        disk, engine + EngineListing.DAMAGED, cause.shortened(CAUSE_LENGTH_MAX).format() + "\n");
   }
 
   /** Durably removes the current engine's damage marker, if there is one. */
   public void unmark() throws IOException {
-    disk.remove(ofCurrent());
+    unmark(current());
+  }
+
+  /** Durably removes the damage marker of the engine in a directory. */
+  public void unmark(String engine) throws IOException {
+    disk.remove(engine + EngineListing.DAMAGED);
     listing.sync();
   }
 
@@ -40,9 +50,12 @@ public final class DamageMarks {
    * Reads the cause from the current engine's damage marker. The result is empty if there is no
    * marker.
    */
-  public Optional<String> findCause() throws IOException {
-    String path = ofCurrent();
-    return disk.exists(path) ? Optional.of(SmallFile.read(disk, path).strip()) : Optional.empty();
+  public Optional<Finding> findCause() throws IOException {
+    String path = current() + EngineListing.DAMAGED;
+    return disk.exists(path)
+        ? Optional.of(
+            Finding.parse(SmallFile.read(disk, path).stripTrailing(), Repair.Kind.REBUILD))
+        : Optional.empty();
   }
 
   /**
@@ -59,7 +72,7 @@ public final class DamageMarks {
     }
   }
 
-  private String ofCurrent() throws IOException {
-    return EngineListing.directory(listing.readCurrent().number()) + EngineListing.DAMAGED;
+  private String current() throws IOException {
+    return EngineListing.directory(listing.readCurrent().number());
   }
 }

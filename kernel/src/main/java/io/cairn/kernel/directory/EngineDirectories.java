@@ -91,6 +91,14 @@ public final class EngineDirectories implements EngineHome {
     return opener.open(listing.make(current));
   }
 
+  /** Opens the engine in an existing directory, from any thread, and changes no other engine. */
+  public StorageEngine openForExamination(String directory) throws IOException {
+    if (!disk.exists(directory)) {
+      throw new StorageException.Damaged("the directory '" + directory + "' is missing");
+    }
+    return opener.open(directory);
+  }
+
   /** Does the work of {@link #open} except for opening the engine. This method is idempotent. */
   public void prepare() throws IOException {
     current = listing.readCurrent().number();

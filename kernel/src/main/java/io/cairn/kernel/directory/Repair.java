@@ -11,9 +11,9 @@ import java.util.Optional;
  *
  * @param number the sequence number of the repair in this directory, starting at 1
  * @param begunMillis the wall clock time at which the repair began
- * @param cause the problem that triggered the repair, as one short line of ASCII
+ * @param finding the problem that triggered the repair
  */
-public record Repair(long number, long begunMillis, Kind kind, State state, String cause) {
+public record Repair(long number, long begunMillis, State state, Finding finding) {
   private static final int CAUSE_LENGTH_MAX = 140;
 
   /** The ways in which a data directory can be repaired. */
@@ -44,28 +44,36 @@ public record Repair(long number, long begunMillis, Kind kind, State state, Stri
     }
   }
 
-  /**
-   * Truncates the cause and replaces its unprintable characters, because it may quote damaged data.
-   */
+  /** Shortens the finding. */
   public Repair {
-    cause =
-        cause.substring(0, Math.min(cause.length(), CAUSE_LENGTH_MAX)).replaceAll("[^ -~]", "?");
+    finding = finding.shortened(CAUSE_LENGTH_MAX);
+  }
+
+  /** The way in which the directory is repaired. */
+  public Kind kind() {
+    return finding.repair();
+  }
+
+  /** The finding as one short line of ASCII. */
+  public String cause() {
+    return finding.text();
   }
 
   Repair with(State next) {
-    return new Repair(number, begunMillis, kind, next, cause);
+    return new Repair(number, begunMillis, next, finding);
   }
 
+  /** Only a pending repair stores its whole finding, so that the history stays a small file. */
   String line() {
     return number
         + " "
         + Instant.ofEpochMilli(begunMillis)
         + " "
-        + kind.label()
+        + kind().label()
         + " "
         + state.label()
         + " "
-        + cause
+        + (state == State.BEGUN ? finding.format() : cause())
         + "\n";
   }
 
@@ -80,9 +88,8 @@ public record Repair(long number, long begunMillis, Kind kind, State state, Stri
           new Repair(
               Long.parseLong(words[0]),
               Instant.parse(words[1]).toEpochMilli(),
-              Kind.valueOf(words[2].toUpperCase(Locale.ROOT)),
               State.valueOf(words[3].toUpperCase(Locale.ROOT)),
-              words[4]));
+              Finding.parse(words[4], Kind.valueOf(words[2].toUpperCase(Locale.ROOT)))));
     } catch (IllegalArgumentException | DateTimeException | ArithmeticException e) {
       return Optional.empty();
     }

@@ -115,7 +115,8 @@ public final class Repairs implements MetricSource {
    *
    * @throws TooMany if the limit is reached; the message says what to do
    */
-  public synchronized void begin(Repair.Kind kind, String cause) throws IOException {
+  public synchronized void begin(Finding finding) throws IOException {
+    Repair.Kind kind = finding.repair();
     if (findPending().filter(pending -> pending.kind() == kind).isPresent()) {
       return;
     }
@@ -126,19 +127,19 @@ public final class Repairs implements MetricSource {
                   + " so it stops; its disk or memory is probably faulty. The file '%s' in the data"
                   + " directory lists the repairs. Replace the hardware, or remove that file to"
                   + " allow more repairs")
-              .formatted(cause, recent, HISTORY));
+              .formatted(finding.text(), recent, HISTORY));
     }
     abandon();
     long last =
         Stream.concat(history.stream().map(Repair::number), kept.list().stream())
             .reduce(0L, Math::max);
-    Repair repair = new Repair(last + 1, time.wallMillis(), kind, Repair.State.BEGUN, cause);
+    Repair repair = new Repair(last + 1, time.wallMillis(), Repair.State.BEGUN, finding);
     record(repair);
     log.warn(
         "this member is repairing itself",
         field("repair", repair.number()),
         field("kind", kind.label()),
-        field("cause", cause));
+        field("cause", finding.text()));
   }
 
   /**

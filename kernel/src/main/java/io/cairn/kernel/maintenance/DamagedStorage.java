@@ -3,6 +3,7 @@ package io.cairn.kernel.maintenance;
 
 import static io.cairn.spi.environment.EventLog.field;
 
+import io.cairn.kernel.directory.Finding;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
@@ -45,8 +46,6 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int RETRIES_PER_REMINDER = 30;
-  private static final String DIVERGENCE =
-      "this member's data differs from the majority's at revision ";
 
   private final MemberStatus member;
   private final Consensus consensus;
@@ -139,24 +138,11 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
             .thenAccept(possible -> {
               if (possible) {
                 member.withdraw();
-                StorageException.Damaged damage = divergence(revision);
+                StorageException.Damaged damage = Finding.divergence(revision);
                 lane.execute(() -> rebuild.orElseThrow().whenDiverged().accept(damage));
                 leaveWhenPossible(damage, /* diverged= */ true);
               }
             });
-  }
-
-  /**
-   * Creates the exception that stops a member whose data at {@code revision} differs from the
-   * majority's.
-   */
-  public static StorageException.Damaged divergence(long revision) {
-    return new StorageException.Damaged(DIVERGENCE + revision);
-  }
-
-  /** Whether the recorded cause of a rebuild is a {@link #divergence}. */
-  public static boolean isDivergence(String cause) {
-    return cause.startsWith(DIVERGENCE);
   }
 
   /**
@@ -237,7 +223,8 @@ public final class DamagedStorage implements Consumer<StorageException.Damaged> 
     log.error(
         "the storage of this member is damaged; the member keeps running and keeps its"
             + " data, because a rebuild requires a majority of intact members. Start the other"
-            + " members. If they are lost or damaged too, decide which data to keep: start an"
+            + " members, and correct any changed option of the storage. If the others are lost"
+            + " or damaged too, decide which data to keep: start an"
             + " intact member with --force-new-cluster, or restore a backup",
         field("error", String.valueOf(damage.getMessage())),
         field("intact-members", census.sound().stream().map(Long::toHexString).toList()));

@@ -6,6 +6,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import io.cairn.kernel.cluster.MemberRegistry;
 import io.cairn.kernel.cluster.Membership;
 import io.cairn.kernel.command.Command;
+import io.cairn.kernel.directory.Finding;
 import io.cairn.kernel.maintenance.HistoryHash.Outcome;
 import io.cairn.kernel.options.KernelOptions.Comparisons;
 import io.cairn.kernel.peer.PeerCalls;
@@ -278,7 +279,7 @@ public final class HistoryComparison {
               .canRebuild()
               .thenApply(possible -> {
                 if (possible) {
-                  throw DamagedStorage.divergence(content.own().hashRevision());
+                  throw Finding.divergence(content.own().hashRevision());
                 }
                 return differing;
               });

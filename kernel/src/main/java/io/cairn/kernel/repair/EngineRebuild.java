@@ -5,7 +5,7 @@ import static io.cairn.spi.environment.EventLog.field;
 
 import io.cairn.kernel.directory.DamageMarks;
 import io.cairn.kernel.directory.EngineDirectories;
-import io.cairn.kernel.directory.EngineHome;
+import io.cairn.kernel.directory.Finding;
 import io.cairn.kernel.directory.Repair;
 import io.cairn.kernel.directory.Repairs;
 import io.cairn.kernel.maintenance.CorruptionAlarm;
@@ -19,6 +19,7 @@ import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.network.PeerNetwork;
+import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.storage.StorageException;
 import java.io.IOException;
 import java.util.Optional;
@@ -61,7 +62,7 @@ public final class EngineRebuild {
    * @param indexBytes the memory limit of the key index
    */
   public record Parts(
-      EngineHome engines,
+      EngineDirectories engines,
       Consensus consensus,
       PeerNetwork network,
       Scheduler scheduler,
@@ -90,7 +91,11 @@ public final class EngineRebuild {
    * was already recorded.
    */
   public synchronized boolean request(StorageException.Damaged damage) throws IOException {
+    Finding finding = Finding.of(damage);
     if (marks.findCause().isPresent()) {
+      if (finding.kind() == Finding.Kind.DIVERGENCE) {
+        marks.mark(finding); // No examination may clear this engine.
+      }
       return false;
     }
     if (isPending()) {
@@ -98,7 +103,7 @@ public final class EngineRebuild {
       // counts as a new repair.
       repairs.abandon();
     }
-    marks.mark(String.valueOf(damage.getMessage()));
+    marks.mark(finding);
     return true;
   }
 
@@ -106,33 +111,33 @@ public final class EngineRebuild {
    * Finishes any rebuild step left over from an earlier startup. Returns why the engine in use is
    * marked as damaged, if it is.
    */
-  public Optional<String> findCause(EngineDirectories engines) throws IOException {
+  public Optional<Finding> findCause(EngineDirectories engines) throws IOException {
     engines.prepare();
     marks.keepReplaced(repairs);
     return marks.findCause();
   }
 
   /** Abandons the rebuild of a marked engine. The mark stays. */
-  public void skip(String cause) throws IOException {
+  public void skip(Finding cause) throws IOException {
     log.warn(
         "the storage engine was found to be damaged, or to hold different data than the"
             + " other members; it is used nevertheless, because automatic repair is disabled"
             + " for this start",
-        field("cause", cause));
+        field("cause", cause.text()));
     if (isPending()) {
       repairs.abandon();
     }
   }
 
   /** Records a {@link #fetch} and frees space for it, or throws {@link Repairs.TooMany}. */
-  public void prepareFetch(EngineDirectories engines, String cause) throws IOException {
-    repairs.begin(Repair.Kind.REBUILD, cause);
+  public void prepareFetch(EngineDirectories engines, Finding cause) throws IOException {
+    repairs.begin(cause);
     repairs.freeSpaceToReplace(engines.current());
   }
 
   /** Switches to an empty engine for a shared log to fill, or throws {@link Repairs.TooMany}. */
-  public void refill(EngineDirectories engines, String cause) throws IOException {
-    repairs.begin(Repair.Kind.REBUILD, cause);
+  public void refill(EngineDirectories engines, Finding cause) throws IOException {
+    repairs.begin(cause);
     engines.discardNext();
     engines.openNext().close();
     var _ = engines.switchToNext();
@@ -144,6 +149,10 @@ public final class EngineRebuild {
     private final Consensus consensus;
     private final ReplacementEngine replacement;
     private final CompletableFuture<Void> installed;
+    private final CompletableFuture<Void> cleared = new CompletableFuture<>();
+
+    // Written by the thread that stops the member, read by the examination.
+    private volatile boolean stopped;
 
     private Fetch(Parts parts, Lane lane, EventLog log) {
       this.consensus = parts.consensus();
@@ -160,21 +169,71 @@ public final class EngineRebuild {
       return installed;
     }
 
+    /** Completes on a lane if the old engine proves intact, so that no snapshot is needed. */
+    public CompletableFuture<Void> cleared() {
+      return cleared;
+    }
+
+    private boolean isWaiting() {
+      return !stopped && !installed.isDone() && !replacement.isReceiving();
+    }
+
     /** Stops consensus. The next start resumes an unfinished transfer. */
     public void stop() {
+      stopped = true;
       consensus.stop();
       replacement.close();
     }
   }
 
   /** Begins to fetch a snapshot. The network must be started afterwards. */
-  public Fetch fetch(Parts parts) {
+  public Fetch fetch(Parts parts, Finding cause) {
     new PeerCalls(parts.network())
         .serve(_ -> CompletableFuture.completedFuture(new PeerResponse.NotNow()));
     Lane lane = parts.scheduler().lane("background");
     Fetch fetch = new Fetch(parts, lane, log);
     remind(fetch, parts.scheduler(), lane);
+    if (cause.kind() != Finding.Kind.DIVERGENCE) {
+      String engine = parts.engines().current();
+      var _ =
+          parts
+              .scheduler()
+              .after(
+                  REMINDER_NANOS / 2,
+                  parts.scheduler().lane("examination"),
+                  () -> {
+                    try {
+                      if (fetch.isWaiting()) {
+                        examine(parts.engines(), engine, cause, fetch);
+                      }
+                    } catch (IOException | StorageException e) {
+                      log.error(
+                          "cannot examine the old storage engine", field("error", e.toString()));
+                    }
+                  });
+    }
     return fetch;
+  }
+
+  /**
+   * Clears the mark if this examination has failed before and passes now. Passing alone proves too
+   * little: it does not show a missing record.
+   */
+  private void examine(EngineDirectories engines, String directory, Finding cause, Fetch fetch)
+      throws IOException {
+    try (StorageEngine engine = engines.openForExamination(directory)) {
+      if (!EngineExamination.readAll(engine, fetch::isWaiting)
+          || cause.kind() != Finding.Kind.UNREADABLE) {
+        return;
+      }
+    } catch (StorageException.Damaged e) {
+      log.warn("the old storage engine is unreadable", field("error", e.toString()));
+      marks.mark(directory, new Finding(Finding.Kind.UNREADABLE, 0, cause.text()));
+      return;
+    }
+    repairs.abandon();
+    marks.unmark(directory);
+    fetch.cleared.complete(null);
   }
 
   private void remind(Fetch fetch, Scheduler scheduler, Lane lane) {
@@ -190,11 +249,12 @@ public final class EngineRebuild {
                 log.error(
                     "the storage engine of this member must be rebuilt, but no leader has sent a"
                         + " snapshot; nothing has been removed, and the member keeps waiting. Start"
-                        + " the other members. If the intact members are not a majority, decide"
-                        + " which data to keep: start an intact member with --force-new-cluster, or"
-                        + " restore a backup. To start this member on its old engine, which may"
-                        + " have wrong data, use --auto-repair=false. If this member was removed"
-                        + " from its cluster, stop it");
+                        + " the other members. If an option of the storage has changed, correct it"
+                        + " and restart: each start examines the old engine again. To run on that"
+                        + " engine, which may have wrong data, use --auto-repair=false. Only if"
+                        + " that fails and the intact members are not a majority, accept a loss:"
+                        + " start one of them with --force-new-cluster, or restore a backup. If"
+                        + " this member was removed from its cluster, stop it");
               }
               remind(fetch, scheduler, lane);
             });

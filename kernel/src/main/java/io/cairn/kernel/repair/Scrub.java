@@ -3,7 +3,6 @@ package io.cairn.kernel.repair;
 
 import static io.cairn.spi.environment.EventLog.field;
 
-import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.state.FlushedEngine;
@@ -34,7 +33,6 @@ public final class Scrub implements MetricSource {
   private static final int PAUSE_FACTOR = 49;
   private static final long PAUSE_NANOS_MIN = 1_000_000;
   private static final long SLICE_BYTES = 256 << 10;
-  private static final RecordFormat RECORDS = new RecordFormat(Tables.REVISIONS);
 
   private final ServiceContext context;
   private final FlushedEngine flushed;
@@ -138,13 +136,7 @@ public final class Scrub implements MetricSource {
         }
         Bytes key = rows.key();
         Bytes value = rows.value();
-        if (key.compareTo(last) <= 0) {
-          throw new StorageException.Damaged(
-              "the keys of table '" + current.name() + "' are out of order");
-        }
-        if (isHistory) {
-          var _ = RECORDS.open(key, value);
-        }
+        EngineExamination.verify(current, last, key, value);
         last = key;
         read += key.length() + value.length();
       }

@@ -67,7 +67,7 @@ final class FlippedBitTest {
 
     assertThatThrownBy(new EngineSwap(disk, new MemberDirectory(disk, "data"))::begin)
         .hasMessageContaining("but the data directory has [engine-3]");
-    new DamageMarks(disk).mark("missing");
+    new DamageMarks(disk).mark(Finding.damage("missing"));
     engines(disk).prepare();
 
     assertThat(disk.paths()).contains(DATA);
@@ -85,7 +85,7 @@ final class FlippedBitTest {
     assertThatThrownBy(() -> start(disk))
         .isInstanceOf(StorageException.Damaged.class)
         .hasMessageContaining("write the line 'engine-3'");
-    new DamageMarks(disk).mark("in doubt");
+    new DamageMarks(disk).mark(Finding.damage("in doubt"));
     EngineDirectories rebuilding = engines(disk);
     rebuilding.prepare();
     rebuilding.discardNext();
@@ -96,7 +96,7 @@ final class FlippedBitTest {
   @Test
   void migrationDoesNotCopyAnEngineThatMustBeRebuilt() throws IOException {
     VirtualDisk disk = member();
-    new DamageMarks(disk).mark("differs from the majority");
+    new DamageMarks(disk).mark(Finding.damage("differs from the majority"));
 
     assertThatThrownBy(new EngineSwap(disk, new MemberDirectory(disk, "data"))::begin)
         .hasMessageContaining("rebuilding");
@@ -129,7 +129,7 @@ final class FlippedBitTest {
   void markThatAFlipHasCausedDoesNotCondemnALaterEngine() throws IOException {
     VirtualDisk disk = member();
     SmallFile.replace(disk, "member/CURRENT", "engine-7\n");
-    new DamageMarks(disk).mark("missing");
+    new DamageMarks(disk).mark(Finding.damage("missing"));
     SmallFile.replace(disk, "member/CURRENT", "engine-3\n");
 
     assertThat(start(disk)).isEqualTo("member/engine-3");

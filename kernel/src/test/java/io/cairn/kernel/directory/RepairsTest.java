@@ -46,7 +46,7 @@ final class RepairsTest {
   private void repair(Repairs repairs, String content) throws IOException {
     Files.writeString(
         Files.createDirectories(data.resolve("member/engine-1")).resolve("a"), content);
-    repairs.begin(Repair.Kind.REBUILD, content);
+    repairs.begin(Finding.damage(content));
     repairs.keepAside("member/engine-1");
     repairs.finish();
   }
@@ -56,9 +56,9 @@ final class RepairsTest {
     repair(start(2), "first");
     repair(start(2), "second");
 
-    assertThatThrownBy(() -> start(2).begin(Repair.Kind.REJOIN, "third"))
+    assertThatThrownBy(() -> start(2).begin(Finding.lostLog(2, "third")))
         .isInstanceOf(Repairs.TooMany.class)
-        .hasMessageContaining("(third) but has already had 2 within an hour");
+        .hasMessageContaining("third) but has already had 2 within an hour");
     nowMillis += 3_600_000;
     repair(start(2), "third");
     assertThat(start(2).history())
@@ -68,17 +68,17 @@ final class RepairsTest {
 
   @Test
   void restartContinuesThePendingRepair() throws IOException {
-    start(1).begin(Repair.Kind.REJOIN, "the log\nis lost");
+    start(1).begin(Finding.lostLog(2, "the log\nis lost"));
     Repairs repairs = start(1);
     List<Repair> told = new ArrayList<>();
 
-    repairs.begin(Repair.Kind.REJOIN, "again");
+    repairs.begin(Finding.lostLog(2, "again"));
     repairs.finish();
     repairs.listen(told::add);
 
     assertThat(told)
         .containsExactly(
-            new Repair(1, nowMillis, Repair.Kind.REJOIN, Repair.State.FINISHED, "the log?is lost"));
+            new Repair(1, nowMillis, Repair.State.FINISHED, Finding.lostLog(2, "the log?is lost")));
     assertThat(start(1).findPending()).isEmpty();
   }
 
@@ -108,5 +108,28 @@ final class RepairsTest {
     Files.writeString(history, "1 2 3 4 5\n" + Files.readString(history));
 
     assertThat(start(0).history()).extracting(Repair::cause).containsExactly("first");
+  }
+
+  @Test
+  void findingSurvivesARestartWhateverItsText() throws IOException {
+    for (Finding.Kind kind : Finding.Kind.values()) {
+      Finding finding = new Finding(kind, -2, "" + Finding.divergence(5).getMessage());
+      start(0).begin(finding);
+
+      assertThat(start(0).findPending()).map(Repair::finding).contains(finding);
+      start(0).finish();
+    }
+  }
+
+  @Test
+  void findingsOfOlderReleasesAreRecognized() {
+    assertThat(Repair.parse("1 2026-01-01T00:00:00Z rejoin begun member ff: empty"))
+        .map(Repair::finding)
+        .contains(Finding.lostLog(255, "empty"));
+    assertThat(
+            Finding.parse(
+                "this member's data differs from the majority's at revision 5",
+                Repair.Kind.REBUILD))
+        .isEqualTo(Finding.of(Finding.divergence(5)));
   }
 }

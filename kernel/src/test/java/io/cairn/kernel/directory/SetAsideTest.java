@@ -106,7 +106,7 @@ final class SetAsideTest {
   private void setAside(Disk disk, Optional<Predicate<String>> linkedLog) throws IOException {
     Repairs repairs = new Repairs(disk, time, VirtualLog.SILENT, 0);
     repairs.load();
-    repairs.begin(Repair.Kind.REJOIN, "test");
+    repairs.begin(Finding.lostLog(2, "test"));
     new MemberDirectory(disk, "data").setAside(repairs, linkedLog);
   }
 }

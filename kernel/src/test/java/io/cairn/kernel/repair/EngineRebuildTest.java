@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.directory.EngineDirectories;
+import io.cairn.kernel.directory.Finding;
 import io.cairn.kernel.directory.Repair;
 import io.cairn.kernel.directory.Repairs;
 import io.cairn.kernel.virtual.CrashingEngine;
@@ -45,7 +46,7 @@ final class EngineRebuildTest {
   void rebuildOfALearnerIsPendingUntilItsAlarmIsCleared() throws IOException {
     Disk disk = FileDisk.withoutSync(data);
     Repairs repairs = new Repairs(disk, world.time, VirtualLog.SILENT, 0);
-    repairs.begin(Repair.Kind.REBUILD, "diverged");
+    repairs.begin(Finding.damage("diverged"));
     world.raise(new Alarm(KernelWorld.MEMBER, Alarm.Kind.CORRUPT));
     world
         .kernel()

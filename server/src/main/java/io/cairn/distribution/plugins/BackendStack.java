@@ -41,11 +41,9 @@ public record BackendStack(Installed backend, List<Installed> decorators) {
   /** Wraps the configured backend in its decorators, which {@code configure} prepares. */
   public StorageBackend decorate(
       StorageBackend configured, Function<Installed, StorageDecorator> configure) {
-    StorageBackend result = configured;
-    for (Installed each : decorators) {
-      result = StorageDecorator.decorate(result, configure.apply(each));
-    }
-    return result;
+    return decorators.isEmpty()
+        ? configured
+        : new CheckedDecorators(name(), configured, decorators.stream().map(configure).toList());
   }
 
   private static Installed requireDecorator(Plugins plugins, String name) {

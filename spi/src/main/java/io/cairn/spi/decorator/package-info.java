@@ -13,7 +13,7 @@
  *       reclaim}, {@code stopReclaiming} and {@code close} reach that engine.
  *   <li>D4 An exception of the wrapped engine keeps its class, because the class decides whether
  *       the member rebuilds its engine. For the same reason, a wrong option is reported by {@code
- *       open} as {@code Failed}, never as {@code Damaged}.
+ *       open} as {@code Failed}, never as {@code Damaged}, unless D7 detects it.
  * </ul>
  *
  * <p>In {@code cairn-conformance-tests}, {@code StorageConformance} tests D1 and {@code
@@ -28,6 +28,9 @@
  *   <li>D6 Snapshots, backups, archives and hashes are read through the decorators, so members may
  *       have different ones. The consensus log and the image of the key index do not pass through
  *       them.
+ *   <li>D7 After {@code open}, the server reads known values of eight bytes from the table {@code
+ *       meta}. If the wrapped engine has them but the decorators return none correctly, it refuses
+ *       the options, and does not treat that as damage.
  * </ul>
  */
 @NullMarked

@@ -12,6 +12,7 @@ import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.SeenState;
 import io.cairn.environment.FileDisk;
 import io.cairn.kernel.directory.DamageMarks;
+import io.cairn.kernel.directory.Finding;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -157,7 +158,8 @@ final class RemediesIT {
     List<ClusterMember> marked = cluster.without(cluster.members().getFirst());
     for (ClusterMember member : marked) {
       member.kill();
-      new DamageMarks(new FileDisk(member.dataDir())).mark("a record failed its checksum");
+      new DamageMarks(new FileDisk(member.dataDir()))
+          .mark(Finding.damage("a record failed its checksum"));
       member.flags("--auto-repair=false");
     }
     startAndCompare(cluster);
