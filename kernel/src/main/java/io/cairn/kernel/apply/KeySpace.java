@@ -249,7 +249,7 @@ public final class KeySpace {
       }
     }
     int sub = nextSub++;
-    KeyRecord record = index.put(key, revision + 1, sub, lease, replaced);
+    KeyRecord record = index.put(key, revision + 1, sub, value.length(), lease, replaced);
     puts++;
     putBytes += key.length() + value.length();
     recent.appendPut(

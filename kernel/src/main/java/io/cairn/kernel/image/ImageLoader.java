@@ -204,7 +204,7 @@ public final class ImageLoader {
     if (at.tombstone()) {
       return writer.tombstone(kv.key(), at.main(), at.sub()) != null;
     }
-    KeyRecord record = writer.put(kv.key(), at.main(), at.sub(), kv.lease());
+    KeyRecord record = writer.put(kv.key(), at.main(), at.sub(), kv.value().length(), kv.lease());
     return record.createRevision() == kv.createRevision() && record.version() == kv.version();
   }
 
@@ -232,6 +232,7 @@ public final class ImageLoader {
               kv.key().equals(row.key())
                   && kv.createRevision() == row.createRevision()
                   && kv.version() == row.version()
+                  && kv.value().length() == row.valueLength()
                   && kv.lease() == row.lease();
         });
     return matches[0];

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>New records are appended to the current page, regardless of their key. A record is never
  * modified, so a compaction shortens a chain by copying the records that remain. A page consists of
- * 16-byte slots. It counts the slots in use, and is freed when the count reaches zero.
+ * 20-byte slots. It counts the slots in use, and is freed when the count reaches zero.
  *
  * <p>Most records take one slot, and have only the link to the next older record. Three kinds of
  * records are <em>waypoints</em>: every sixteenth version of a key, deletions, and records whose
@@ -29,8 +29,8 @@ final class HistoryPages {
   /** The number of bits in a record id that select the slot within a page. */
   static final int SLOT_BITS = 8;
 
-  private static final int SLOT_BYTES = 16;
-  private static final int SLOTS = 1 << SLOT_BITS;
+  private static final int SLOT_BYTES = 20;
+  private static final int SLOTS = Page.SIZE / SLOT_BYTES;
   private static final int VERSIONS_PER_WAYPOINT = 16;
 
   // The first slot of a page holds the number of slots in use.
@@ -41,18 +41,20 @@ final class HistoryPages {
   private static final int AT_MAIN = 4;
   private static final int AT_CREATE = 8;
   private static final int AT_PACKED = 12;
+  private static final int AT_SIZE = 16;
 
   // The byte offsets of the fields in a waypoint's second slot.
-  private static final int AT_VERSION = 16;
-  private static final int AT_SUB = 20;
-  private static final int AT_PARENT = 24;
-  private static final int AT_JUMP = 28;
+  private static final int AT_VERSION = 20;
+  private static final int AT_SUB = 24;
+  private static final int AT_PARENT = 28;
+  private static final int AT_JUMP = 32;
 
   // The byte offsets of the fields in a waypoint's third slot, which holds the upper 32 bits of the
-  // revisions and the version.
-  private static final int AT_MAIN_HIGH = 32;
-  private static final int AT_CREATE_HIGH = 36;
-  private static final int AT_VERSION_HIGH = 40;
+  // revisions, the version and the size.
+  private static final int AT_MAIN_HIGH = 40;
+  private static final int AT_CREATE_HIGH = 44;
+  private static final int AT_VERSION_HIGH = 48;
+  private static final int AT_SIZE_HIGH = 52;
 
   // The packed word consists of the record's slot count (2 bits), a small field (8 bits) and a
   // large field (22 bits). In a plain record, the two fields hold the sub revision and the version.
@@ -79,14 +81,15 @@ final class HistoryPages {
 
   /**
    * Adds a record to the front of a chain, and returns the new record's id. {@code link} is the id
-   * of the chain's current head, or 0 if the chain is empty.
+   * of the chain's current head, or 0 if the chain is empty. {@code size} is a {@link RecordSize}.
    */
-  int push(long create, long main, long version, int sub, int link) {
-    int slots = slotsFor(create, main, version, sub);
+  int push(long create, long main, long version, int sub, long size, int link) {
+    int slots = slotsFor(create, main, version, sub, size);
     int id = allocate(slots);
     set(id, AT_LINK, link);
     set(id, AT_MAIN, (int) main);
     set(id, AT_CREATE, (int) create);
+    set(id, AT_SIZE, (int) size);
     if (slots == PLAIN) {
       set(id, AT_PACKED, pack(PLAIN, sub, (int) version));
       return id;
@@ -98,6 +101,7 @@ final class HistoryPages {
       set(id, AT_MAIN_HIGH, (int) (main >>> Integer.SIZE));
       set(id, AT_CREATE_HIGH, (int) (create >>> Integer.SIZE));
       set(id, AT_VERSION_HIGH, (int) (version >>> Integer.SIZE));
+      set(id, AT_SIZE_HIGH, (int) (size >>> Integer.SIZE));
     }
     return id;
   }
@@ -107,11 +111,12 @@ final class HistoryPages {
    * of the copy, which is the new head of the chain.
    */
   int pushCopy(int id, int link) {
-    return push(create(slab, id), main(slab, id), version(slab, id), sub(slab, id), link);
+    return push(
+        create(slab, id), main(slab, id), version(slab, id), sub(slab, id), size(slab, id), link);
   }
 
-  private static int slotsFor(long create, long main, long version, int sub) {
-    if ((create | main | version) >>> Integer.SIZE != 0) {
+  private static int slotsFor(long create, long main, long version, int sub, long size) {
+    if ((create | main | version | size) >>> Integer.SIZE != 0) {
       return WIDE;
     }
     boolean fits = version <= LARGE_MAX && sub <= SMALL_MAX;
@@ -261,6 +266,11 @@ final class HistoryPages {
         : number(slab, id, AT_VERSION, AT_VERSION_HIGH);
   }
 
+  /** The {@link RecordSize} of a record. */
+  static long size(PageSlab slab, int id) {
+    return number(slab, id, AT_SIZE, AT_SIZE_HIGH);
+  }
+
   static int sub(PageSlab slab, int id) {
     return slots(slab, id) == PLAIN ? small(slab, id) : get(slab, id, AT_SUB);
   }
@@ -310,6 +320,6 @@ final class HistoryPages {
   }
 
   private static long at(int id) {
-    return PageSlab.base(id >>> SLOT_BITS) + (long) (id & (SLOTS - 1)) * SLOT_BYTES;
+    return PageSlab.base(id >>> SLOT_BITS) + (long) (id & ((1 << SLOT_BITS) - 1)) * SLOT_BYTES;
   }
 }

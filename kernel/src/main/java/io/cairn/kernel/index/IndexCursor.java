@@ -39,6 +39,9 @@ public final class IndexCursor {
   private int sub;
   private long version;
 
+  /** The history record that the cursor has read, or 0 if it has read the row itself. */
+  private int older;
+
   IndexCursor(PageSlab slab, int root, KeyRange range, long revision) {
     this(slab, root, range, revision, 0);
   }
@@ -84,7 +87,7 @@ public final class IndexCursor {
   /**
    * Advances to the next key in the index, even if that key did not exist at the cursor's revision.
    */
-  boolean nextRow() {
+  public boolean nextRow() {
     return nextRow(false);
   }
 
@@ -128,6 +131,7 @@ public final class IndexCursor {
       }
       create = Page.create(memory, base, row);
       sub = Page.sub(memory, base, row);
+      older = 0;
       return true;
     }
     int id = HistoryPages.seek(slab, Page.link(memory, base, row), revision);
@@ -138,6 +142,7 @@ public final class IndexCursor {
     main = HistoryPages.main(slab, id);
     create = HistoryPages.create(slab, id);
     sub = HistoryPages.sub(slab, id);
+    older = id;
     return version != 0;
   }
 
@@ -222,5 +227,45 @@ public final class IndexCursor {
   /** The number of puts since the key was created or last recreated. */
   public long version() {
     return version;
+  }
+
+  /** The length of the key's value. */
+  public int valueLength() {
+    return RecordSize.valueLength(size());
+  }
+
+  /** The length of the key's encoded record, with or without its value and lease. */
+  public int recordLength(boolean withValue) {
+    return RecordSize.encodedLength(withValue ? size() : 0, keyLength(), create, main, version);
+  }
+
+  /** Measures all records of the current key, regardless of the cursor's revision. */
+  public KeyFootprint footprint() {
+    long row = Page.row(memory, base, index);
+    long keyLength = keyLength();
+    boolean exists = Page.version(memory, base, row) != 0;
+    long records = exists ? 0 : 1;
+    long valueBytes = 0;
+    for (int id = history(); id != 0; id = HistoryPages.link(slab, id)) {
+      records++;
+      valueBytes += RecordSize.valueLength(HistoryPages.size(slab, id));
+    }
+    return new KeyFootprint(
+        exists ? keyLength + Page.valueLength(memory, base, row) : 0,
+        records,
+        records * keyLength + valueBytes);
+  }
+
+  private long size() {
+    return older == 0
+        ? Page.recordSize(memory, base, Page.row(memory, base, index))
+        : HistoryPages.size(slab, older);
+  }
+
+  private int keyLength() {
+    long row = Page.row(memory, base, index);
+    return Page.prefixLength(memory, base)
+        + PageKeys.suffixLength(memory, row)
+        + PageKeys.tailLength(memory, base, row);
   }
 }

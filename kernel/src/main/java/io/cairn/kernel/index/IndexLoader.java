@@ -182,7 +182,13 @@ public final class IndexLoader {
       if (i >= 0 && compareKeys(slab, out, i, cursor.rows, cursor.row) == 0) {
         freeTail(cursor.tailPage());
         int older =
-            history.push(out.create[i], out.mod[i], out.version[i], out.sub[i], out.link[i]);
+            history.push(
+                out.create[i],
+                out.mod[i],
+                out.version[i],
+                out.sub[i],
+                RecordSize.of(out.valueLength[i], out.lease[i]),
+                out.link[i]);
         cursor.copyColumns(out, i, stack(older, cursor.rows.link[cursor.row]));
         return;
       }
@@ -296,6 +302,7 @@ public final class IndexLoader {
           rows.mod[row],
           rows.version[row],
           rows.sub[row],
+          rows.valueLength[row],
           rows.lease[row],
           link);
     }
@@ -321,52 +328,31 @@ public final class IndexLoader {
 
     /** Adds the next record, whose decoded content is {@code kv}. */
     public void add(KeyValue kv, long main, int sub, boolean tombstone) {
-      add(kv.key(), main, sub, tombstone, kv.createRevision(), kv.version(), kv.lease());
-    }
 
-    /**
-     * Adds the next record.
-     *
-     * @param key the record's key; its bytes are copied
-     * @param tombstone whether the record is a deletion; if so, the remaining arguments are ignored
-     * @param lease the lease that the key is attached to, 0 for none
-     */
-    public void add(
-        Bytes key,
-        long main,
-        int sub,
-        boolean tombstone,
-        long createRevision,
-        long version,
-        long lease) {
       InvariantViolation.check(
           main > lastMain || (main == lastMain && sub > lastSub) || lastMain == 0,
           "records are loaded in revision order");
       InvariantViolation.check(
-          tombstone || version > 0, "the record of a put has a version number");
+          tombstone || kv.version() > 0, "the record of a put has a version number");
       lastMain = main;
       lastSub = sub;
-      if (tombstone) {
-        add(key, main, sub, 0, 0, 0);
-      } else {
-        add(key, main, sub, createRevision, version, lease);
-      }
+      collect(tombstone ? new KeyValue(kv.key(), 0, 0, 0, Bytes.EMPTY, 0) : kv, main, sub);
     }
 
     /** Adds an entry for the tree of leased keys. */
     private void add(Bytes entry) {
-      add(entry, 0, 0, 0, 1, 0);
+      collect(new KeyValue(entry, 0, 0, 1, Bytes.EMPTY, 0), 0, 0);
     }
 
-    private void add(Bytes key, long main, int sub, long create, long version, long lease) {
+    private void collect(KeyValue kv, long main, int sub) {
       LoadRun run = filling;
       if (run == null) {
         run = Objects.requireNonNullElseGet(spareRuns.poll(), LoadRun::new);
         filling = run;
-      } else if (run.isFull(key.length())) {
+      } else if (run.isFull(kv.key().length())) {
         pack(run);
       }
-      run.add(key, create, main, sub, version, lease);
+      run.add(kv, main, sub);
     }
 
     private void pack(LoadRun run) {
@@ -393,7 +379,12 @@ public final class IndexLoader {
       while (next < run.count && run.sameKey(record, run.order[next])) {
         link =
             history.push(
-                run.create[record], run.mod[record], run.version[record], run.sub[record], link);
+                run.create[record],
+                run.mod[record],
+                run.version[record],
+                run.sub[record],
+                RecordSize.of(run.valueLength[record], run.lease[record]),
+                link);
         record = run.order[next++];
       }
       int head = Math.min(run.length[record], Page.HEAD_MAX);
@@ -408,6 +399,7 @@ public final class IndexLoader {
           run.mod[record],
           run.version[record],
           run.sub[record],
+          run.valueLength[record],
           run.lease[record],
           link);
       packer.added();

@@ -84,21 +84,22 @@ public final class IndexWriter implements IndexReader {
     return mod > main || (mod == main && Page.sub(s, b, row) >= sub);
   }
 
-  /** Records a put of a key without a lease. */
+  /** Records a put of an empty value without a lease. */
   public KeyRecord put(Bytes key, long main, int sub) {
-    return put(key, main, sub, 0);
+    return put(key, main, sub, 0, 0);
   }
 
   /**
    * Records a put of {@code key} at revision (main, sub). The key is detached from its previous
    * lease and attached to {@code lease}. A {@code lease} of 0 means no lease.
    */
-  public KeyRecord put(Bytes key, long main, int sub, long lease) {
-    return put(key, main, sub, lease, (_, _) -> {});
+  public KeyRecord put(Bytes key, long main, int sub, int valueLength, long lease) {
+    return put(key, main, sub, valueLength, lease, (_, _) -> {});
   }
 
   /** Records a put, and reports the revision of the key's previous value, if it had one. */
-  public KeyRecord put(Bytes key, long main, int sub, long lease, Replaced replaced) {
+  public KeyRecord put(
+      Bytes key, long main, int sub, int valueLength, long lease, Replaced replaced) {
     InvariantViolation.check(!key.isEmpty(), "the key is not empty");
     newest = Math.max(newest, main);
     byte[] array = key.array();
@@ -107,7 +108,7 @@ public final class IndexWriter implements IndexReader {
     long b = PageSlab.base(leaf);
     int i = PageKeys.find(slab, s, b, array, key.offset(), key.length());
     if (i < 0) {
-      editor.insert(-i - 1, array, key.offset(), key.length(), main, sub, lease);
+      editor.insert(-i - 1, array, key.offset(), key.length(), main, sub, valueLength, lease);
       leased.move(key, 0, lease);
       return new KeyRecord(main, main, sub, 1);
     }
@@ -122,7 +123,7 @@ public final class IndexWriter implements IndexReader {
     if (version == 0) {
       editor.addAlive(1);
     }
-    editor.update(i, create, main, version + 1, sub, lease, older);
+    editor.update(i, create, main, version + 1, sub, valueLength, lease, older);
     return new KeyRecord(create, main, sub, version + 1);
   }
 
@@ -150,7 +151,7 @@ public final class IndexWriter implements IndexReader {
     leased.move(key, Page.lease(s, b, row), 0);
     int older = supersede(s, b, row, main, sub);
     editor.addAlive(-1);
-    editor.update(i, 0, main, 0, sub, 0, older);
+    editor.update(i, 0, main, 0, sub, 0, 0, older);
     return before;
   }
 
@@ -174,7 +175,12 @@ public final class IndexWriter implements IndexReader {
     InvariantViolation.check(
         mod < main || (mod == main && oldSub < sub), "the revisions of a key increase");
     return history.push(
-        Page.create(s, b, row), mod, Page.version(s, b, row), oldSub, Page.link(s, b, row));
+        Page.create(s, b, row),
+        mod,
+        Page.version(s, b, row),
+        oldSub,
+        Page.recordSize(s, b, row),
+        Page.link(s, b, row));
   }
 
   /**

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeyIndex implements AutoCloseable {
 
   /** The size of a row with typical columns. */
-  private static final int ROW_BYTES = 24;
+  private static final int ROW_BYTES = 26;
 
   private final PageSlab slab = new PageSlab();
   private final Reclamation reclamation = new Reclamation(slab);

@@ -111,12 +111,13 @@ public final class LeafDecoder {
       long main = takeNumber();
       long create = takeNumber();
       long version = takeNumber();
+      long size = takeNumber();
       long subAndMore = takeNumber();
       int sub = (int) (subAndMore >>> 1);
       if ((subAndMore & 1) == 0) {
-        return pushAll(newer, history.push(create, main, version, sub, 0));
+        return pushAll(newer, history.push(create, main, version, sub, size, 0));
       }
-      newer = reversed.push(create, main, version, sub, newer);
+      newer = reversed.push(create, main, version, sub, size, newer);
     }
   }
 

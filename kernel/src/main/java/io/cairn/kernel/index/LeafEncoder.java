@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   <caption>Items</caption>
  *   <tr><th>leaf</th><td>the page without its free space: header and rows, then the key heap</td></tr>
  *   <tr><th>tail</th><td>a page of the tail, without its link</td></tr>
- *   <tr><th>history record</th><td>main revision, create revision, version, and {@code 2 *
+ *   <tr><th>history record</th><td>main revision, create revision, version, size, and {@code 2 *
  * subRevision + more}, where {@code more} is 1 if an older record follows and 0 otherwise. Each is
  * a variable-length integer</td></tr>
  * </table>
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 @OnLane("owner")
 public final class LeafEncoder {
   /** The version of the encoding. It also covers the layout of {@link Page}. */
-  public static final int VERSION = 1;
+  public static final int VERSION = 2;
 
   /** The maximum size of one encoded item: a leaf, a page of a long key, or a history record. */
   public static final int ITEM_BYTES_MAX = Page.SIZE;
@@ -108,6 +108,7 @@ public final class LeafEncoder {
     appendNumber(HistoryPages.main(slab, chain), out);
     appendNumber(HistoryPages.create(slab, chain), out);
     appendNumber(HistoryPages.version(slab, chain), out);
+    appendNumber(HistoryPages.size(slab, chain), out);
     appendNumber(2L * HistoryPages.sub(slab, chain) + (older == 0 ? 0 : 1), out);
     chain = older;
   }

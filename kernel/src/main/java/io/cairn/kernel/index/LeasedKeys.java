@@ -69,7 +69,7 @@ final class LeasedKeys {
   private void attach(Bytes entry) {
     int i = find(descend(entry), entry);
     InvariantViolation.check(i < 0, "a key is attached to a lease at most once");
-    editor.insert(-i - 1, entry.array(), 0, entry.length(), 0, 0, 0);
+    editor.insert(-i - 1, entry.array(), 0, entry.length(), 0, 0, 0, 0);
   }
 
   private void detach(Bytes entry) {

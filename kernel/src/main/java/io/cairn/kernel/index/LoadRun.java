@@ -3,6 +3,7 @@ package io.cairn.kernel.index;
 
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyValue;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -47,6 +48,7 @@ final class LoadRun {
   long[] mod = new long[1024];
   long[] version = new long[1024];
   int[] sub = new int[1024];
+  int[] valueLength = new int[1024];
   long[] lease = new long[1024];
 
   /** The records in key order, after {@link #sort}. */
@@ -60,7 +62,9 @@ final class LoadRun {
     return count == Scale.count(RECORDS_MAX) || (count > 0 && keyBytes + nextKey > KEY_BYTES_MAX);
   }
 
-  void add(Bytes key, long createRevision, long main, int subRevision, long puts, long attachedTo) {
+  /** Adds a record. A tombstone has version 0. */
+  void add(KeyValue kv, long main, int subRevision) {
+    Bytes key = kv.key();
     if (count == at.length) {
       grow();
     }
@@ -71,11 +75,12 @@ final class LoadRun {
     key.copyTo(keys, keyBytes);
     at[count] = keyBytes;
     length[count] = size;
-    create[count] = createRevision;
+    create[count] = kv.createRevision();
     mod[count] = main;
-    version[count] = puts;
+    version[count] = kv.version();
     sub[count] = subRevision;
-    lease[count] = attachedTo;
+    lease[count] = kv.lease();
+    valueLength[count] = kv.value().length();
     keyBytes += size;
     count++;
   }
@@ -93,6 +98,7 @@ final class LoadRun {
     mod = Arrays.copyOf(mod, size);
     version = Arrays.copyOf(version, size);
     sub = Arrays.copyOf(sub, size);
+    valueLength = Arrays.copyOf(valueLength, size);
     lease = Arrays.copyOf(lease, size);
   }
 

@@ -244,6 +244,7 @@ final class LongChain {
         Page.mod(s, b, row),
         Page.version(s, b, row),
         Page.sub(s, b, row),
+        Page.valueLength(s, b, row),
         Page.lease(s, b, row),
         copy);
   }

@@ -22,8 +22,9 @@ package io.cairn.kernel.index;
  *   <caption>Rows</caption>
  *   <tr><th>all</th><td>key start (4), heap offset (2), length after the prefix (2, with a mark for
  *     a tail)</td></tr>
- *   <tr><th>leaf</th><td>create revision, modification revision (main), version, sub, lease, history
- *     link. Each column is as wide as the page's largest number needs, 0 bytes if all are 0.
+ *   <tr><th>leaf</th><td>create revision, modification revision (main), version, sub, length of the
+ *     value, lease, history link. Each column is as wide as the page's
+ *     largest number needs, 0 bytes if all are 0.
  *     A version of 0 marks a tombstone.</td></tr>
  *   <tr><th>inner</th><td>child page (4), number of live keys below it (8). A row's key is the
  *     smallest that may be found below the child; the first row has none.</td></tr>
@@ -80,6 +81,7 @@ final class Page {
   static final int AT_PREFIX = 10;
   static final int AT_ALIVE = 12;
   static final int AT_LEASE_WIDTH = 14;
+  static final int AT_VALUE_WIDTH = 15;
   static final int AT_EPOCH = 16;
 
   /**
@@ -101,8 +103,19 @@ final class Page {
   }
 
   static int leafRow(
-      int revisionWidth, int versionWidth, int subWidth, int leaseWidth, int linkWidth) {
-    return ROW_KEY + 2 * revisionWidth + versionWidth + subWidth + leaseWidth + linkWidth;
+      int revisionWidth,
+      int versionWidth,
+      int subWidth,
+      int valueWidth,
+      int leaseWidth,
+      int linkWidth) {
+    return ROW_KEY
+        + 2 * revisionWidth
+        + versionWidth
+        + subWidth
+        + valueWidth
+        + leaseWidth
+        + linkWidth;
   }
 
   static boolean isInner(PageMemory s, long b) {
@@ -119,6 +132,10 @@ final class Page {
 
   static int subWidth(PageMemory s, long b) {
     return s.getByte(b + AT_SUB_WIDTH);
+  }
+
+  static int valueWidth(PageMemory s, long b) {
+    return s.getByte(b + AT_VALUE_WIDTH);
   }
 
   static int leaseWidth(PageMemory s, long b) {
@@ -194,6 +211,16 @@ final class Page {
         word(s, row + ROW_KEY + 2L * revisionWidth(s, b) + versionWidth(s, b), subWidth(s, b));
   }
 
+  static int valueLength(PageMemory s, long b, long row) {
+    int width = valueWidth(s, b);
+    return (int) word(s, row + rowSize(s, b) - linkWidth(s, b) - leaseWidth(s, b) - width, width);
+  }
+
+  /** The {@link RecordSize} of a row's record. */
+  static long recordSize(PageMemory s, long b, long row) {
+    return RecordSize.of(valueLength(s, b, row), lease(s, b, row));
+  }
+
   static long lease(PageMemory s, long b, long row) {
     int width = leaseWidth(s, b);
     return width == 0 ? 0 : word(s, row + rowSize(s, b) - linkWidth(s, b) - width, width);
@@ -226,10 +253,18 @@ final class Page {
 
   /** Whether the columns of a leaf are wide enough for these numbers. */
   static boolean columnsHold(
-      PageMemory s, long b, long mod, long version, int sub, long lease, int link) {
+      PageMemory s,
+      long b,
+      long mod,
+      long version,
+      int sub,
+      int valueLength,
+      long lease,
+      int link) {
     return width(mod) <= revisionWidth(s, b)
         && width(version) <= versionWidth(s, b)
         && width(sub) <= subWidth(s, b)
+        && width(valueLength) <= valueWidth(s, b)
         && width(lease) <= leaseWidth(s, b)
         && (link == 0 || linkWidth(s, b) != 0);
   }
@@ -242,6 +277,7 @@ final class Page {
       long mod,
       long version,
       int sub,
+      int valueLength,
       long lease,
       int link) {
     int revisionWidth = revisionWidth(s, b);
@@ -255,6 +291,8 @@ final class Page {
     setWord(s, at, versionWidth, version);
     setWord(s, at + versionWidth, subWidth, sub);
     at += versionWidth + subWidth;
+    setWord(s, at, valueWidth(s, b), valueLength);
+    at += valueWidth(s, b);
     setWord(s, at, leaseWidth, lease);
     if (linkWidth(s, b) != 0) {
       s.setInt(at + leaseWidth, link);

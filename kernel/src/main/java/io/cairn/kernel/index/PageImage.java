@@ -53,6 +53,7 @@ final class PageImage {
     long mods = 0;
     long versions = 0;
     int subs = 0;
+    int values = 0;
     long leases = 0;
     int links = 0;
     int alive = 0;
@@ -60,6 +61,7 @@ final class PageImage {
       mods |= rows.mod[i];
       versions |= rows.version[i];
       subs |= rows.sub[i];
+      values |= rows.valueLength[i];
       leases |= rows.lease[i];
       links |= rows.link[i];
       alive += rows.version[i] == 0 ? 0 : 1;
@@ -67,6 +69,7 @@ final class PageImage {
     int revisionWidth = Page.width(mods);
     int versionWidth = Page.width(versions);
     int subWidth = Page.width(subs);
+    int valueWidth = Page.width(values);
     int leaseWidth = Page.width(leases);
     int linkWidth = links == 0 ? 0 : 4;
     int heap = heapEnd;
@@ -78,18 +81,20 @@ final class PageImage {
       row = set(row, revisionWidth, rows.mod[i]);
       row = set(row, versionWidth, rows.version[i]);
       row = set(row, subWidth, rows.sub[i]);
+      row = set(row, valueWidth, rows.valueLength[i]);
       row = set(row, leaseWidth, rows.lease[i]);
       row = set(row, linkWidth, rows.link[i]);
     }
     set(Page.AT_REVISION_WIDTH, 1, revisionWidth);
     set(Page.AT_VERSION_WIDTH, 1, versionWidth);
     set(Page.AT_SUB_WIDTH, 1, subWidth);
+    set(Page.AT_VALUE_WIDTH, 1, valueWidth);
     set(Page.AT_LEASE_WIDTH, 1, leaseWidth);
     set(Page.AT_LINK_WIDTH, 1, linkWidth);
     set(
         Page.AT_ROW_SIZE,
         1,
-        Page.leafRow(revisionWidth, versionWidth, subWidth, leaseWidth, linkWidth));
+        Page.leafRow(revisionWidth, versionWidth, subWidth, valueWidth, leaseWidth, linkWidth));
     set(Page.AT_ALIVE, 2, alive);
     return heap;
   }
@@ -150,6 +155,7 @@ final class PageImage {
     int revisionWidth = get(Page.AT_REVISION_WIDTH, 1);
     int versionWidth = get(Page.AT_VERSION_WIDTH, 1);
     int subWidth = get(Page.AT_SUB_WIDTH, 1);
+    int valueWidth = get(Page.AT_VALUE_WIDTH, 1);
     int leaseWidth = get(Page.AT_LEASE_WIDTH, 1);
     int linkWidth = get(Page.AT_LINK_WIDTH, 1);
     int rowSize = get(Page.AT_ROW_SIZE, 1);
@@ -159,13 +165,15 @@ final class PageImage {
       int mod = row + Page.ROW_KEY + revisionWidth;
       int version = mod + revisionWidth;
       int sub = version + versionWidth;
-      int lease = sub + subWidth;
+      int value = sub + subWidth;
+      int lease = value + valueWidth;
       rows.setColumns(
           n,
           number(row + Page.ROW_KEY, revisionWidth),
           number(mod, revisionWidth),
           number(version, versionWidth),
           get(sub, subWidth),
+          get(value, valueWidth),
           number(lease, leaseWidth),
           get(lease + leaseWidth, linkWidth));
       row += rowSize;

@@ -36,6 +36,7 @@ final class PagePacker {
   private long mods;
   private long versions;
   private int subs;
+  private int values;
   private long leases;
   private int links;
 
@@ -86,6 +87,7 @@ final class PagePacker {
     mods |= rows.mod[i];
     versions |= rows.version[i];
     subs |= rows.sub[i];
+    values |= rows.valueLength[i];
     leases |= rows.lease[i];
     links |= rows.link[i];
   }
@@ -94,6 +96,7 @@ final class PagePacker {
     mods = 0;
     versions = 0;
     subs = 0;
+    values = 0;
     leases = 0;
     links = 0;
   }
@@ -107,6 +110,7 @@ final class PagePacker {
                 Page.width(mods),
                 Page.width(versions),
                 Page.width(subs),
+                Page.width(values),
                 Page.width(leases),
                 links == 0 ? 0 : 4);
     return prefix + rows.count * row + heapBytes;

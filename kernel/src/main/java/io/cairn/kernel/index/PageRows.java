@@ -35,6 +35,7 @@ final class PageRows {
   long[] mod = new long[16];
   long[] version = new long[16];
   int[] sub = new int[16];
+  int[] valueLength = new int[16];
   long[] lease = new long[16];
   int[] link = new int[16];
   private final PageImage image = new PageImage();
@@ -103,18 +104,20 @@ final class PageRows {
       long modified,
       long puts,
       int subRevision,
+      int valueBytes,
       long attachedTo,
       int history) {
     create[i] = created;
     mod[i] = modified;
     version[i] = puts;
     sub[i] = subRevision;
+    valueLength[i] = valueBytes;
     lease[i] = attachedTo;
     link[i] = history;
   }
 
   void setChild(int i, int page, long alive) {
-    setColumns(i, 0, 0, alive, 0, 0, page);
+    setColumns(i, 0, 0, alive, 0, 0, 0, page);
   }
 
   void remove(int i) {
@@ -154,6 +157,7 @@ final class PageRows {
     System.arraycopy(mod, from, mod, to, rows);
     System.arraycopy(version, from, version, to, rows);
     System.arraycopy(sub, from, sub, to, rows);
+    System.arraycopy(valueLength, from, valueLength, to, rows);
     System.arraycopy(lease, from, lease, to, rows);
     System.arraycopy(link, from, link, to, rows);
   }
@@ -168,6 +172,7 @@ final class PageRows {
     mod = Arrays.copyOf(mod, size);
     version = Arrays.copyOf(version, size);
     sub = Arrays.copyOf(sub, size);
+    valueLength = Arrays.copyOf(valueLength, size);
     lease = Arrays.copyOf(lease, size);
     link = Arrays.copyOf(link, size);
   }
@@ -234,12 +239,14 @@ final class PageRows {
     long mods = 0;
     long versions = 0;
     int subs = 0;
+    int values = 0;
     long leases = 0;
     int links = 0;
     for (int i = from; i < to; i++) {
       mods |= mod[i];
       versions |= version[i];
       subs |= sub[i];
+      values |= valueLength[i];
       leases |= lease[i];
       links |= link[i];
     }
@@ -247,6 +254,7 @@ final class PageRows {
         Page.width(mods),
         Page.width(versions),
         Page.width(subs),
+        Page.width(values),
         Page.width(leases),
         links == 0 ? 0 : 4);
   }

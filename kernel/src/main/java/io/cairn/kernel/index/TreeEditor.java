@@ -93,24 +93,26 @@ final class TreeEditor {
    * Sets the columns of row {@code i} in the current leaf. This may invalidate the saved path to
    * the leaf.
    */
-  void update(int i, long create, long mod, long version, int sub, long lease, int link) {
+  void update(
+      int i, long create, long mod, long version, int sub, int valueLength, long lease, int link) {
     int leaf = path[depth];
     PageMemory s = memory(leaf);
     long b = base(leaf);
-    if (Page.columnsHold(s, b, mod, version, sub, lease, link)) {
-      Page.setColumns(s, b, Page.row(s, b, i), create, mod, version, sub, lease, link);
+    if (Page.columnsHold(s, b, mod, version, sub, valueLength, lease, link)) {
+      Page.setColumns(s, b, Page.row(s, b, i), create, mod, version, sub, valueLength, lease, link);
       return;
     }
     leafRows.clear();
     leafRows.load(s, b);
-    leafRows.setColumns(i, create, mod, version, sub, lease, link);
+    leafRows.setColumns(i, create, mod, version, sub, valueLength, lease, link);
     pack(depth, leafRows, -1);
   }
 
   /**
    * Adds a row with a live key to the current leaf. This may invalidate the saved path to the leaf.
    */
-  void insert(int i, byte[] key, int at, int length, long main, int sub, long lease) {
+  void insert(
+      int i, byte[] key, int at, int length, long main, int sub, int valueLength, long lease) {
     addAlive(1);
     int head = Math.min(length, Page.HEAD_MAX);
     int tailLength = length - head;
@@ -118,17 +120,17 @@ final class TreeEditor {
     int leaf = path[depth];
     PageMemory s = memory(leaf);
     long b = base(leaf);
-    if (Page.columnsHold(s, b, main, 1, sub, lease, 0)
+    if (Page.columnsHold(s, b, main, 1, sub, valueLength, lease, 0)
         && PageKeys.takes(s, b, key, at, head, tail != 0)) {
       int prefix = Page.prefixLength(s, b);
       long row = PageKeys.insert(s, b, i, key, at + prefix, head - prefix, tail, tailLength);
-      Page.setColumns(s, b, row, main, main, 1, sub, lease, 0);
+      Page.setColumns(s, b, row, main, main, 1, sub, valueLength, lease, 0);
       return;
     }
     leafRows.clear();
     leafRows.load(s, b);
     leafRows.insert(i, key, at, head, tail, tailLength);
-    leafRows.setColumns(i, main, main, 1, sub, lease, 0);
+    leafRows.setColumns(i, main, main, 1, sub, valueLength, lease, 0);
     pack(depth, leafRows, i);
   }
 

@@ -21,12 +21,13 @@
  *                                                   }
  * // start: one thread per partition
  * IndexLoader loader = index.loader(2);
- * loader.partition(0).add(key, main, sub, tombstone, create, version, lease); ... close();
+ * loader.partition(0).add(kv, main, sub, tombstone); ... close();
  * loader.finish(revision);
  * }</pre>
  *
- * <p>This package must never know values, the engine, whether a lease exists, or whether a revision
- * may still be read (callers compare with the compact revision first).
+ * <p>This package must never know more of a value than its length. It must not know the engine,
+ * whether a lease exists, or whether a revision may still be read (callers compare with the compact
+ * revision first).
  *
  * <p>Locks: {@link io.cairn.kernel.index.PageSlab} has a lock for its list of free pages. The lock
  * is held for a few instructions, and is contended only during a bulk load.

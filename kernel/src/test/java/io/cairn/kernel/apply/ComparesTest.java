@@ -31,7 +31,7 @@ final class ComparesTest {
   @BeforeEach
   void putKeys() {
     for (int i = 0; i < KEYS; i++) {
-      index.writer().put(key(i), i + 2, 0, LEASE);
+      index.writer().put(key(i), i + 2, 0, 0, LEASE);
     }
   }
 

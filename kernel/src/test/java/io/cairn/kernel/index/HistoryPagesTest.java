@@ -55,7 +55,12 @@ final class HistoryPagesTest {
       for (KeyRecord each : records) {
         chain =
             pages.push(
-                each.createRevision(), each.modRevision(), each.version(), each.sub(), chain);
+                each.createRevision(),
+                each.modRevision(),
+                each.version(),
+                each.sub(),
+                sizeOf(each),
+                chain);
         assertThat(HistoryPages.isLongerThan(slab, chain, ids.size())).isTrue();
         ids.add(chain);
         assertThat(HistoryPages.isLongerThan(slab, chain, ids.size())).isFalse();
@@ -63,6 +68,7 @@ final class HistoryPagesTest {
 
       for (int i = 0; i < ids.size(); i++) {
         long main = records.get(i).modRevision();
+        assertThat(HistoryPages.size(slab, ids.get(i))).isEqualTo(sizeOf(records.get(i)));
         assertThat(HistoryPages.record(slab, ids.get(i))).isEqualTo(records.get(i));
         assertThat(HistoryPages.seek(slab, chain, main)).isEqualTo(ids.get(i));
         assertThat(HistoryPages.seek(slab, chain, main - 1)).isEqualTo(i == 0 ? 0 : ids.get(i - 1));
@@ -72,5 +78,9 @@ final class HistoryPagesTest {
       pages.seal();
       assertThat(slab.pagesUsed()).isZero();
     }
+  }
+
+  private static long sizeOf(KeyRecord record) {
+    return RecordSize.of(Integer.MAX_VALUE >>> (record.modRevision() % 32), -1);
   }
 }

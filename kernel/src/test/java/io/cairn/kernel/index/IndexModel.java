@@ -3,10 +3,12 @@ package io.cairn.kernel.index;
 
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.KeyValue;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -25,12 +27,32 @@ final class IndexModel {
       return new KeyRecord(create, main, sub, version);
     }
 
+    KeyValue keyValue(Bytes key) {
+      return new KeyValue(
+          key, create, main, version, tombstone() ? Bytes.EMPTY : value(main, sub), lease);
+    }
+
     String name() {
       return main + "/" + sub + (tombstone() ? "t" : "");
     }
   }
 
+  private static final byte[] ZEROS = new byte[1 << 17];
+
   private final TreeMap<Bytes, List<Entry>> keys = new TreeMap<>();
+
+  /** The value that tests put at a revision. Its length needs zero to three bytes. */
+  static Bytes value(long main, int sub) {
+    return Bytes.of(ZEROS, 0, (ZEROS.length - 1) >>> ((main + sub) % 18));
+  }
+
+  KeyValue keyValue(Bytes key, long revision) {
+    return Objects.requireNonNull(keys.get(key)).reversed().stream()
+        .filter(entry -> entry.main() <= revision)
+        .findFirst()
+        .orElseThrow()
+        .keyValue(key);
+  }
 
   IndexModel copy() {
     IndexModel copy = new IndexModel();

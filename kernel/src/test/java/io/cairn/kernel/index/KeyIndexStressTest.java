@@ -182,7 +182,7 @@ final class KeyIndexStressTest {
             "/registry/events/team-%d/web-%08x-%05d.%016x"
                 .formatted(pod % 40, pod * 31, pod, random.nextLong());
         long lease = leased ? 0x1122_3344_5566_7788L + revision / 1000 : 0;
-        index.writer().put(Bytes.utf8(key), revision, 0, lease);
+        index.writer().put(Bytes.utf8(key), revision, 0, 0, lease);
         if (revision % 256 == 0) {
           index.writer().publish(revision);
         }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.KeyValue;
+import io.cairn.spi.store.KeyValueFormat;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,7 +56,10 @@ final class KeyIndexTest {
               .isEqualTo(model.tombstone(key, revision, sub));
         } else {
           long lease = random.nextBoolean() ? 0 : LEASES[random.nextInt(LEASES.length)];
-          assertThat(index.writer().put(key, revision, sub, lease))
+          assertThat(
+                  index
+                      .writer()
+                      .put(key, revision, sub, IndexModel.value(revision, sub).length(), lease))
               .isEqualTo(model.put(key, revision, sub, lease));
         }
       }
@@ -132,6 +137,19 @@ final class KeyIndexTest {
     List<Map.Entry<Bytes, KeyRecord>> found = scan(reader, range, at);
     assertThat(found).as("%s at %s", range, at).isEqualTo(model.scan(range, at));
     assertThat(reader.count(range, at)).as("count of %s at %s", range, at).isEqualTo(found.size());
+    for (IndexCursor cursor = reader.scan(range, at); cursor.next(); ) {
+      KeyValue kv = model.keyValue(cursor.key(), at);
+      assertThat(cursor.valueLength()).isEqualTo(kv.value().length());
+      assertThat(cursor.recordLength(true))
+          .isEqualTo(
+              KeyValueFormat.size(
+                  kv.key(),
+                  kv.createRevision(),
+                  kv.modRevision(),
+                  kv.version(),
+                  kv.value(),
+                  kv.lease()));
+    }
   }
 
   private static void compareLeases(IndexReader reader, IndexModel model) {
@@ -257,14 +275,7 @@ final class KeyIndexTest {
           int to = records.size() * (p + 1) / partitions;
           for (Map.Entry<Bytes, IndexModel.Entry> record : records.subList(from, to)) {
             IndexModel.Entry e = record.getValue();
-            partition.add(
-                record.getKey(),
-                e.main(),
-                e.sub(),
-                e.tombstone(),
-                e.create(),
-                e.version(),
-                e.lease());
+            partition.add(e.keyValue(record.getKey()), e.main(), e.sub(), e.tombstone());
           }
         }
       }
@@ -284,7 +295,15 @@ final class KeyIndexTest {
         world.revision++;
         Bytes key = world.keys.key();
         long lease = World.LEASES[i % World.LEASES.length];
-        assertThat(index.writer().put(key, world.revision, 0, lease))
+        assertThat(
+                index
+                    .writer()
+                    .put(
+                        key,
+                        world.revision,
+                        0,
+                        IndexModel.value(world.revision, 0).length(),
+                        lease))
             .isEqualTo(world.model.put(key, world.revision, 0, lease));
       }
       IndexCompaction compaction = index.writer().compaction(world.revision);
@@ -423,7 +442,7 @@ final class KeyIndexTest {
   }
 
   @Test
-  void olderRevisionOfAKeyTakes18BytesAtMost() {
+  void olderRevisionOfAKeyTakes22BytesAtMost() {
     try (KeyIndex index = new KeyIndex()) {
       int revisions = 100_000;
 
@@ -431,7 +450,7 @@ final class KeyIndexTest {
         index.writer().put(Bytes.utf8("hot"), i, 0);
       }
 
-      assertThat((long) index.slab().pagesUsed() * Page.SIZE).isLessThan(18L * revisions);
+      assertThat((long) index.slab().pagesUsed() * Page.SIZE).isLessThan(22L * revisions);
     }
   }
 
@@ -493,7 +512,7 @@ final class KeyIndexTest {
       }
       IndexModel model = new IndexModel();
       for (int i = 0; i < keys.size(); i++) {
-        index.writer().put(keys.get(i), i + 2, 0);
+        index.writer().put(keys.get(i), i + 2, 0, IndexModel.value(i + 2, 0).length(), 0);
         model.put(keys.get(i), i + 2, 0, 0);
       }
       index.writer().publish(30);

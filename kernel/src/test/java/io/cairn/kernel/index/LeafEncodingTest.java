@@ -26,7 +26,7 @@ final class LeafEncodingTest {
       if (tombstone) {
         var _ = writer.tombstone(key, main, sub);
       } else {
-        var _ = writer.put(key, main, sub, lease);
+        var _ = writer.put(key, main, sub, IndexModel.value(main, sub).length(), lease);
       }
     }
   }
@@ -90,7 +90,7 @@ final class LeafEncodingTest {
 
     encode(() -> {}).forEach(crc::update);
 
-    assertThat(Map.of(LeafEncoder.VERSION, crc.getValue())).isEqualTo(Map.of(1, 1581626309L));
+    assertThat(Map.of(LeafEncoder.VERSION, crc.getValue())).isEqualTo(Map.of(2, 1033396022L));
   }
 
   private Queue<ByteBuffer> encode(Runnable betweenPieces) {
@@ -137,10 +137,11 @@ final class LeafEncodingTest {
     try (IndexView view = index.view()) {
       IndexCursor rows = view.scan(KeyRange.ALL, IndexReader.LATEST);
       while (rows.nextRow()) {
-        records.add(List.of(rows.key(), rows.lease(), rows.newestChange()));
+        records.add(List.of(rows.key(), rows.lease(), rows.newestChange(), rows.footprint()));
         records.add(Optional.ofNullable(view.get(rows.key(), IndexReader.LATEST)));
         for (int id = rows.history(); id != 0; id = HistoryPages.link(index.slab(), id)) {
           records.add(HistoryPages.record(index.slab(), id));
+          records.add(HistoryPages.size(index.slab(), id));
         }
       }
     }

@@ -4,6 +4,7 @@ package io.cairn.kernel.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyValue;
 import java.util.Arrays;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
@@ -20,7 +21,7 @@ final class LoadRunTest {
     Arrays.fill(longest, (byte) 'a');
     LoadRun run = new LoadRun();
     for (int i = keys; i > 0; i--) {
-      run.add(Bytes.of(longest, 0, 9 * i), 1, 1, keys - i, 1, 0);
+      run.add(new KeyValue(Bytes.of(longest, 0, 9 * i), 1, 1, 1, Bytes.EMPTY, 0), 1, keys - i);
     }
 
     FutureTask<Void> sorting = new FutureTask<>(run::sort, null);

@@ -190,7 +190,7 @@ final class LeaseWorld implements Proposer, Consensus {
   /** Puts keys that are attached to a lease, without advancing the store's revision. */
   void attach(long lease, String... keys) {
     for (int i = 0; i < keys.length; i++) {
-      store.index().writer().put(Bytes.utf8(keys[i]), 7, i, lease);
+      store.index().writer().put(Bytes.utf8(keys[i]), 7, i, 0, lease);
     }
     publish(statePublisher.state().appliedTerm());
   }

@@ -63,7 +63,10 @@ public record IndexLimit(long systemBytes, long budgetBytes) {
       return BYTES_MAX;
     }
     long share = Math.max((systemBytes - budgetBytes) / PEAK_FACTOR, systemBytes / SHARE_MIN);
-    return Math.clamp(share, BYTES_MIN, BYTES_MAX);
+    // The lengths of values take up to a fifth of the index. They come on top, so that a store
+    // which
+    // fits into the index of release R4 still accepts puts.
+    return Math.min(Math.max(share, BYTES_MIN) / 4 * 5, BYTES_MAX);
   }
 
   /**

@@ -12,10 +12,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class IndexLimitTest {
   @ParameterizedTest(name = "{0} MiB of memory, a budget of {1}, option {2}: {3}, warning: {4}")
   @CsvSource({
-    "8192, 512, 0, 2560, false",
-    "512, 384, 0, 42, false",
-    "4096, 4096, 0, 256, true",
-    "200, 256, 0, 16, true",
+    "8192, 512, 0, 3200, false",
+    "512, 384, 0, 53, false",
+    "4096, 4096, 0, 320, true",
+    "200, 256, 0, 20, true",
     "1048576, 384, 0, 21845, false",
     "0, 384, 0, 21845, false",
     "8192, 384, 5, 5, false",
@@ -33,7 +33,7 @@ final class IndexLimitTest {
   }
 
   @ParameterizedTest(name = "{0} MiB of memory, a heap of up to {1}: {2}")
-  @CsvSource({"512, 192, 42", "4096, 514, 1237", "16384, 2048, 5333", "16384, 4096, 2730"})
+  @CsvSource({"512, 192, 53", "4096, 514, 1546", "16384, 2048, 6666", "16384, 4096, 3413"})
   void defaultCeilingOfTheHeapDoesNotLowerTheLimit(long system, long heap, long expected) {
     assertThat(IndexLimit.ofHeap(system << 20, heap << 20).bytes(0) >> 20).isEqualTo(expected);
   }

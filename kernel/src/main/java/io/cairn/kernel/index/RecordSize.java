@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.index;
+
+import io.cairn.spi.store.WireCursor;
+
+/**
+ * What the history keeps of a record's size: the length of its value, and the length of its lease
+ * field, in one number. The lengths of the other fields follow from the key and the revisions.
+ */
+final class RecordSize {
+  private static final int LEASE_BITS = 4;
+
+  private RecordSize() {}
+
+  static long of(int valueLength, long lease) {
+    return (long) valueLength << LEASE_BITS | numberField(lease);
+  }
+
+  static int valueLength(long size) {
+    return (int) (size >>> LEASE_BITS);
+  }
+
+  /** The length of the record in {@link io.cairn.spi.store.KeyValueFormat}. */
+  static int encodedLength(long size, int keyLength, long create, long main, long version) {
+    return numberField(keyLength)
+        + keyLength
+        + numberField(create)
+        + numberField(main)
+        + numberField(version)
+        + numberField(valueLength(size))
+        + valueLength(size)
+        + (int) (size & ((1 << LEASE_BITS) - 1));
+  }
+
+  private static int numberField(long number) {
+    return number == 0 ? 0 : 1 + WireCursor.varintSize(number);
+  }
+}
