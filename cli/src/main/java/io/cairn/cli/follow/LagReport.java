@@ -21,12 +21,13 @@ record LagReport(Host host, Side source, Position position, LeaseRenewer renewer
       isReached = position.await(sample, INTERVAL);
       long lagMillis = host.since(sampledNanos).toMillis();
       long replayed = position.revision();
+      long ttl = renewer.shortestTtlSeconds();
       log.info(
           isReached ? "following" : "catching up",
           field("revision", replayed),
           field("behind", source.revision() - replayed),
           field("lag-ms", lagMillis),
-          field("shortest-ttl-s", renewer.shortestTtlSeconds()));
+          ttl == 0 ? field("leases", 0) : field("shortest-ttl-s", ttl));
     } while (!isReached);
     host.sleep(INTERVAL.minus(host.since(sampledNanos)));
   }

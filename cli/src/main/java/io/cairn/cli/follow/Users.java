@@ -102,8 +102,8 @@ final class Users {
                       "the password of user %s is not known to be the same: it was set after the backup"
                           .formatted(JsonString.quote(user)),
                       "Hashes are salted, so equal passwords look different too. Set the password"
-                          + " on the target and try a login, or restore the target from a new"
-                          + " backup",
+                          + " on the target, try a login, and accept the difference; or restore the"
+                          + " target from a new backup",
                       Finding.PASSWORD_OF + user)));
     } catch (IOException e) {
       findings.add(
