@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Hides the arguments and the archive's variables in errors and log lines, if they could be secret.
- * Words of lower-case letters stay, because commands and backends have such names.
+ * Words of lower-case letters stay, because commands, backends and decorators have such names.
  */
 final class SecretFilter extends FilterOutputStream {
   private static final String MEMBER_NAME = "--name";
@@ -26,7 +26,7 @@ final class SecretFilter extends FilterOutputStream {
     for (String argument : arguments) {
       String value = argument.replaceFirst("^--?[a-z-]+(s3-[a-z-]+)?(=|$)|^-w", "");
       boolean isMemberName = previous.equals(MEMBER_NAME) || argument.startsWith(MEMBER_NAME + "=");
-      if (!value.matches(isMemberName ? "[\\w.-]+" : "[a-z-]+")) {
+      if (!value.matches(isMemberName ? "[\\w.-]+" : "[a-z-]+(\\+[a-z-]+)*")) {
         values.add(value);
       }
       previous = argument;

@@ -25,6 +25,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -200,10 +201,7 @@ public final class Main {
 
   @SuppressWarnings("resource") // The standard streams stay open.
   private static void write(FileDescriptor descriptor, String text) {
-    try {
-      new FileOutputStream(descriptor).write(text.getBytes(StandardCharsets.UTF_8));
-    } catch (IOException e) {
-      throw new IllegalStateException("cannot write to the terminal", e);
-    }
+    // A PrintStream ignores a closed pipe, as after "cairn --help | head".
+    new PrintStream(new FileOutputStream(descriptor), true, StandardCharsets.UTF_8).print(text);
   }
 }

@@ -9,6 +9,7 @@ import io.cairn.spi.plugin.Settings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * etcd's feature gates. {@code CompactHashCheck}, {@code InitialCorruptCheck}, {@code
@@ -51,6 +52,10 @@ public final class FeatureGates {
   public record Feature(String name, String stage, boolean isOn) {}
 
   private FeatureGates() {}
+
+  static Stream<String> names() {
+    return GATES.stream().map(Feature::name);
+  }
 
   private static Setting<Boolean> gate(String name) {
     return SECTION.derive(values -> isOpen(values, name));

@@ -157,6 +157,11 @@ final class FlagParser {
   /** An argument after a flag may be the rest of a password that lacks its quotes. */
   private static ConfigException stray(List<String> arguments, int index) {
     String argument = arguments.get(index);
+    if (index == 0 && (argument.equals("gateway") || argument.equals("grpc-proxy"))) {
+      return ConfigException.invalid(
+          "Cairn does not include the command '%s'; run that of etcd in front of Cairn"
+              .formatted(argument));
+    }
     boolean isShown = truth(argument) != null || (index == 0 && TypedText.isPlain(argument));
     return ConfigException.invalid(
         (isShown ? "\"" + argument + "\"" : "argument " + (index + 1)) + " is not a valid flag");

@@ -9,7 +9,9 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,12 +78,17 @@ final class Secrets {
   /** Returns a message without the values that could be secret. */
   String hide(String message, Map<String, String> given) {
     List<String> values = new ArrayList<>();
+    Set<String> ownWords = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     given.forEach((name, value) -> {
-      if (!shown(table.find(name), value).equals(value)) {
+      Option option = table.find(name);
+      if (!shown(option, value).equals(value)) {
         values.add(value);
+        if (option != null && !isSecret(option) && !name.equals(USER)) {
+          wordsOf(option).forEach(ownWords::add);
+        }
       }
     });
-    return TypedText.hide(message, values);
+    return TypedText.hide(message, values, ownWords::contains);
   }
 
   /** Returns a valid command line without the values that could be secret. */
@@ -112,8 +119,16 @@ final class Secrets {
     boolean isKnown =
         value.equals(option.defaultValue())
             || option.help().contains(value)
+            || wordsOf(option).anyMatch(value::equalsIgnoreCase)
             || (PUBLIC.contains(option.name()) && !TypedText.hasSecret(value));
     return isKnown ? value : TypedText.value(value);
+  }
+
+  /** The words of which a value of the option may consist. */
+  private static Stream<String> wordsOf(Option option) {
+    return option.name().equals(FeatureGates.GIVEN.name())
+        ? FeatureGates.names()
+        : Stream.of(option.help().split("[^\\w-]+"));
   }
 
   private static boolean isSecret(Option option) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plants a secret in every option, by every kind of slip, and reads all that would be logged. */
@@ -143,5 +144,20 @@ final class SecretsTest {
 
   private static Configuration read(Map<String, String> environment, String... flags) {
     return Configuration.read(List.of(flags), environment, Standard.TABLE.plugins()::withDropIns);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--initial-cluster-state=Existing | \"existing\"",
+        "--feature-gates=LeaseCheckpoint=true,InitialCorruptCheck | InitialCorruptCheck",
+        "--listen-metrics-urls=localhost | localhost",
+        "grpc-proxy | grpc-proxy"
+      })
+  void errorKeepsTheWordsThatCairnKnows(String argument, String word) {
+    assertThatThrownBy(() -> read(Map.of(), argument).resolve())
+        .hasMessageContaining(word)
+        .hasMessageNotContaining("***");
   }
 }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ public final class TypedText {
               "[0-9a-f]{15,16}-[0-9a-f]{15,16}", // Timelines.
               HOST + ":\\d{1,5}|[a-z0-9.-]+\\.[a-z]{2,}",
               "(?:[\\w.-]+=)?\\w+://" + HOST + "(?::\\d{0,5})?(?:/[\\w./-]*)?|unixs?:[\\w./:-]*",
-              "[A-Za-z]+=(?:true|false)|TLS[\\w.]+"));
+              "[A-Za-z]+=(?:true|false)|TLS[\\w.]+|localhost"));
   private static final Pattern PATH =
       Pattern.compile("[.~]{0,2}/[a-z0-9._/-]*|@?[\\w ./~-]+\\.[a-z]{2,4}");
   private static final Pattern SECRET =
@@ -102,11 +103,19 @@ public final class TypedText {
    * hides the parts into which a parser may have split them.
    */
   public static String hide(String message, Collection<String> values) {
+    return hide(message, values, _ -> false);
+  }
+
+  /**
+   * Works like {@link #hide(String, Collection)}, but keeps the words that the program itself uses.
+   */
+  public static String hide(
+      String message, Collection<String> values, Predicate<String> isOwnWord) {
     List<String> texts =
         values.stream()
             .filter(value -> !isPlain(value))
             .flatMap(TypedText::withParts)
-            .filter(text -> text.length() <= message.length())
+            .filter(text -> text.length() <= message.length() && !isOwnWord.test(text))
             .sorted(Comparator.comparingInt(String::length).reversed())
             .toList();
     String hidden = message;
