@@ -172,6 +172,11 @@
       <artifactId>cairn-tls</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-virtual-time</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -45,6 +45,7 @@ public final class GrpcConnection implements Endpoint.Server {
     this.attributes =
         Attributes.newBuilder()
             .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
+            .set(RequestMetadata.ADDRESS, RequestMetadata.format(channel.remoteAddress()))
             .set(RequestMetadata.IDENTITY, TlsGate.identityOf(channel))
             .set(RequestMetadata.MEMORY, ConnectionMemory.of(channel))
             .build();

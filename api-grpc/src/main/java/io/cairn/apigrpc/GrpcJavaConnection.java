@@ -110,6 +110,7 @@ final class GrpcJavaConnection extends Http2FrameListenerDecorator {
     http2.handleProtocolNegotiationCompleted(
         Attributes.newBuilder()
             .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress())
+            .set(RequestMetadata.ADDRESS, RequestMetadata.format(channel.remoteAddress()))
             .set(RequestMetadata.IDENTITY, TlsGate.identityOf(channel))
             .set(KEY, connection)
             .build(),

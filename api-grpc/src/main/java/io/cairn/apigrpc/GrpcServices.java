@@ -88,6 +88,7 @@ public final class GrpcServices implements AutoCloseable {
     this.definitions =
         services.stream()
             .filter(each -> !each.getServiceDescriptor().getName().equals(HealthGrpc.SERVICE_NAME))
+            .filter(each -> !each.getServiceDescriptor().getName().equals(EtcdServices.INSPECTION))
             .map(each -> bridge(each, methods))
             .toList();
   }

@@ -11,6 +11,9 @@ import io.cairn.cli.command.ToolException;
 import io.cairn.cli.follow.FollowCommand;
 import io.cairn.cli.health.EndpointHealthCommand;
 import io.cairn.cli.health.RolloutCheck;
+import io.cairn.cli.incident.DuCommand;
+import io.cairn.cli.incident.TopCommand;
+import io.cairn.cli.incident.UndoCommand;
 import io.cairn.cli.kine.FromKineCommand;
 import io.cairn.cli.member.DefragCommand;
 import io.cairn.cli.member.MigrateCommand;
@@ -60,7 +63,8 @@ public final class Cairnutl {
     CommandSpec root = CommandSpec.wrapWithoutInspection(this).name(NAME);
     root.usageMessage()
         .description(
-            "Works on the files of a stopped member and on backups, and migrates clusters.");
+            "Works on the files of a stopped member and on backups, and inspects and migrates"
+                + " clusters.");
     root.mixinStandardHelpOptions(false).addOption(help());
     root.addOption(GlobalOptions.writeOut());
     root.addOption(GlobalOptions.timeout());
@@ -76,6 +80,7 @@ public final class Cairnutl {
     }
     root.addSubcommand("completion", CompletionCommand.specification().addOption(help()));
     root.addSubcommand("defrag", DefragCommand.specification(backends).addOption(help()));
+    root.addSubcommand("du", DuCommand.specification().addOption(help()));
     root.addSubcommand("endpoint", EndpointHealthCommand.specification(Cairnutl::help));
     root.addSubcommand("follow", FollowCommand.specification().addOption(help()));
     root.addSubcommand("hashkv", HashKvCommand.specification().addOption(help()));
@@ -95,6 +100,8 @@ public final class Cairnutl {
         "restore", SnapshotRestoreCommand.specification(backends, founding).addOption(help()));
     snapshot.addSubcommand("from-kine", FromKineCommand.specification(backends).addOption(help()));
     root.addSubcommand("snapshot", snapshot);
+    root.addSubcommand("top", TopCommand.specification().addOption(help()));
+    root.addSubcommand("undo", UndoCommand.specification(backends, arguments).addOption(help()));
     root.addSubcommand("version", VersionCommand.specification().addOption(help()));
     // As in etcdutl, the last value of a repeated option wins, and '@' has no special meaning.
     CommandLine line =

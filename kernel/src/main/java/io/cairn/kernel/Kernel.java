@@ -9,10 +9,14 @@ import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.cluster.JoinMode;
 import io.cairn.kernel.cluster.MemberLifecycle;
 import io.cairn.kernel.cluster.MemberRegistry;
+import io.cairn.kernel.cluster.MembershipLog;
 import io.cairn.kernel.cluster.NetworkHealth;
 import io.cairn.kernel.cluster.PeerHealth;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.directory.EngineHome;
+import io.cairn.kernel.inspection.IndexScans;
+import io.cairn.kernel.inspection.PeerInspection;
+import io.cairn.kernel.inspection.QuotaAdvice;
 import io.cairn.kernel.kv.KvFacade;
 import io.cairn.kernel.lease.LeaseFacade;
 import io.cairn.kernel.lease.LeaseRegistry;
@@ -59,10 +63,8 @@ import io.cairn.spi.metrics.MetricSource;
 import io.cairn.spi.network.PeerNetwork;
 import io.cairn.spi.storage.StorageEngine;
 import io.cairn.spi.store.ClusterService;
-import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.StoreService;
-import io.cairn.spi.store.WatchService;
 import io.cairn.spi.tracing.RequestTracer;
 import java.util.List;
 import java.util.Optional;
@@ -140,6 +142,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private final Consensus consensus;
   private final MemoryAdmission admission;
   private final KvFacade kv;
+  private final PeerInspection peerInspection;
   private final LeaseFacade lease;
   private final WatchFacade watch;
   private final AuthFacade auth;
@@ -180,9 +183,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     Lane background = replica.background;
     StatePublisher statePublisher = replica.statePublisher;
     MemberStatus memberStatus = replica.memberStatus;
-    RequestMetrics requests =
-        new RequestMetrics(
-            environment.time(), environment.log(), environment.warnings().requestNanos());
+    RequestMetrics requests = new RequestMetrics(environment.time());
     Proposer proposer =
         new ConsensusProposer(
             options,
@@ -201,6 +202,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     ReadBarrier barrier = new ReadBarrier(consensus, statePublisher);
     PeerHealth health = new NetworkHealth(parts.network(), consensus);
     PeerCalls calls = new PeerCalls(parts.network());
+    this.peerInspection = new PeerInspection(calls);
+    replica.members.listen(new MembershipLog(environment.log(), options.memberId()));
     FeatureGate features = new FeatureGate(replica.members, proposer);
     Callers callers =
         new Callers(
@@ -209,6 +212,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
                 ? new TokenBarrier(logins, parts.access(), statePublisher, barrier)
                 : parts.authenticator(),
             () -> features.require(FeatureLevel.CREDENTIAL_ROLES));
+    IndexScans scans = new IndexScans(statePublisher, scheduler);
     EngineQuota quota =
         new EngineQuota(
             options,
@@ -217,7 +221,8 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             proposer,
             scheduler,
             background,
-            environment.log());
+            environment.log(),
+            () -> QuotaAdvice.log(scans, environment.log()));
     this.rng = environment.rng();
     this.context =
         new ServiceContext(
@@ -242,6 +247,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             replica.readLanes,
             replica.pins,
             replica.compactor,
+            scans,
             requests);
     this.lease =
         new LeaseFacade(
@@ -397,6 +403,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       case PeerRequest.KeepAlive keepAlive -> lease.serve(keepAlive);
       case PeerRequest.TimeToLive question -> lease.serve(question);
       case PeerRequest.Promote promotion -> cluster.serve(promotion);
+      case PeerRequest.Inspect question -> peerInspection.serve(question);
       case PeerRequest.CompactionHash question -> historyComparison.serve(question);
       case PeerRequest.ContentHash question -> historyComparison.serve(question);
       case PeerRequest.Soundness _ ->
@@ -442,12 +449,12 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   @Override
-  public KvService kv() {
+  public KvFacade kv() {
     return kv;
   }
 
   @Override
-  public WatchService watch() {
+  public WatchFacade watch() {
     return watch;
   }
 
@@ -469,6 +476,11 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   @Override
   public AuthFacade auth() {
     return auth;
+  }
+
+  /** Reaches the servers of the other members. */
+  public PeerInspection peerInspection() {
+    return peerInspection;
   }
 
   /** Identifies the callers of requests. */

@@ -4,10 +4,14 @@ package io.cairn.restore;
 import io.cairn.kernel.backup.BackupException;
 import io.cairn.kernel.backup.BucketEntries;
 import io.cairn.kernel.backup.DatabaseReader;
+import io.cairn.kernel.index.IndexView;
+import io.cairn.kernel.index.KeyIndex;
+import io.cairn.kernel.inspection.FootprintReader;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.WireCursor;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -97,6 +101,21 @@ public final class Backup {
   /** Buckets that are unknown to etcd 3.7 and earlier; their content is not restored. */
   public List<String> unknownBuckets() {
     return database.buckets().stream().filter(name -> !KNOWN.contains(name)).toList();
+  }
+
+  /** The records, leases and users. */
+  public RestoreSource content() {
+    return new BackupSource(this);
+  }
+
+  /** Measures a range. This needs as much off-heap memory as a member's key index. */
+  public Footprint measure(Footprint.Request request) throws IOException {
+    try (KeyIndex index = new KeyIndex()) {
+      var _ = new HistoryEntries(this).load(index);
+      try (IndexView keys = index.view()) {
+        return FootprintReader.read(keys, request);
+      }
+    }
   }
 
   Compaction compaction() {

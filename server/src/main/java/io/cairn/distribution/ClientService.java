@@ -7,12 +7,15 @@ import io.cairn.distribution.audit.AuditedStore;
 import io.cairn.distribution.config.ClientOptions;
 import io.cairn.distribution.config.ClusterOptions;
 import io.cairn.distribution.config.ServerConfig;
+import io.cairn.distribution.inspection.InspectedStore;
 import io.cairn.distribution.metrics.ServerMetrics;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.plugins.Installed;
+import io.cairn.distribution.process.LogOptions;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.RotatingFile;
 import io.cairn.environment.ThreadLanes;
+import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.Repairs;
 import io.cairn.spi.auth.AccessPlugin;
 import io.cairn.spi.environment.EventLog;
@@ -130,8 +133,17 @@ final class ClientService {
    *
    * @return the addresses bound for the client URLs
    */
-  List<InetSocketAddress> serve(StoreService store, StartedParts started) throws StartException {
-    StoreService served = served(store, started);
+  List<InetSocketAddress> serve(StoreService store, Kernel kernel, StartedParts started)
+      throws StartException {
+    StoreService served =
+        InspectedStore.of(
+            served(store, started),
+            kernel,
+            parts.access(),
+            lanes,
+            time,
+            log,
+            config.get(LogOptions.WARNINGS).requestNanos());
     for (Listener listener : listeners) {
       listener.serve(served);
       started.addOutward("client connections", listener.transport()::stop);

@@ -133,7 +133,7 @@ public final class Server {
     try {
       result = await(prepare(stopRequested), previous, stopRequested);
       if (result instanceof StartResult.Serving(Kernel kernel)) {
-        bound = clients.serve(store(), started);
+        bound = clients.serve(store(), kernel, started);
         started.add("leadership", () -> handOver(kernel));
       }
     } catch (StartException | StorageException | ConsensusException | IllegalStateException e) {

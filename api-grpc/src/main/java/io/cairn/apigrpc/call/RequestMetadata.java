@@ -9,6 +9,7 @@ import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ public final class RequestMetadata {
 
   /** The attribute key for a connection's memory account. */
   public static final Attributes.Key<MemoryAccount> MEMORY = Attributes.Key.create("memory");
+
+  /** The formatted address of a connection, which saves formatting it for each call. */
+  public static final Attributes.Key<String> ADDRESS = Attributes.Key.create("address");
 
   private static final String BEARER = "Bearer ";
 
@@ -90,7 +94,12 @@ public final class RequestMetadata {
 
   /** The host and port of a connection's client; empty if the client has no such address. */
   public static String remoteAddress(Attributes connection) {
-    if (!(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress address)) {
+    String known = connection.get(ADDRESS);
+    return known != null ? known : format(connection.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
+  }
+
+  public static String format(@Nullable SocketAddress remote) {
+    if (!(remote instanceof InetSocketAddress address)) {
       return "";
     }
     String host = address.getAddress().getHostAddress();

@@ -15,6 +15,7 @@ import io.cairn.spi.coordination.Locks;
 import io.cairn.spi.store.AuthRequest;
 import io.cairn.spi.store.AuthService;
 import io.cairn.spi.store.BackupStream;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
@@ -33,6 +34,8 @@ import java.util.concurrent.CompletionStage;
  */
 public final class EtcdServices {
 
+  public static final String INSPECTION = "cairn.Inspection";
+
   private EtcdServices() {}
 
   /** Returns all services, backed by {@code store}. */
@@ -45,6 +48,7 @@ public final class EtcdServices {
         cluster(store.cluster(), environment),
         maintenance(store.maintenance(), environment),
         auth(store.auth(), environment),
+        inspection(store, environment),
         CoordinationServices.lock(new Locks(store), environment),
         CoordinationServices.election(new Elections(store), environment),
         HealthCalls.service(store.cluster(), environment));
@@ -62,6 +66,18 @@ public final class EtcdServices {
             "RangeStream",
             KvRequests::range,
             (caller, request) -> parts(kv.rangeStream(caller, request)))
+        .build();
+  }
+
+  /** The one method that etcd lacks. Its messages are not protobuf, and only cairnutl calls it. */
+  private static ServerServiceDefinition inspection(
+      StoreService store, CallEnvironment environment) {
+    return new ServiceBuilder(INSPECTION, environment)
+        .<Bytes, Bytes>unary(
+            "Inspect",
+            message -> message,
+            store::inspect,
+            message -> Reply.of(message.toByteArray()))
         .build();
   }
 

@@ -2,9 +2,16 @@
 package io.cairn.apihttp.console;
 
 import io.cairn.apihttp.exchange.Endpoint;
+import io.cairn.apihttp.exchange.Exchange;
 import io.cairn.apihttp.exchange.GetEndpoint;
+import io.cairn.apihttp.exchange.HttpResponder;
 import io.cairn.spi.plugin.PluginRegistry;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.StoreService;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.QueryStringDecoder;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,8 +25,20 @@ public record ConsoleEndpoints(StoreService store, PluginRegistry plugins) {
           GetEndpoint.only(new AboutEndpoint(store.maintenance(), plugins));
       case "/console/api/counts" -> GetEndpoint.only(new UsageEndpoints(store.kv())::counts);
       case "/console/api/sizes" -> GetEndpoint.only(new UsageEndpoints(store.kv())::sizes);
-      case "/console/api/ranking" -> GetEndpoint.only(new UsageEndpoints(store.kv())::ranking);
+      case "/console/api/inspect" -> GetEndpoint.only(this::inspect);
       default -> ConsoleFiles.endpoint(path);
     };
+  }
+
+  private Exchange inspect(HttpRequest request, HttpResponder response) {
+    String question =
+        new QueryStringDecoder(request.uri())
+            .parameters()
+            .getOrDefault("question", List.of(""))
+            .getFirst();
+    response.when(
+        store.inspect(response.caller(), Bytes.utf8(question)),
+        json -> response.send(HttpResponseStatus.OK, HttpResponder.JSON, json.toUtf8()));
+    return Exchange.IGNORES_BODY;
   }
 }

@@ -26,6 +26,7 @@ const ERRORS = {
   'etcdserver: request timed out': ['timedOut',
     'The request timed out, and the Cluster page may show why. A change may still have been applied, so check before you repeat it.'],
   'etcdserver: mvcc: required revision has been compacted': ['compacted', 'This revision has been compacted.'],
+  'etcdserver: requested lease not found': [null, 'The lease has ended.'],
   'etcdserver: mvcc: database space exceeded': [null, 'The storage quota is full. The Cluster page shows what to do.'],
   'etcdserver: request is too large': [null, 'The request is larger than --max-request-bytes allows.'],
   'etcdserver: too many requests': [null, 'The member is overloaded. Try again in a moment.'],
@@ -147,6 +148,11 @@ export async function call(path, body = {}, {member = '', signal, bytesMax = RES
 export async function get(path, parameters, {member = '', signal} = {}) {
   const response = await send(member, `/console/api/${path}?${new URLSearchParams(parameters)}`, {signal});
   return parsed(await connected(response.text()), response);
+}
+
+/** Asks the member one of the questions that `cairnutl` asks, such as `Top`. */
+export function inspect(ask, fields, signal) {
+  return get('inspect', {question: JSON.stringify({ask, ...fields})}, {signal});
 }
 
 /** The metrics of a member in Prometheus' text format. They need no token, which saves a CORS preflight. */

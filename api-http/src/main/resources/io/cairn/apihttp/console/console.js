@@ -8,15 +8,19 @@ import {changesPage} from './changes.js';
 import {diagnose, verdict} from './diagnosis.js';
 import {keysPage} from './keys.js';
 import {leasesPage} from './leases.js';
+import {loadPage} from './load.js';
 import {loginDialog, loginPage} from './login.js';
 import {forgetNames, latest, refresh} from './monitor.js';
 import {overviewPage} from './overview.js';
 import {transactionPage} from './transaction.js';
+import {undoPage} from './undo.js';
 
 const PAGES = {
   cluster: ['Cluster', overviewPage],
+  load: ['Load', loadPage],
   keys: ['Keys', keysPage],
   changes: ['Changes', changesPage],
+  undo: ['Undo', undoPage],
   leases: ['Leases', leasesPage],
   access: ['Access', accessPage],
   transaction: ['Transaction', transactionPage],

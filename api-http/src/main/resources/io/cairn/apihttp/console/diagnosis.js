@@ -1,7 +1,9 @@
 // Derives the cluster's problems, and their remedies, from the result of a poll.
 
-import {StoreError} from './api.js';
+import {StoreError, user} from './api.js';
+import {show, startsWith} from './bytes.js';
 import {counted, duration, hexId, latency, percent, size} from './format.js';
+import {keyAddress} from './list.js';
 import {mean} from './metrics.js';
 
 /** The console warns about the quota earlier than the alert rules do. The other thresholds match those rules. */
@@ -70,7 +72,8 @@ export function absence({absentSeconds}) {
 
 /** A command for the member that serves the console, which is known to respond at this origin. */
 function etcdctl(command) {
-  return `etcdctl ${command} --endpoints '${location.origin}'`;
+  const login = user() === null ? '' : ` --user '${user().replaceAll("'", "'\\''")}'`;
+  return `etcdctl ${command} --endpoints '${location.origin}'${login}`;
 }
 
 /** The number of voters that must run; null if the consensus engine needs no majority. */
@@ -120,8 +123,25 @@ function leadership(state) {
   };
 }
 
-function freeSpace(own) {
-  return [`compact ${own.header.revision}`, 'defrag --cluster --command-timeout=10m'].map(etcdctl);
+export function isFull(own) {
+  return own.errors?.some((error) => error.includes('NOSPACE'));
+}
+
+/** Names what fills the store, and the remedy that fits. */
+function freeSpace({own, contents}, lastStep) {
+  const {total, largest = []} = contents?.found ?? {};
+  // The deepest entry that still holds most of the largest one says the most.
+  const cause = largest.reduce((outer, inner) => startsWith(inner.key, outer.key) && 2 * inner.amount > largest[0].amount ? inner : outer, largest[0]);
+  const all = total?.bytes + total?.history;
+  return {
+    remedy: (cause ? `${percent(total.history / all)} of the data is history, and ${show(cause.key)} takes ${percent(cause.amount / all)}. ` : '') +
+        (total?.history > total?.bytes ? 'Discard the history with these commands, and set or shorten --auto-compaction-retention. '
+          : 'Delete the keys that you do not need, and discard the history with these commands. ') +
+        'Without the history, an undo needs a backup. ' +
+        `If you need all the data, restart the members one at a time with a larger --quota-backend-bytes instead. ${lastStep}`,
+    commands: [`compact ${own.header.revision}`, 'defrag --cluster --command-timeout=10m'].map(etcdctl),
+    links: [...cause ? [[show(cause.key), keyAddress(cause.key)]] : [], ['Find the largest folders', '#keys']],
+  };
 }
 
 /** A migration raises CORRUPT for an ID that no member has, and marks it in bits 16 to 31. */
@@ -130,7 +150,8 @@ function isFence([, id = '0', kind], members) {
 }
 
 /** A status lists alarms in the form `memberID:5 alarm:NOSPACE`. */
-function alarms({own, members}) {
+function alarms(state) {
+  const {own, members} = state;
   const raised = (own.errors ?? []).map((error) => error.match(/^(?:memberID:(\d+) )?alarm:(\w+)/)).filter(Boolean);
   if (raised.some((alarm) => isFence(alarm, members))) {
     // No alarm is offered for clearing, because both clusters would then accept writes.
@@ -148,10 +169,7 @@ function alarms({own, members}) {
     return alarm === 'NOSPACE' ? {
       ...problem,
       title: `The storage quota is full on ${where}: the cluster accepts only reads and deletions`,
-      remedy: 'Delete the keys that you do not need, run these commands to discard the history and free its space, and clear the '
-        + 'alarm. If you need all the data, restart the members one at a time with a larger --quota-backend-bytes instead.',
-      commands: freeSpace(own),
-      links: [['Find the largest folders', '#keys']],
+      ...freeSpace(state, 'Then clear the alarm.'),
     } : {
       ...problem,
       title: alarm === 'CORRUPT' ? `The data of ${where} differs from that of the other members`
@@ -180,19 +198,16 @@ function down(member, state) {
   };
 }
 
-function ofRunning(member, {own}) {
+function ofRunning(member, state) {
+  const {own} = state;
   const {name, status, metrics, load, about} = member;
   const used = status ? quotaUsed(status) : null;
   const index = metrics?.indexBytes / metrics?.indexLimit;
-  const isFull = own.errors?.some((error) => error.includes('NOSPACE'));
   return [
-    used >= QUOTA_WARNING && !isFull && {
+    used >= QUOTA_WARNING && !isFull(own) && {
       tone: 'warning',
       title: `${name} uses ${percent(used)} of its storage quota`,
-      remedy: `At ${size(status.dbSizeQuota)} the cluster refuses writes. Delete keys and discard the history with these commands, `
-        + 'or raise --quota-backend-bytes.',
-      commands: freeSpace(own),
-      links: [['Find the largest folders', '#keys']],
+      ...freeSpace(state, `At ${size(status.dbSizeQuota)} the cluster refuses writes.`),
     },
     metrics?.indexLimit > 0 && index >= LIMIT_WARNING && {
       tone: index >= 1 ? 'critical' : 'warning',

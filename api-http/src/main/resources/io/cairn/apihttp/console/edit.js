@@ -4,7 +4,7 @@ import {call} from './api.js';
 import {asText, read as typed, show, toBase64} from './bytes.js';
 import {ask, Doubt} from './dialog.js';
 import {parseDuration} from './format.js';
-import {button, el, field, notice} from './page.js';
+import {el, field, notice} from './page.js';
 import {change, completed} from './store.js';
 import {withLineEndsOf} from './value.js';
 
@@ -101,6 +101,6 @@ export async function deleteKey(kv, page) {
   if (deleted !== null) {
     report(deleted, `Deleted ${show(kv.key)}.`, kv.key);
     await page.refresh();
-    await page.open(kv.key, {missing: deleted ? button('Restore', () => restoreKey(kv, null, page)) : ''});
+    await page.open(kv.key);
   }
 }

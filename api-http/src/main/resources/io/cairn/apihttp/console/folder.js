@@ -3,20 +3,12 @@
 import {call} from './api.js';
 import {show} from './bytes.js';
 import {ask} from './dialog.js';
-import {counted, estimate, size} from './format.js';
-import {keyAddress, keyLink} from './list.js';
+import {counted, percent, size} from './format.js';
+import {keyAddress, keyLink, undoAddress} from './list.js';
 import {bar, button, download, el, field, notice, quiet} from './page.js';
 import {isRestricted, prefixRange, readable, wire} from './ranges.js';
-import {countKeys, KEY_BYTES_MAX, ranking, sizesOf} from './sizes.js';
-import {entries, nameOffset, snapshot} from './store.js';
-
-const RANKED_MAX = 6;
-
-/**
- * The number of list entries that are measured in addition to the sample, because a sample of keys can miss a folder
- * with a few large values.
- */
-const LISTED_CANDIDATES_MAX = 32;
+import {countKeys, footprint} from './sizes.js';
+import {nameOffset, snapshot} from './store.js';
 
 /** The browser holds a download in memory. */
 const DOWNLOAD_BYTES_MAX = 64 << 20;
@@ -33,55 +25,33 @@ export function folderView(folder, separator, signal) {
 
 async function summarize(folder, separator, signal) {
   const ranges = await readable(prefixRange(folder));
-  const found = await ranking(ranges, nameOffset(folder), separator, signal);
-  if (found.size.keys === 0) {
-    return [quiet('The folder is empty.')];
+  const {total, largest, rewritten} = await footprint(ranges, nameOffset(folder), separator, {signal});
+  const undo = total.records > 0 ? button('Undo changes', () => location.assign(undoAddress(folder))) : '';
+  if (total.keys === 0) {
+    return [quiet('The folder is empty.', total.records > 0 ? ` Its deleted keys take ${size(total.history)} of history.` : ''), undo];
   }
-  const {largest, total} = await measureLargest(folder, separator, found, signal);
   const restricted = isRestricted(ranges, prefixRange(folder));
   const label = (key) => show(key.subarray(folder.length)) || show(key);
   return [
     el('p', {}, el('strong', {}, counted(total.keys, 'key')), restricted ? ' that you may read' : '',
-      `, ${estimate(total)} without history`),
+
+        `, ${size(total.bytes)}, and ${size(total.history)} of history`),
     el('div', {class: 'line'},
       button('Watch', () => location.assign('#changes/' + encodeURIComponent(show(folder)))),
       button('Download', () => downloadFolder(folder, ranges, total, signal)),
+        undo,
       el('span', {class: 'space'}),
       folder.length ? button('Delete folder', () => deleteFolder(folder, separator, ranges), {class: 'danger'}) : null),
     el('h2', {}, 'Most space'),
-    bars(largest.map((entry) => ({key: entry.key, amount: entry.bytes, text: estimate(entry)})), label),
-    el('h2', {}, 'Most writes recently'),
-    found.busiest.length ? bars(found.busiest.map((entry) => ({...entry, text: counted(entry.amount, 'write')})), label)
-      : quiet('This folder has had no recent writes.'),
+    bars(largest, label, ({amount, history}) => size(amount) + (history ? `, ${percent(history / amount)} history` : '')),
+    el('h2', {}, 'Most rewritten keys'),
+    rewritten.length ? bars(rewritten, label, ({records}) => counted(records, 'old record')) : quiet('This folder has no history.'),
   ];
 }
 
-/** The largest entries and the size of the folder. Each candidate is measured separately, which is more accurate than one sample. */
-async function measureLargest(folder, separator, found, signal) {
-  if (found.size.exact) {
-    return {largest: found.largest.map(({key, amount}) => ({key, bytes: amount, exact: true})), total: found.size};
-  }
-  const candidates = new Map();
-  for await (const entry of entries(folder, separator, signal)) {
-    if (candidates.set(String(entry.key), entry).size === LISTED_CANDIDATES_MAX) {
-      break;
-    }
-  }
-  found.largest.forEach(({key}) => candidates.set(String(key), {key, folder: key.indexOf(separator, nameOffset(folder)) >= 0}));
-  const measurable = [...candidates.values()].filter(({key}) => key.length <= KEY_BYTES_MAX);
-  const sizes = await sizesOf(measurable, signal);
-  const sum = (property) => sizes.reduce((all, each) => all + each[property], 0);
-  const isComplete = sum('keys') >= found.size.keys;
-  return {
-    largest: sizes.map((each, at) => ({...each, key: measurable[at].key})).sort((one, other) => other.bytes - one.bytes),
-    total: isComplete ? {keys: sum('keys'), bytes: sum('bytes'), exact: sizes.every(({exact}) => exact)}
-      : {...found.size, bytes: Math.max(found.size.bytes, sum('bytes'))},
-  };
-}
-
-function bars(ranked, label) {
-  return el('ol', {class: 'ranking'}, ranked.slice(0, RANKED_MAX).map(({key, amount, text}) =>
-    el('li', {}, keyLink(key, label(key)), bar(amount / ranked[0].amount, text), el('span', {class: 'quiet'}, text))));
+function bars(ranked, label, text) {
+  return el('ol', {class: 'ranking'}, ranked.map((entry) => el('li', {},
+      keyLink(entry.key, label(entry.key)), bar(entry.amount / ranked[0].amount, text(entry)), el('span', {class: 'quiet'}, text(entry)))));
 }
 
 /** The file has the field `kvs` of a range response, so keys and values are in Base64. */
@@ -99,7 +69,7 @@ async function downloadFolder(folder, ranges, total, signal) {
     parts.push(new Blob(kvs.map((kv) => `${keys++ ? ',' : ''}\n${JSON.stringify(kv)}`)));
     bytes += kvs.reduce((all, {key, value = ''}) => all + (key.length + value.length) * 3 / 4, 0);
     if (bytes > DOWNLOAD_BYTES_MAX) {
-      throw tooLarge; // The estimate was too low.
+      throw tooLarge; // The folder has grown.
     }
     notice(`Read ${counted(keys, 'key')} …`);
   }

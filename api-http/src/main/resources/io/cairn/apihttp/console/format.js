@@ -28,11 +28,6 @@ export function size(bytes) {
   return `${value >= 100 ? Math.round(value) : Number(value.toFixed(1))} ${SIZE_UNITS[unit]}`;
 }
 
-/** A size that is marked if it was estimated from a sample. */
-export function estimate({bytes, exact}) {
-  return (exact ? '' : '≈ ') + size(bytes);
-}
-
 export function percent(fraction) {
   return fraction > 0 && fraction < 0.01 ? '<1%' : `${Math.floor(fraction * 100)}%`;
 }
@@ -50,6 +45,11 @@ export function duration(seconds) {
   const [[unit, length], [smallerUnit, smallerLength] = []] = TIME_UNITS.slice(at);
   const rest = smallerUnit ? Math.floor(seconds % length / smallerLength) : 0;
   return `${number(Math.floor(seconds / length))} ${unit}${rest ? ` ${rest} ${smallerUnit}` : ''}`;
+}
+
+/** The local time of an age that a member has reported. A negative age is unknown. */
+export function timeOf(ageMillis) {
+  return ageMillis < 0 ? 'unknown' : new Date(Date.now() - ageMillis).toLocaleString();
 }
 
 /** The seconds of a duration such as "90", "5m" or "1 h 30 min"; null if the text is not a positive duration. */

@@ -1,12 +1,12 @@
 // One key: its metadata, its value in several forms, and its history.
 
-import {call} from './api.js';
+import {call, inspect} from './api.js';
 import {asText, show} from './bytes.js';
 import {deleteKey, editKey, restoreKey} from './edit.js';
-import {duration, hexId, size} from './format.js';
+import {duration, hexId, size, timeOf} from './format.js';
 import {kubernetes} from './kubernetes.js';
-import {attempt, button, copy, download, el, facts, quiet} from './page.js';
-import {completed, versions} from './store.js';
+import {attempt, badge, button, copy, download, el, facts, quiet} from './page.js';
+import {completed, deletedVersion, versions} from './store.js';
 import {difference, forms, view} from './value.js';
 
 const VERSIONS_AT_ONCE = 20;
@@ -59,13 +59,33 @@ function expiry(lease) {
   return place;
 }
 
-async function showHistory(current, place, page) {
-  const found = versions(current);
+/** Shows the history of a key that does not exist, if it has one. */
+export async function showDeleted(key, place, page) {
+  const last = await deletedVersion(key);
+  if (last !== null) {
+    await showHistory(last, place, page);
+  }
+}
+
+/** Says roughly when a revision was written, if the member knows. */
+function written(revision) {
+  const place = el('span', {class: 'quiet'});
+  inspect('Age', {revision}).then(
+      (age) => place.append(age < 0 ? '' : timeOf(age)),
+      (error) => place.setAttribute('title', error.message));
+  return place;
+}
+
+async function showHistory(newest, place, page) {
+  const current = newest.deleted ? null : newest;
+  const found = versions(newest);
   const list = el('div');
   const more = button('Older', () => load());
   let newer = null;
   const heading = (kv) => el('div', {class: 'line version'},
     el('h2', {}, `Revision ${kv.changed}`),
+      written(kv.changed),
+      kv.deleted ? badge(`deleted at revision ${kv.deleted}`, 'critical') : null,
     el('span', {class: 'space'}),
     kv === current ? el('span', {class: 'quiet'}, 'current') : button('Restore', () => restoreKey(kv, current, page)));
   const add = async () => {

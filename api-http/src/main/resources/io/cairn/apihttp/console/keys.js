@@ -5,7 +5,7 @@ import {read as typed, show} from './bytes.js';
 import {editKey} from './edit.js';
 import {folderView} from './folder.js';
 import {counted} from './format.js';
-import {keyView} from './key.js';
+import {keyView, showDeleted} from './key.js';
 import {keyAddress, keyList} from './list.js';
 import {attempt, button, el, quiet} from './page.js';
 import {entries, nameOffset, read, search} from './store.js';
@@ -40,19 +40,23 @@ export function keysPage(address, signal) {
     choose(null);
     detail.replaceChildren(folderView(folder, separator, signal));
   };
-  const open = async (key, {whole = false, unsaved = '', missing = ''} = {}) => {
+  const open = async (key, {whole = false, unsaved = ''} = {}) => {
     const mine = ++openings;
     const kv = await read(key, undefined, {whole});
     if (mine !== openings) {
       return; // The user has chosen something else in the meantime.
     }
     choose(key);
+    const past = el('div');
     detail.replaceChildren(
       button('Back to the folder', showFolder, {class: 'back'}),
-      ...(kv === null ? [el('h1', {class: 'key'}, show(key)), quiet('This key does not exist. ', missing)] : keyView(kv, {open, refresh})),
+      ...(kv === null ? [el('h1', {class: 'key'}, show(key)), quiet('This key does not exist.'), past] : keyView(kv, {open, refresh})),
       ...(unsaved ? [el('h2', {}, 'Your text, which was not saved'), ...view({text: unsaved})] : []));
     if (detail.getBoundingClientRect().top < 0) {
       scrollTo(0, 0);
+    }
+    if (kv === null) {
+      await showDeleted(key, past, {open, refresh});
     }
   };
   const refresh = () => list.fill((stop) => entries(folder, separator, stop), {

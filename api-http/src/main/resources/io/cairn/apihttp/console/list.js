@@ -1,7 +1,7 @@
 // The list of keys and folders. It loads entries in pages, and measures only those that are on the screen.
 
 import {compare, show} from './bytes.js';
-import {counted, estimate, size} from './format.js';
+import {counted, size} from './format.js';
 import {button, el, notice, quiet} from './page.js';
 import {KEY_BYTES_MAX, sizesOf} from './sizes.js';
 
@@ -13,6 +13,11 @@ const LISTED_MAX = 2000;
 /** The address of a key or folder in the console. */
 export function keyAddress(key) {
   return '#keys/' + encodeURIComponent(show(key));
+}
+
+/** The address of the page that undoes the changes of a prefix. */
+export function undoAddress(prefix) {
+  return '#undo/' + encodeURIComponent(show(prefix));
 }
 
 export function keyLink(key, label = show(key)) {
@@ -129,7 +134,7 @@ function measurer(entryOf, signal) {
 
 /** A folder shows the number and size of its keys, and a key shows the size of its value. */
 function figures({key, folder}, measured) {
-  return folder ? [counted(measured.keys, 'key'), estimate(measured)] : [measured.keys ? size(measured.bytes - key.length) : 'deleted'];
+  return folder ? [counted(measured.keys, 'key'), size(measured.bytes)] : [measured.keys ? size(measured.bytes - key.length) : 'deleted'];
 }
 
 /** The arrow keys move within the list, and Tab leaves it. */

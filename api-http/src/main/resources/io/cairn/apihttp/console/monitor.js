@@ -2,8 +2,11 @@
 // after each poll.
 
 import {call, get, needsLogin, StoreError} from './api.js';
+import {isFull, QUOTA_WARNING, quotaUsed} from './diagnosis.js';
 import {hexId} from './format.js';
 import {count, mean, rates, scrape, sum} from './metrics.js';
+import {prefixRange} from './ranges.js';
+import {footprint} from './sizes.js';
 
 /** A failure becomes visible after at most one polling period plus one timeout. */
 export const PERIOD_MILLIS = 2000;
@@ -17,6 +20,9 @@ const NAMES = 'cairn-member-names';
 
 /** Older scrapes are discarded, because they would average the rates over the time in which the tab was hidden. */
 const SCRAPE_AGE_MILLIS_MAX = 15000;
+
+/** Measuring the store takes a pass over its key index, so a result serves several polls. */
+const CONTENTS_AGE_MILLIS_MAX = 10000;
 
 /** The history survives a reload of the tab. */
 let samples = JSON.parse(sessionStorage.getItem(HISTORY) ?? '[]');
@@ -86,7 +92,17 @@ async function poll() {
   }
   localStorage.setItem(NAMES, JSON.stringify(members.map(({id, name}) => [hexId(id), name])));
   record(members, own);
-  return {own, members};
+  const isShort = isFull(own) || members.some(({status}) => status && quotaUsed(status) >= QUOTA_WARNING);
+  return {own, members, contents: isShort ? await contents() : null};
+}
+
+/** What fills the store, as `found`. That is null if it cannot be measured, as for a user who may not read all keys. */
+async function contents() {
+  if (performance.now() - state?.contents?.at < CONTENTS_AGE_MILLIS_MAX) {
+    return state.contents;
+  }
+  const options = {depth: 4, signal: AbortSignal.timeout(CONTENTS_AGE_MILLIS_MAX)};
+  return {found: await footprint([prefixRange(new Uint8Array())], 1, 0x2f, options).catch(() => null), at: performance.now()};
 }
 
 async function examine({ID: id, name = '', clientURLs: urls = [], isLearner: learner = false}, own) {

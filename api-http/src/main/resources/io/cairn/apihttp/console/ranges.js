@@ -33,6 +33,12 @@ export function wire({start, end}) {
   return {key: toBase64(start), range_end: end !== null && compare(end, after(start)) === 0 ? '' : toBase64(end ?? ZERO)};
 }
 
+/** A range as the field of a question for `inspect`. */
+export function inspected(range) {
+  const {key, range_end: end} = wire(range);
+  return {key, end};
+}
+
 /** The parts of `ranges` that lie within `bounds`. */
 export function clip(ranges, bounds) {
   return ranges.map(({start, end}) => ({

@@ -1,8 +1,8 @@
-// Counts and sizes of key ranges. A size has `keys`, `bytes`, and `exact`, which is false if `bytes` is estimated from a sample.
+// Counts and sizes of key ranges. A size has `keys` and `bytes`.
 
-import {get} from './api.js';
+import {get, inspect} from './api.js';
 import {fromBase64} from './bytes.js';
-import {clip, keyRange, prefixRange, readable, wire} from './ranges.js';
+import {clip, inspected, keyRange, prefixRange, readable, wire} from './ranges.js';
 
 /** The member accepts this many ranges in a request. */
 const RANGES_MAX = 32;
@@ -12,6 +12,8 @@ const QUERY_CHARS_MAX = 6000;
 
 /** A longer key is not measured, because its range may not fit into a URL. */
 export const KEY_BYTES_MAX = 1024;
+
+const RANKED_MAX = 6;
 
 function parameter(range) {
   const {key, range_end: end} = wire(range);
@@ -32,8 +34,7 @@ async function measure(path, ranges, signal) {
 }
 
 function total(sizes) {
-  return sizes.reduce((all, {keys, bytes, exact}) => ({keys: all.keys + keys, bytes: all.bytes + bytes, exact: all.exact && exact}),
-    {keys: 0, bytes: 0, exact: true});
+  return sizes.reduce((all, {keys, bytes}) => ({keys: all.keys + keys, bytes: all.bytes + bytes}), {keys: 0, bytes: 0});
 }
 
 export async function countKeys(ranges, signal) {
@@ -49,18 +50,26 @@ export async function sizesOf(entries, signal) {
 }
 
 /**
- * The `size` of some ranges, and their `largest` and `busiest` entries, each with a `key` and an `amount`.
- * @param from the offset in a key at which the search for the separator begins
+ * The `total` of some ranges, and their `largest` and most `rewritten` entries. Each is a size with a `key`, the bytes of its
+ * `history`, and the number of `records` in that history.
+ * @param offset the position in a key at which the search for the separator begins
  */
-export async function ranking(ranges, from, separator, signal) {
+export async function footprint(ranges, offset, separator, {signal, depth = 1} = {}) {
   const parts = [];
   for (const range of ranges) {
-    parts.push(await get('ranking', [parameter(range), ['from', from], ['separator', separator]], {signal}));
+    parts.push(await inspect('Usage', {range: inspected(range), offset, separator, depth, limit: RANKED_MAX}, signal));
   }
-  const merged = (name) => {
-    const amounts = new Map();
-    parts.flatMap((part) => part[name]).forEach(({key, amount}) => amounts.set(key, (amounts.get(key) ?? 0) + amount));
-    return Array.from(amounts, ([key, amount]) => ({key: fromBase64(key), amount})).sort((one, other) => other.amount - one.amount);
+  const added = (entries) => {
+    const sum = (figure) => entries.reduce((all, entry) => all + entry[figure], 0);
+    return {keys: sum('keys'), bytes: sum('live_bytes'), history: sum('history_bytes'), records: sum('history_records')};
   };
-  return {size: total(parts.map(({size}) => size)), largest: merged('largest'), busiest: merged('busiest')};
+  const ranked = (list, amount) => [...Map.groupBy(parts.flatMap((part) => part[list]), ({name}) => name)]
+      .map(([name, entries]) => ({key: fromBase64(name), ...added(entries)}))
+      .map((entry) => ({...entry, amount: amount(entry)}))
+      .sort((one, other) => other.amount - one.amount).slice(0, RANKED_MAX);
+  return {
+    total: added(parts.map((part) => part.total)),
+    largest: ranked('largest', (entry) => entry.bytes + entry.history),
+    rewritten: ranked('most_rewritten', (entry) => entry.records),
+  };
 }

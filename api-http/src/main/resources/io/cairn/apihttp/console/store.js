@@ -1,9 +1,10 @@
 // Reads and writes keys. Reads are paginated, so responses stay small however many keys there are.
 
-import {call, ResponseTooLong, value} from './api.js';
+import {call, inspect, ResponseTooLong, value} from './api.js';
 import {after, concat, endOf, fromBase64, startsWith, toBase64} from './bytes.js';
 import {notice} from './page.js';
-import {isBefore, prefixRange, readable, wire} from './ranges.js';
+import {inspected, isBefore, keyRange, prefixRange, readable, wire} from './ranges.js';
+import {KEY_BYTES_MAX} from './sizes.js';
 
 const PAGE_KEYS = 100;
 const SEARCH_KEYS = 1000;
@@ -109,8 +110,8 @@ function contains(key, wanted) {
 }
 
 /** The key-values of some ranges as the gateway returns them, in pages of `limit` that are all read at one revision. */
-export async function* snapshot(ranges, limit, signal) {
-  let revision;
+export async function* snapshot(ranges, limit, signal, at) {
+  let revision = at;
   for (const {start: first, end} of ranges) {
     for (let start = first; start !== null;) {
       const {header, kvs = [], more} = await range({...wire({start, end}), limit, revision}, {signal, bytesMax: Infinity});
@@ -165,15 +166,20 @@ export async function change(key, seen, operation) {
   return succeeded;
 }
 
-/** The versions of a key that have not been compacted, newest first. */
+/** The last version of a key before it was deleted, at or before the revision `until`; null if the history has none. */
+export async function deletedVersion(key, until = 0) {
+  const {deletions: [last]} = key.length > KEY_BYTES_MAX ? {deletions: []}
+    : await inspect('History', {range: inspected(keyRange(key)), until, limit: 1});
+  const kv = last ? await read(key, String(last.last_revision - 1)) : null;
+  return kv && {...kv, deleted: last.last_revision};
+}
+
+/** The versions of a key that have not been compacted, newest first. One that a deletion has ended has its revision as `deleted`. */
 export async function* versions(current) {
   for (let kv = current; kv !== null;) {
     yield kv;
-    if (kv.version === '1') {
-      return;
-    }
     try {
-      kv = await read(kv.key, String(BigInt(kv.changed) - 1n));
+      kv = await (kv.version === '1' ? deletedVersion(kv.key, kv.changed) : read(kv.key, String(BigInt(kv.changed) - 1n)));
     } catch (error) {
       if (error.compacted) {
         return;

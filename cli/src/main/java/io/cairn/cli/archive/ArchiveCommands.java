@@ -13,13 +13,7 @@ import picocli.CommandLine.Model.OptionSpec;
 public final class ArchiveCommands {
   private ArchiveCommands() {}
 
-  /**
-   * Builds the specification of the {@code archive} command.
-   *
-   * @param arguments the command line. Options for archive plugins are accepted unchecked, and the
-   *     plugins validate them later. This avoids loading the plugins here, which would slow down
-   *     all other commands
-   */
+  /** Builds the specification of the {@code archive} command. */
   public static CommandSpec specification(
       BackendSource backends,
       ClusterFounding founding,
@@ -28,17 +22,9 @@ public final class ArchiveCommands {
     CommandSpec group = CommandSpec.create().addOption(help.get());
     group.usageMessage().description("Lists, verifies and restores a continuous backup.");
     BiConsumer<String, CommandSpec> add =
-        (name, command) -> {
-          OpenArchive.addOptions(command).addOption(help.get());
-          for (String argument : arguments) {
-            String option = argument.split("=", 2)[0];
-            if (option.startsWith(OpenArchive.SERVER_PREFIX)
-                && command.findOption(option) == null) {
-              command.addOption(OptionSpec.builder(option).type(String.class).hidden(true).build());
-            }
-          }
-          group.addSubcommand(name, command);
-        };
+        (name, command) ->
+            group.addSubcommand(
+                name, OpenArchive.addOptions(command, arguments).addOption(help.get()));
     add.accept("export", ArchiveExportCommand.specification(backends));
     add.accept("get", ArchiveGetCommand.specification(backends));
     add.accept("list", ArchiveListCommand.specification(backends));

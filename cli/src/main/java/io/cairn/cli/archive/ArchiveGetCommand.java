@@ -9,6 +9,7 @@ import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.ResultFormat;
+import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.spi.store.Bytes;
@@ -19,7 +20,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -28,7 +28,7 @@ import picocli.CommandLine.ParseResult;
  * formats of {@code etcdctl get}.
  */
 final class ArchiveGetCommand implements Command {
-  private static final OpenArchive.Selectors AT = new OpenArchive.Selectors("--at", "--rev");
+
   private static final String PREFIX = "--prefix";
   private static final String KEYS_ONLY = "--keys-only";
   private static final String VALUE_ONLY = "--print-value-only";
@@ -44,7 +44,8 @@ final class ArchiveGetCommand implements Command {
         new ArchiveGetCommand(backends)
             .describedAs(
                 "Prints keys and values as they were at a time or a revision, without a restore.");
-    return AT.addTo(get)
+    return OpenArchive.Selectors.AT
+        .addTo(get)
         .addPositional(
             PositionalParamSpec.builder()
                 .paramLabel("KEY")
@@ -52,17 +53,9 @@ final class ArchiveGetCommand implements Command {
                 .required(true)
                 .description("The key, or the prefix.")
                 .build())
-        .addOption(toggle(PREFIX, "Print all keys that begin with KEY."))
-        .addOption(toggle(KEYS_ONLY, "Print no values."))
-        .addOption(toggle(VALUE_ONLY, "Print no keys."));
-  }
-
-  /**
-   * Creates a boolean flag that never consumes the next argument, because that argument may be the
-   * key.
-   */
-  private static OptionSpec toggle(String name, String description) {
-    return OptionSpec.builder(name).type(boolean.class).description(description).build();
+        .addOption(SharedOptions.toggle(PREFIX, "Print all keys that begin with KEY."))
+        .addOption(SharedOptions.toggle(KEYS_ONLY, "Print no values."))
+        .addOption(SharedOptions.toggle(VALUE_ONLY, "Print no keys."));
   }
 
   @Override
@@ -78,7 +71,7 @@ final class ArchiveGetCommand implements Command {
         terminal,
         archive -> {
           ArchiveReader reader = archive.reader(archive.timeline());
-          Point point = archive.select(reader, AT).point();
+          Point point = archive.select(reader, OpenArchive.Selectors.AT).point();
           archive.progress().plan(1);
           List<KeyValue> found =
               archive.step(

@@ -19,24 +19,25 @@ import io.cairn.cli.command.ToolException;
 import io.cairn.cli.snapshot.ScratchEngine;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.SystemTime;
+import io.cairn.restore.RestoreSource;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.StorageView;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /** The archive and snapshot selected by a command's options. */
-final class OpenArchive implements AutoCloseable {
+public final class OpenArchive implements AutoCloseable {
   /** The options with this prefix belong to the server or to its archive plugins. */
-  static final String SERVER_PREFIX = "--archive-";
+  private static final String SERVER_PREFIX = "--archive-";
 
   private static final String TIMELINE = "--timeline";
   private static final String ALLOW_UNENCRYPTED = "--allow-unencrypted";
@@ -44,6 +45,7 @@ final class OpenArchive implements AutoCloseable {
   /** The names of the options that select a snapshot by time and by revision. */
   record Selectors(String time, String revision) {
     static final Selectors TO = new Selectors("--to-time", "--to-revision");
+    static final Selectors AT = new Selectors("--at", "--rev");
 
     CommandSpec addTo(CommandSpec command) {
       return command
@@ -90,9 +92,44 @@ final class OpenArchive implements AutoCloseable {
     this.progress = new ProgressLine(terminal.err(), new SystemTime());
   }
 
-  /** Adds the options that all archive commands have. */
-  static CommandSpec addOptions(CommandSpec command) {
-    return command
+  /** Reads the records of a state, and returns its revision. */
+  @FunctionalInterface
+  public interface StateWork {
+    long read(RestoreSource state) throws IOException;
+  }
+
+  /**
+   * Passes the state that {@code --at} or {@code --rev} selects to {@code work}, without its
+   * history.
+   */
+  public static long readState(
+      ParseResult arguments, BackendSource source, Terminal terminal, StateWork work)
+      throws ToolException {
+    long[] revision = new long[1];
+    with(
+        arguments,
+        source,
+        terminal,
+        archive -> {
+          ArchiveReader reader = archive.reader(archive.timeline());
+          Point point = archive.select(reader, Selectors.AT).point();
+          archive.progress.plan(2);
+          try (ArchivedState state = archive.step("verifying", () -> reader.open(point))) {
+            revision[0] = archive.step("reading", () -> work.read(state.withoutHistory()));
+          }
+          archive.reportDamage(reader);
+        });
+    return revision[0];
+  }
+
+  /**
+   * Adds the options that all archive commands have.
+   *
+   * @param arguments the command line. Options for archive plugins are accepted unchecked, and the
+   *     plugins validate them later. Loading the plugins here would slow down all other commands
+   */
+  public static CommandSpec addOptions(CommandSpec command, List<String> arguments) {
+    command
         .addOption(
             SharedOptions.text(
                 "--archive-url",
@@ -112,6 +149,13 @@ final class OpenArchive implements AutoCloseable {
                 "The timeline, if the archive has several; 'newest' is the one that was written"
                     + " last."))
         .addOption(SharedOptions.pluginsDir());
+    for (String argument : arguments) {
+      String option = argument.split("=", 2)[0];
+      if (option.startsWith(SERVER_PREFIX) && command.findOption(option) == null) {
+        command.addOption(OptionSpec.builder(option).type(String.class).hidden(true).build());
+      }
+    }
+    return command;
   }
 
   /**
@@ -208,7 +252,7 @@ final class OpenArchive implements AutoCloseable {
           ToolException.ARGUMENTS);
     }
     if (arguments.hasMatchedOption(names.time())) {
-      Instant time = time(names.time());
+      Instant time = TimeArgument.of(arguments, names.time());
       Point point = reader.atTime(time.toEpochMilli(), System.currentTimeMillis());
       long endMillis = reader.newestMillis();
       if (endMillis < time.toEpochMilli()) {
@@ -277,17 +321,5 @@ final class OpenArchive implements AutoCloseable {
       step = progress.bytes(stepName, totalBytes);
     }
     step.at(bytes);
-  }
-
-  private Instant time(String option) throws ToolException {
-    String given = arguments.matchedOptionValue(option, "");
-    try {
-      return TimeArgument.parse(
-          given, Instant.now().truncatedTo(ChronoUnit.MILLIS), () -> LocalZone.of(System.getenv()));
-    } catch (IllegalArgumentException e) {
-      throw new ToolException(
-          "invalid argument \"%s\" for \"%s\" flag: %s".formatted(given, option, e.getMessage()),
-          e);
-    }
   }
 }

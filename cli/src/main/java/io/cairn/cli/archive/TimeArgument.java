@@ -1,22 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.archive;
 
+import io.cairn.cli.command.ToolException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import picocli.CommandLine.ParseResult;
 
 /**
  * Parses a time in human-readable form. A string that could mean more than one instant is refused.
  */
-final class TimeArgument {
+public final class TimeArgument {
   private static final String FORMS =
       "write it like '2026-12-26 14:05', '2026-12-26 14:05:30 +01:00' or '10m ago'";
 
@@ -29,6 +32,19 @@ final class TimeArgument {
       Pattern.compile("(\\d{1,9}(?:\\.\\d{1,3})?) ?([A-Za-z]+) ?");
 
   private TimeArgument() {}
+
+  /** Parses the value of an option. */
+  public static Instant of(ParseResult arguments, String option) throws ToolException {
+    String given = arguments.matchedOptionValue(option, "");
+    try {
+      return parse(
+          given, Instant.now().truncatedTo(ChronoUnit.MILLIS), () -> LocalZone.of(System.getenv()));
+    } catch (IllegalArgumentException e) {
+      throw new ToolException(
+          "invalid argument \"%s\" for \"%s\" flag: %s".formatted(given, option, e.getMessage()),
+          e);
+    }
+  }
 
   /**
    * Parses {@code given}.

@@ -3,10 +3,12 @@ package io.cairn.cli.command;
 
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
+import java.io.Console;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -14,6 +16,7 @@ import picocli.CommandLine.ParseResult;
 /** The flags and variables with which etcdctl connects. A flag overrides its variable. */
 public final class EtcdctlOptions {
   private static final String ENDPOINTS = "ETCDCTL_ENDPOINTS";
+  private static final String PASSWORD = "ETCDCTL_PASSWORD";
   private static final List<String> FLAGS =
       List.of(
           "endpoints",
@@ -65,13 +68,34 @@ public final class EtcdctlOptions {
         .toList();
   }
 
+  /** Connects to any of the {@link #urls}. */
+  public CairnClient connect() throws ToolException {
+    return connect(String.join(",", urls()));
+  }
+
   /** Connects to one of the {@link #urls}. */
   public CairnClient connect(String url) throws ToolException {
     variables.put(ENDPOINTS, url);
+    promptForPassword();
     try {
       return CairnClient.builder().environment(variables).connect();
     } catch (IllegalArgumentException | CairnException e) {
       throw new ToolException(e.getMessage(), e);
     }
+  }
+
+  /** As etcdctl does, asks for the password if only the name of a user is given. */
+  private void promptForPassword() throws ToolException {
+    String user = variables.getOrDefault("ETCDCTL_USER", "");
+    if (user.isEmpty() || user.contains(":") || !variables.getOrDefault(PASSWORD, "").isEmpty()) {
+      return;
+    }
+    char[] typed =
+        Optional.ofNullable(System.console())
+            .filter(Console::isTerminal)
+            .map(console -> console.readPassword("Password: "))
+            .orElseThrow(() ->
+                new ToolException("the user needs a password; set " + PASSWORD + " or --password"));
+    variables.put(PASSWORD, new String(typed));
   }
 }

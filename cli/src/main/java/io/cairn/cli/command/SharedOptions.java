@@ -49,6 +49,11 @@ public final class SharedOptions {
     return number;
   }
 
+  /** Creates a boolean option that never consumes the next argument, which may be a key. */
+  public static OptionSpec toggle(String name, String description) {
+    return OptionSpec.builder(name).type(boolean.class).description(description).build();
+  }
+
   public static OptionSpec dataDir() {
     return text(DATA_DIR, "DIR", "The data directory of the member.");
   }

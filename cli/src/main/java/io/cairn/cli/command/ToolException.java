@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.command;
 
+import io.cairn.spi.store.Reason;
+import io.cairn.spi.store.StoreException;
 import org.jspecify.annotations.Nullable;
 
 /** Thrown when a tool fails. The message is a single line that gives the cause and the remedy. */
@@ -38,5 +40,15 @@ public final class ToolException extends Exception {
   /** The exit code of the process, as in etcd's tools. */
   public int exitCode() {
     return exitCode;
+  }
+
+  /** The reason for which a member has refused a request, if that is the cause. */
+  public @Nullable Reason refusal() {
+    for (Throwable cause = getCause(); cause != null; cause = cause.getCause()) {
+      if (cause instanceof StoreException refusal) {
+        return refusal.reason();
+      }
+    }
+    return null;
   }
 }

@@ -3,6 +3,8 @@ package io.cairn.cli.snapshot;
 
 import io.cairn.cli.command.ToolException;
 import io.cairn.kernel.backup.DatabaseBytes;
+import io.cairn.kernel.backup.DatabaseReader;
+import io.cairn.restore.Backup;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +25,23 @@ public final class BackupFile implements DatabaseBytes, AutoCloseable {
 
   public BackupFile(FileChannel channel) {
     this.channel = channel;
+  }
+
+  /** Computes a result from a backup. */
+  @FunctionalInterface
+  public interface Reader<T> {
+    T read(Backup backup) throws IOException;
+  }
+
+  /** Verifies the checksum of a backup, and then reads it. */
+  public static <T> T read(String name, Reader<T> reader) throws ToolException {
+    try (BackupFile file = open(name)) {
+      DatabaseReader database = DatabaseReader.open(file);
+      database.checkDigest();
+      return reader.read(Backup.open(database));
+    } catch (IOException e) {
+      throw new ToolException("cannot read '" + name + "': " + e.getMessage(), e);
+    }
   }
 
   static BackupFile open(String file) throws ToolException {

@@ -3,6 +3,8 @@ package io.cairn.client.remote;
 
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.AuthService;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LeaseService;
@@ -31,6 +33,8 @@ import java.util.stream.Stream;
 public final class RemoteStore implements StoreService, AutoCloseable {
   /** Unlike an ordinary member list, this one does not look for a voter. */
   static final Rpc GREETING = Rpc.read("Cluster/MemberList");
+
+  private static final Rpc INSPECT = Rpc.read("cairn.Inspection/Inspect");
 
   private final Connection connection;
   private final Renewer renewer;
@@ -88,6 +92,15 @@ public final class RemoteStore implements StoreService, AutoCloseable {
   @Override
   public AuthService auth() {
     return new RemoteAuth(connection);
+  }
+
+  @Override
+  public CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
+    var exchange =
+        new UnaryExchange<Bytes>(
+            connection, INSPECT, request, Response::encoded, connection.timeoutNanos());
+    exchange.start();
+    return exchange.result();
   }
 
   /** Returns a service whose watchers share their streams with each other, and with no others. */

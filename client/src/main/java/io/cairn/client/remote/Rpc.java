@@ -32,7 +32,7 @@ record Rpc(MethodDescriptor<Bytes, Bytes> method, boolean isRepeatable, int resp
     return new Rpc(
         MethodDescriptor.newBuilder(bytes, bytes)
             .setType(type)
-            .setFullMethodName("etcdserverpb." + name)
+            .setFullMethodName(name.startsWith("cairn.") ? name : "etcdserverpb." + name)
             .build(),
         isRepeatable,
         Integer.MAX_VALUE);

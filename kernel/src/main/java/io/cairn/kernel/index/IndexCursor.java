@@ -239,6 +239,20 @@ public final class IndexCursor {
     return RecordSize.encodedLength(withValue ? size() : 0, keyLength(), create, main, version);
   }
 
+  /** Receives a put or a deletion. */
+  @FunctionalInterface
+  public interface ChangeVisitor {
+    void visit(long revision, boolean isDeletion);
+  }
+
+  /** Visits all records of the current key, newest first. */
+  public void forEachChange(ChangeVisitor visitor) {
+    visitor.visit(newestChange(), Page.version(memory, base, Page.row(memory, base, index)) == 0);
+    for (int id = history(); id != 0; id = HistoryPages.link(slab, id)) {
+      visitor.visit(HistoryPages.main(slab, id), HistoryPages.version(slab, id) == 0);
+    }
+  }
+
   /** Measures all records of the current key, regardless of the cursor's revision. */
   public KeyFootprint footprint() {
     long row = Page.row(memory, base, index);

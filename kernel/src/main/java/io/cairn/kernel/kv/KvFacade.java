@@ -4,6 +4,8 @@ package io.cairn.kernel.kv;
 import io.cairn.kernel.admission.MemoryAdmission;
 import io.cairn.kernel.apply.Compactor;
 import io.cairn.kernel.command.Command;
+import io.cairn.kernel.inspection.FootprintReader;
+import io.cairn.kernel.inspection.IndexScans;
 import io.cairn.kernel.metrics.OperationKind;
 import io.cairn.kernel.metrics.RequestMetrics;
 import io.cairn.kernel.options.KernelOptions;
@@ -18,6 +20,7 @@ import io.cairn.kernel.request.StoreFutures;
 import io.cairn.kernel.state.ReadLanes;
 import io.cairn.kernel.state.RecordReader;
 import io.cairn.kernel.state.RevisionPins;
+import io.cairn.kernel.state.StateView;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.AnswerRoom;
@@ -25,7 +28,9 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.DeleteResult;
+import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.HeaderResult;
+import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
@@ -57,6 +62,7 @@ public final class KvFacade implements KvService {
   private final Compactor compactor;
   private final RequestMetrics metrics;
   private final ReadExecutor reads;
+  private final IndexScans scans;
 
   /** Creates the service. */
   public KvFacade(
@@ -67,6 +73,7 @@ public final class KvFacade implements KvService {
       ReadLanes readLanes,
       RevisionPins pins,
       Compactor compactor,
+      IndexScans scans,
       RequestMetrics metrics) {
     this.options = context.options();
     this.memberStatus = context.memberStatus();
@@ -77,6 +84,7 @@ public final class KvFacade implements KvService {
     this.admission = admission;
     this.compactor = compactor;
     this.metrics = metrics;
+    this.scans = scans;
     this.reads =
         new ReadExecutor(context.statePublisher(), records, readLanes, pins, context.log());
   }
@@ -151,6 +159,25 @@ public final class KvFacade implements KvService {
       return refusal != null
           ? StoreFutures.refused(refusal)
           : read(caller, range, true, identity -> reads.run(caller, usage));
+    } catch (RuntimeException | Error failure) {
+      return failed(failure);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Footprint> usage(Caller caller, Footprint.Request request) {
+    return scan(caller, request.range(), true, view -> FootprintReader.read(view.keys(), request));
+  }
+
+  /** Runs a pass over the key index, if {@code caller} may read {@code keys}. */
+  public <R> CompletableFuture<R> scan(
+      Caller caller, KeyRange keys, boolean serializable, Function<StateView, R> scan) {
+    RangeRequest range = RangeRequest.of(keys);
+    try {
+      Reason refusal = RequestChecks.validate(range);
+      return refusal != null
+          ? StoreFutures.refused(refusal)
+          : read(caller, range, serializable, _ -> scans.run(caller.call(), scan));
     } catch (RuntimeException | Error failure) {
       return failed(failure);
     }

@@ -4,14 +4,11 @@ package io.cairn.kernel.kv;
 import io.cairn.kernel.index.IndexCursor;
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.index.IndexView;
-import io.cairn.kernel.range.RecordSource;
 import io.cairn.kernel.records.RecentCursor;
 import io.cairn.kernel.records.RecentView;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
-import io.cairn.spi.store.KeyValue;
-import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.RangeUsage;
 import io.cairn.spi.store.RangeUsage.SizedKey;
 import java.util.ArrayList;
@@ -20,15 +17,11 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Estimates the size of a range. The running time does not depend on the number of keys. The index
- * provides the key count but not the value sizes, so this class reads the values of a sample of
- * keys.
- */
+/** Estimates the size of a range. The running time does not depend on the number of keys. */
 final class UsageReader {
   static final int SAMPLE_KEYS_MAX = 1024;
 
-  /** Sampling stops once the sampled records exceed this many bytes in total. */
+  /** Sampling stops once the sampled keys exceed this many bytes in total. */
   static final int SAMPLE_BYTES_MAX = 2 << 20;
 
   static final int WRITES_MAX = 10_000;
@@ -49,40 +42,28 @@ final class UsageReader {
     int sampleKeys = Math.clamp(Math.min(count, request.sampleKeysMax()), 0, SAMPLE_KEYS_MAX);
     return new RangeUsage(
         count,
-        sample(view.keys(), range, count, sampleKeys, records),
+        sample(view.keys(), range, count, sampleKeys),
         recentWrites(view.state().recent(), range, Math.min(request.writesMax(), WRITES_MAX)));
   }
 
   /**
    * Divides the keys into groups of equal size (strata), and reads one key from each group. That
    * key is picked pseudo-randomly, because key names often follow a repeating pattern, and every
-   * n-th key could be of the same kind. The groups are visited in bit-reversed order (0, 2, 1, 3
-   * for four groups), so the sample spans the whole range even if sampling stops early.
+   * n-th key could be of the same kind.
    */
-  private static List<SizedKey> sample(
-      IndexView index, KeyRange range, long count, int strata, RecordSource records) {
+  private static List<SizedKey> sample(IndexView index, KeyRange range, long count, int strata) {
     List<SizedKey> sample = new ArrayList<>(strata);
     SplittableRandom positions = new SplittableRandom(count);
-    int bits = Integer.numberOfTrailingZeros(SAMPLE_KEYS_MAX);
-    long bytes = 0;
-    for (int i = 0; sample.size() < strata && bytes <= SAMPLE_BYTES_MAX; i++) {
-      int stratum = Integer.reverse(i) >>> (Integer.SIZE - bits);
-      if (stratum < strata) {
-        long position =
-            positions.nextLong(stratum * count / strata, (stratum + 1) * count / strata);
-        SizedKey key = size(index.at(range, position), records);
-        sample.add(key);
-        bytes += key.bytes();
-      }
+    long keyBytes = 0;
+    for (int stratum = 0; stratum < strata && keyBytes <= SAMPLE_BYTES_MAX; stratum++) {
+      IndexCursor row =
+          index.at(
+              range, positions.nextLong(stratum * count / strata, (stratum + 1) * count / strata));
+      Bytes key = row.key();
+      sample.add(new SizedKey(key, (long) key.length() + row.valueLength()));
+      keyBytes += key.length();
     }
     return sample;
-  }
-
-  private static SizedKey size(IndexCursor key, RecordSource records) {
-    @Nullable Bytes[] record = new Bytes[1];
-    var _ = records.fetch(new long[] {key.modRevision()}, new int[] {key.sub()}, 1, record);
-    KeyValue kv = KeyValueFormat.decode(Objects.requireNonNull(record[0]));
-    return new SizedKey(key.key(), (long) kv.key().length() + kv.value().length());
   }
 
   /**

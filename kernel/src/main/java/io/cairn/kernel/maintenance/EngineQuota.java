@@ -45,6 +45,7 @@ public final class EngineQuota implements Quota {
   private final Scheduler scheduler;
   private final Lane lane;
   private final EventLog log;
+  private final Runnable explain;
 
   // The estimated bytes of the writes admitted since the last sample. Any thread adds to it, and
   // the lane resets it.
@@ -57,7 +58,11 @@ public final class EngineQuota implements Quota {
   // The pending proposal to raise the alarm, if any. This object's lock guards the field.
   private @Nullable CompletableFuture<Void> raising;
 
-  /** Creates the quota and immediately starts sampling the engine's size on {@code lane}. */
+  /**
+   * Creates the quota and immediately starts sampling the engine's size on {@code lane}.
+   *
+   * @param explain logs what fills the store
+   */
   public EngineQuota(
       KernelOptions options,
       AlarmRegistry alarms,
@@ -65,7 +70,9 @@ public final class EngineQuota implements Quota {
       Proposer proposer,
       Scheduler scheduler,
       Lane lane,
-      EventLog log) {
+      EventLog log,
+      Runnable explain) {
+    this.explain = explain;
     this.quotaBytes = options.effectiveQuotaBytes();
     this.alarm = new Alarm(options.memberId(), Alarm.Kind.NOSPACE);
     this.alarms = alarms;
@@ -141,6 +148,7 @@ public final class EngineQuota implements Quota {
         "message exceeded backend quota; raising alarm",
         field("quota-size-bytes", quotaBytes),
         field("current-db-size-bytes", sampledBytes));
+    explain.run();
     var _ =
         proposer
             .propose(new Command.AlarmCommand(Alarm.Action.ACTIVATE, alarm))

@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.metrics;
 
-import static io.cairn.spi.environment.EventLog.field;
-
-import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.Histogram;
@@ -16,11 +13,9 @@ import java.util.function.Supplier;
 /** Measures how long requests take in the store, from the first check to the response. */
 @ThreadSafe
 public final class RequestMetrics {
-  private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final TimeSource time;
-  private final EventLog log;
-  private final long slowNanos;
+
   private final OperationTimes times = new OperationTimes(0.001, 14);
   private final Histogram ranges = Histogram.ofSeconds(0.0001, 20);
   private final Histogram refusedRanges = Histogram.ofSeconds(0.0001, 20);
@@ -29,13 +24,8 @@ public final class RequestMetrics {
   private final Histogram backups = Histogram.ofSeconds(0.01, 17);
   private final LongAdder failedProposals = new LongAdder();
 
-  /**
-   * Creates the metrics, using {@code time} as the clock. Requests that take longer than {@code
-   * slowNanos} are logged.
-   */
-  public RequestMetrics(TimeSource time, EventLog log, long slowNanos) {
-    this.log = log;
-    this.slowNanos = slowNanos;
+  /** Creates the metrics, using {@code time} as the clock. */
+  public RequestMetrics(TimeSource time) {
     this.time = time;
   }
 
@@ -51,13 +41,7 @@ public final class RequestMetrics {
   public void ended(OperationKind kind, long begunNanos, boolean success) {
     long nanos = time.nanos() - begunNanos;
     times.of(kind, success).record(nanos);
-    if (nanos > slowNanos) {
-      log.warn(
-          "request stats",
-          field("time spent", nanos / NANOS_PER_MILLI + "ms"),
-          field("response type", kind.label()),
-          field("success", success));
-    }
+
     if (kind == OperationKind.RANGE) {
       (success ? ranges : refusedRanges).record(nanos);
     }

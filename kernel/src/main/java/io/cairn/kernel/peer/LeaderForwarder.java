@@ -139,6 +139,7 @@ public final class LeaderForwarder {
       case PeerResponse.KeptAlive _,
           PeerResponse.TimeToLive _,
           PeerResponse.Promoted _,
+          PeerResponse.Inspected _,
           PeerResponse.CompactionHash _,
           PeerResponse.Sound _,
           PeerResponse.MemoryLimits _ ->

@@ -29,6 +29,7 @@ final class PeerCodec {
   private static final byte CONTENT_HASH = 7;
   private static final byte TRACE = 8;
   private static final byte MEMORY_LIMITS = 9;
+  private static final byte INSPECT = 15;
   private static final byte SOUNDNESS = 20;
   private static final byte CONTRADICTED = 21;
   private static final int HEAD_BYTES = 2;
@@ -52,6 +53,7 @@ final class PeerCodec {
       case PeerRequest.TimeToLive(long lease, boolean keys) ->
           message(TIME_TO_LIVE, lease, keys ? 1 : 0);
       case PeerRequest.Promote(long member) -> message(PROMOTE, member);
+      case PeerRequest.Inspect(Bytes content) -> inspection(content);
       case PeerRequest.CompactionHash(long revision) -> message(COMPACTION_HASH, revision);
       case PeerRequest.ContentHash(long revision) -> message(CONTENT_HASH, revision);
       case PeerRequest.Soundness() -> message(SOUNDNESS);
@@ -73,6 +75,7 @@ final class PeerCodec {
         case KEEP_ALIVE -> new PeerRequest.KeepAlive(in.getLong());
         case TIME_TO_LIVE -> new PeerRequest.TimeToLive(in.getLong(), in.getLong() != 0);
         case PROMOTE -> new PeerRequest.Promote(in.getLong());
+        case INSPECT -> new PeerRequest.Inspect(Bytes.copyOf(in));
         case COMPACTION_HASH -> new PeerRequest.CompactionHash(in.getLong());
         case CONTENT_HASH -> new PeerRequest.ContentHash(in.getLong());
         case MEMORY_LIMITS -> new PeerRequest.MemoryLimits();
@@ -92,6 +95,7 @@ final class PeerCodec {
       case PeerResponse.TimeToLive(long ttl, long granted, List<Bytes> keys) ->
           timeToLive(ttl, granted, keys);
       case PeerResponse.Promoted(long index) -> message(PROMOTE, index);
+      case PeerResponse.Inspected(Bytes content) -> inspection(content);
       case PeerResponse.CompactionHash(int hash, long compactRevision) ->
           message(COMPACTION_HASH, hash, compactRevision);
       case PeerResponse.MemoryLimits(long indexBytes, long leases) ->
@@ -118,6 +122,7 @@ final class PeerCodec {
         case TIME_TO_LIVE ->
             new PeerResponse.TimeToLive(in.getLong(), in.getLong(), keys(in, in.getLong()));
         case PROMOTE -> new PeerResponse.Promoted(in.getLong());
+        case INSPECT -> new PeerResponse.Inspected(Bytes.copyOf(in));
         case COMPACTION_HASH -> new PeerResponse.CompactionHash((int) in.getLong(), in.getLong());
         case MEMORY_LIMITS -> new PeerResponse.MemoryLimits(in.getLong(), in.getLong());
         case REFUSED -> refused(in.getLong());
@@ -138,6 +143,15 @@ final class PeerCodec {
             .put(TRACE)
             .putLong(requestId)
             .put(text)
+            .array());
+  }
+
+  private static Bytes inspection(Bytes content) {
+    return Bytes.of(
+        ByteBuffer.allocate(HEAD_BYTES + content.length())
+            .put(VERSION)
+            .put(INSPECT)
+            .put(content.asByteBuffer())
             .array());
   }
 

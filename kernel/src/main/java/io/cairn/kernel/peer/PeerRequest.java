@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.peer;
 
+import io.cairn.spi.store.Bytes;
+
 /** A request to another member's kernel. Most requests go to the leader. */
 public sealed interface PeerRequest {
   /** Renews a lease. */
@@ -30,6 +32,9 @@ public sealed interface PeerRequest {
 
   /** Requests the member's limits on key index size and lease count. */
   record MemoryLimits() implements PeerRequest {}
+
+  /** Asks for what only the member itself has observed. The server defines the content. */
+  record Inspect(Bytes content) implements PeerRequest {}
 
   /**
    * Tells the leader that the in-flight command with {@code requestId} belongs to a traced request.

@@ -52,6 +52,9 @@ public sealed interface PeerResponse {
   /** As far as the member knows, its storage engine is undamaged. */
   record Sound() implements PeerResponse {}
 
+  /** The response to {@link PeerRequest.Inspect}. */
+  record Inspected(Bytes content) implements PeerResponse {}
+
   /** A final refusal; another attempt would have the same result. */
   record Refused(Reason reason) implements PeerResponse {}
 

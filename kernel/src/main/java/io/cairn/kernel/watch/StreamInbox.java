@@ -5,7 +5,10 @@ import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.memory.MemoryCharge;
 import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -283,6 +286,17 @@ final class StreamInbox {
   }
 
   // Any thread may call the following methods.
+
+  Optional<WaitingWatcher> findLongestWaiting() {
+    synchronized (lock) {
+      return Stream.concat(ready.stream(), Stream.ofNullable(fetching))
+          .filter(watcher -> !watcher.gone)
+          .min(Comparator.comparingLong(Watcher::firstUnsent))
+          .map(watcher ->
+              new WaitingWatcher(
+                  watcher.stream.caller(), watcher.range.key(), watcher.firstUnsent()));
+    }
+  }
 
   /** The data that is currently waiting to be sent to the client. */
   Backlog backlog() {

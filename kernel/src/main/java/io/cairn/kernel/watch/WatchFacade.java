@@ -15,6 +15,7 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.WatchService;
 import io.cairn.spi.store.WatchStream;
+import java.util.Comparator;
 import java.util.List;
 
 /** The watch service. */
@@ -129,6 +130,19 @@ public final class WatchFacade implements WatchService, AutoCloseable {
       pending += backlog.revisions();
     }
     return new WatchStats(streams.size(), hub.watchers(), catchUp.heldBytes(), slow, pending);
+  }
+
+  /**
+   * The streams that have not been sent all events up to {@code revision}, those furthest back
+   * first.
+   */
+  public List<WaitingWatcher> listWaiting(long revision, int countMax) {
+    return hub.openStreams().stream()
+        .flatMap(stream -> stream.inbox().findLongestWaiting().stream())
+        .filter(watcher -> watcher.revision() <= revision)
+        .sorted(Comparator.comparingLong(WaitingWatcher::revision))
+        .limit(countMax)
+        .toList();
   }
 
   private BatchBuilder builder(boolean mayBlock, int recordsMax) {

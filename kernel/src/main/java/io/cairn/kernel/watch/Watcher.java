@@ -263,6 +263,14 @@ final class Watcher {
     return forgottenFrom != 0 || (notedCount > 0 && notedAt(0) <= revision);
   }
 
+  /** The first revision that may have unsent events. Another thread may see an earlier one. */
+  long firstUnsent() {
+    if (watchesEverything || next < liveFrom) {
+      return next;
+    }
+    return forgottenFrom != 0 ? forgottenFrom : notedCount > 0 ? notedAt(0) : Long.MAX_VALUE;
+  }
+
   private long notedAt(int i) {
     return noted[(notedFirst + i) & (noted.length - 1)];
   }

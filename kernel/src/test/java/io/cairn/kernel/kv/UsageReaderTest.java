@@ -62,13 +62,12 @@ final class UsageReaderTest {
   }
 
   @Test
-  void sampleOfLargeValuesEndsEarlyAndIsStillSpread() {
+  void largeValuesDoNotShortenTheSample() {
     for (int i = 0; i < 16; i++) {
       put(PutRequest.of(key("k/", i), Bytes.of(new byte[UsageReader.SAMPLE_BYTES_MAX / 4])));
     }
 
-    assertThat(usage("k/", 100, 0).sample().stream().map(SizedKey::key))
-        .containsExactlyInAnyOrder(key("k/", 0), key("k/", 4), key("k/", 8), key("k/", 12));
+    assertThat(usage("k/", 100, 0).sample()).hasSize(16);
   }
 
   @Test

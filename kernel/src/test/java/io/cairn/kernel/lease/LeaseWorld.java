@@ -96,6 +96,7 @@ final class LeaseWorld implements Proposer, Consensus {
               PeerRequest.ContentHash _,
               PeerRequest.Soundness _,
               PeerRequest.Contradicted _,
+              PeerRequest.Inspect _,
               PeerRequest.MemoryLimits _,
               PeerRequest.Trace _ ->
               throw new AssertionError("this world has no members");

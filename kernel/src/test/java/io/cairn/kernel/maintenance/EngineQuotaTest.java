@@ -174,6 +174,13 @@ final class EngineQuotaTest {
             defaults.memory(),
             defaults.flush());
     return new EngineQuota(
-        options, alarms, engine, proposer, time, time.lane("background"), VirtualLog.SILENT);
+        options,
+        alarms,
+        engine,
+        proposer,
+        time,
+        time.lane("background"),
+        VirtualLog.SILENT,
+        () -> {});
   }
 }

@@ -13,7 +13,6 @@ import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
-import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.Arrays;
 import java.util.Map;
@@ -25,8 +24,7 @@ final class PendingCommandTest {
   private static final String REVOKES =
       "etcd_server_request_duration_seconds[type, LeaseRevoke, success, %s]";
 
-  private final RequestMetrics metrics =
-      new RequestMetrics(new VirtualTime(), VirtualLog.SILENT, Long.MAX_VALUE);
+  private final RequestMetrics metrics = new RequestMetrics(new VirtualTime());
 
   /**
    * Clients often revoke leases that no longer exist. Counting these requests as failures would

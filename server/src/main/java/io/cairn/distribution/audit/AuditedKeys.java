@@ -8,6 +8,7 @@ import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.Compare;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.DeleteResult;
+import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KvService;
@@ -64,6 +65,13 @@ record AuditedKeys(KvService kv, AuditOptions options, Recorder recorder) implem
   public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
     boolean namesKeys = request.sampleKeysMax() > 0 || request.writesMax() > 0;
     return namesKeys && isRead(request.range())
+        ? recorder.call(caller, What.of("Usage", request.range()), () -> kv.usage(caller, request))
+        : kv.usage(caller, request);
+  }
+
+  @Override
+  public CompletionStage<Footprint> usage(Caller caller, Footprint.Request request) {
+    return request.entriesMax() > 0 && isRead(request.range())
         ? recorder.call(caller, What.of("Usage", request.range()), () -> kv.usage(caller, request))
         : kv.usage(caller, request);
   }

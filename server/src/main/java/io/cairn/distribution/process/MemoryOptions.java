@@ -24,7 +24,7 @@ public final class MemoryOptions {
       SECTION.add(
           Option.text(
               "index-memory-limit",
-              "Size of the key index at which puts are refused; by default a third of the memory"
+              "Size of the key index at which puts are refused; by default 5/12 of the memory"
                   + " beyond --memory-budget, or beyond 384M if that is not set."),
           MemoryOptions::size);
   public static final Flag<Integer> PARALLELISM =

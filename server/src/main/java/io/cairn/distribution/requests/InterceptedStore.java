@@ -13,6 +13,7 @@ import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.DeleteResult;
+import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KvService;
@@ -84,6 +85,12 @@ record InterceptedStore(
 
     @Override
     public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
+      return chain.read(
+          caller, described(RangeRequest.of(request.range())), () -> kv.usage(caller, request));
+    }
+
+    @Override
+    public CompletionStage<Footprint> usage(Caller caller, Footprint.Request request) {
       return chain.read(
           caller, described(RangeRequest.of(request.range())), () -> kv.usage(caller, request));
     }

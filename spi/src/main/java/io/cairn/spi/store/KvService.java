@@ -27,11 +27,20 @@ public interface KvService {
   CompletionStage<RangeStream> rangeStream(Caller caller, RangeRequest request);
 
   /**
-   * Measures the size of a range in this member's local state. Permissions are checked as for a
+   * Estimates the size of a range in this member's local state. Permissions are checked as for a
    * serializable read. The work is bounded, regardless of the number of keys. The default
    * implementation refuses with {@link Reason.NotBuiltIn}.
    */
   default CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
+    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("range usage")));
+  }
+
+  /**
+   * Measures a range and its history exactly, in this member's local state. Permissions are checked
+   * as for a serializable read. No value is read; the time is proportional to the number of records
+   * in the range. The default implementation refuses with {@link Reason.NotBuiltIn}.
+   */
+  default CompletionStage<Footprint> usage(Caller caller, Footprint.Request request) {
     return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("range usage")));
   }
 

@@ -2,6 +2,8 @@
 package io.cairn.spi.store;
 
 import io.cairn.spi.environment.ThreadSafe;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** A store, divided into the services of etcd's v3 API (V6-V10). */
 @ThreadSafe
@@ -23,4 +25,13 @@ public interface StoreService {
 
   /** Users, roles and permissions. */
   AuthService auth();
+
+  /**
+   * Serves a request of {@code cairnutl} or the console. A transport passes the request and its
+   * response on unchanged; their format is private to Cairn. The default implementation refuses
+   * with {@link Reason.NotBuiltIn}.
+   */
+  default CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
+    return CompletableFuture.failedStage(new StoreException(new Reason.NotBuiltIn("inspection")));
+  }
 }

@@ -9,6 +9,7 @@ import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.CompactRequest;
 import io.cairn.spi.store.DeleteRequest;
 import io.cairn.spi.store.DeleteResult;
+import io.cairn.spi.store.Footprint;
 import io.cairn.spi.store.HeaderResult;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KvService;
@@ -127,6 +128,11 @@ final class RecordingStore implements StoreService {
 
     @Override
     public CompletionStage<RangeUsage> usage(Caller caller, RangeUsage.Request request) {
+      return current.get().kv().usage(caller, request);
+    }
+
+    @Override
+    public CompletionStage<Footprint> usage(Caller caller, Footprint.Request request) {
       return current.get().kv().usage(caller, request);
     }
 

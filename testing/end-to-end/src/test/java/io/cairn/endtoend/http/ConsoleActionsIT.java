@@ -54,8 +54,8 @@ final class ConsoleActionsIT {
     browser.click("button", "/app/");
 
     awaitIn(".list", "big/2 keys2 KiBhot/1 key11 B");
-    awaitIn(".ranking", "big/2 KiBhot/11 B");
-    awaitIn(".ranking:last-child", "hot/5 writesbig/2 writes");
+    awaitIn(".ranking", "big/2 KiBhot/55 B, 80% history");
+    awaitIn(".ranking:last-child", "hot/14 old records");
   }
 
   @Test
@@ -96,6 +96,48 @@ final class ConsoleActionsIT {
     browser.awaitText("These are the first");
     browser.click("button", "Download");
     assertThat(downloaded(downloads.resolve("long.txt"))).isEqualTo(value);
+  }
+
+  @Test
+  void deletedFolderIsPreviewedAndReturnsWithoutOverwriting() throws Exception {
+    for (String key : new String[] {"lost/a", "lost/b", "lost/<i>c"}) {
+      server.putLocally(key, "old");
+    }
+    var _ =
+        server.post(
+            "/v3/kv/deleterange",
+            "{\"key\":\"%s\",\"range_end\":\"%s\"}".formatted(base64("lost/"), base64("lost0")));
+    browser.open(server.console("keys/lost%2F"));
+
+    browser.click("button", "Undo changes");
+    browser.click("button", "Go back to before");
+    browser.awaitText("Deleted keys to restore: 3");
+    server.putLocally("lost/b", "later");
+    browser.click("button", "Write 3 keys");
+
+    browser.awaitText("Deleted keys restored: 2");
+    assertThat(browser.text()).contains("lost/<i>c", "changed since: 1");
+    assertThat(server.get("/kv/lost/a").body()).isEqualTo("old");
+    browser.click("button", "Undo this");
+    browser.click("button", "Write 2 keys");
+    browser.awaitText("New keys removed: 2");
+    assertThat(server.get("/kv/lost/a").statusCode()).isEqualTo(404);
+    assertThat(server.get("/kv/lost/b").body()).isEqualTo("later");
+
+    browser.open(server.console("keys/lost%2Fb"));
+    browser.click("button", "History");
+    browser.awaitText("deleted at revision");
+  }
+
+  @Test
+  void busiestKeyComesFirstOnTheLoadPage() throws Exception {
+    for (int i = 0; i < 20; i++) {
+      var _ = server.put("/kv/busy/key", "x".repeat(500_000));
+    }
+
+    browser.open(server.console("load"));
+
+    awaitIn(".load .scroll:last-of-type tbody tr", "busy/key");
   }
 
   @Test
@@ -180,7 +222,9 @@ final class ConsoleActionsIT {
     browser.emulateScreen(360, 740);
     try {
       for (String page :
-          new String[] {"cluster", "keys/phone%2F", "changes", "leases", "access", "transaction"}) {
+          new String[] {
+            "cluster", "keys/phone%2F", "load", "undo", "changes", "leases", "access", "transaction"
+          }) {
         browser.open("about:blank");
         browser.open(server.console(page));
         browser.awaitText("Healthy");

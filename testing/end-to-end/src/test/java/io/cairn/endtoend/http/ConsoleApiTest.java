@@ -53,22 +53,30 @@ final class ConsoleApiTest {
   @Test
   void eachRangeIsMeasured() throws Exception {
     assertThat(get("sizes?" + PERMITTED + "&" + range("shop/b", "")).body())
-        .isEqualTo(
-            "{\"sizes\":[{\"keys\":2,\"bytes\":26,\"exact\":true},{\"keys\":1,\"bytes\":16,\"exact\":true}]}");
+        .isEqualTo("{\"sizes\":[{\"keys\":2,\"bytes\":26},{\"keys\":1,\"bytes\":16}]}");
   }
 
-  @Test
-  void entriesAreRankedBySizeAndByWrites() throws Exception {
-    String expected =
-        """
-        {"size": {"keys": 2, "bytes": 26, "exact": true},
-         "largest": [{"key": "%2$s", "amount": 16}, {"key": "%1$s", "amount": 10}],
-         "busiest": [{"key": "%1$s", "amount": 2}, {"key": "%2$s", "amount": 1}]}
-        """
-            .formatted(base64("shop/a/"), base64("shop/b"));
-
-    assertThat(JsonParser.parseString(get("ranking?from=5&separator=47&" + PERMITTED).body()))
-        .isEqualTo(JsonParser.parseString(expected));
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "null",
+        "[1]",
+        "{",
+        "{ask:Other}",
+        "{ask:Top}",
+        "{ask:Top,order:x}",
+        "{ask:Usage}",
+        "{ask:History,range:{key:'!',end:''}}",
+        "{ask:History,range:{key:YQ}}",
+        "{ask:Usage,range:{key:null}}",
+        "{ask:Age,revision:null}",
+        "{ask:Age,revision:1e99}",
+        "{ask:Revision,age_millis:-1}"
+      })
+  void malformedQuestionIsRefused(String question) throws Exception {
+    assertThat(get("inspect?question=" + URLEncoder.encode(question, UTF_8)).statusCode())
+        .isEqualTo(400);
   }
 
   @Test
@@ -79,7 +87,7 @@ final class ConsoleApiTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"counts", "sizes", "ranking"})
+  @ValueSource(strings = {"counts", "sizes"})
   void rangeNeedsThePermissionToReadAllOfIt(String path) throws Exception {
     assertThat(get(path + "?" + range("s", "t")).body())
         .isEqualTo("etcdserver: permission denied\n");
@@ -88,14 +96,7 @@ final class ConsoleApiTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "sizes?range=YQ",
-        "sizes?range=!,",
-        "sizes?range=,",
-        "ranking",
-        "ranking?range=YQ,&from=x"
-      })
+  @ValueSource(strings = {"sizes?range=YQ", "sizes?range=!,", "sizes?range=,"})
   void malformedQueryIsRefused(String query) throws Exception {
     assertThat(get(query).statusCode()).isEqualTo(400);
   }

@@ -176,7 +176,11 @@ final class ConsoleHealthIT {
           TIMEOUT,
           () -> server.put("/kv/large", "x".repeat(100_000)).body().contains("space exceeded"));
       assertNamed(
-          "The storage quota is full on default", "--quota-backend-bytes", "etcdctl compact");
+          "The storage quota is full on default",
+          "--quota-backend-bytes",
+          "etcdctl compact",
+          "is history, and large takes 100%",
+          "--auto-compaction-retention");
 
       String revision = health().replaceAll("(?s).*etcdctl compact (\\d+).*", "$1");
       server.post("/v3/kv/compaction", "{\"revision\":%s,\"physical\":true}".formatted(revision));

@@ -61,6 +61,10 @@ final class HttpServer implements AutoCloseable {
     return server.store();
   }
 
+  String url() {
+    return server.clientUrl().toString();
+  }
+
   /** The address of a page of the console. */
   String console(String page) {
     return server.clientUrl() + "/console/#" + page;

@@ -43,14 +43,14 @@ final class OperatingGuideIT {
         isMajorityLost = true;
       }
       String commands = block.commands();
-      if (commands.contains(TEN_MINUTES_AGO)) {
+      if (commands.strip().equals("cairnutl undo /config/") || commands.contains(TEN_MINUTES_AGO)) {
         machines.add(DELETION);
       }
       machines.addBlock(
-          commands.replace(TEN_MINUTES_AGO, "--rev $kept").replace("--rev 1873001", "--rev $kept"));
-      if (commands.contains(">keys.json")) {
-        machines.add("jq -r '.kvs[].value | @base64d' keys.json");
-      }
+          commands
+              .replace(TEN_MINUTES_AGO, "--rev $kept")
+              .replace("--rev 1873001", "--rev $kept")
+              .replace("--until 1873950", "--until now"));
     }
 
     List<String> printed =
@@ -62,7 +62,8 @@ final class OperatingGuideIT {
     // The value is read four times: from the backup, from the archive, after the archive is
     // restored, and at the end.
     assertThat(printed.stream().filter("hello"::equals)).hasSize(4);
-    // The deleted value is read from the archive, from the history, and after it is written back.
-    assertThat(printed.stream().filter("precious"::equals)).hasSize(3);
+    assertThat(printed).containsOnlyOnce("precious");
+    // One preview reads the history, and one the archive.
+    assertThat(printed.stream().filter("Deleted keys to restore: 1"::equals)).hasSize(2);
   }
 }

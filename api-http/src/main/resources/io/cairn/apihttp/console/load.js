@@ -1,0 +1,65 @@
+// The Load page: the busiest clients, prefixes and keys of the cluster, and the watchers that lag.
+import {inspect} from './api.js';
+import {fromBase64, show} from './bytes.js';
+import {counted, duration, latency, number, percent, size} from './format.js';
+import {keyLink} from './list.js';
+import {bar, el, quiet, table, update} from './page.js';
+
+const REFRESH_MILLIS = 3000;
+const ROWS = 10;
+
+/** Each order with the figure that it compares. */
+const ORDERS = {Bytes: 'bytes', Requests: 'requests', Time: 'nanos'};
+const PERIODS = {'1 minute': 60, '5 minutes': 300, '10 seconds': 10};
+
+export function loadPage(_, signal) {
+  const place = el('div', {class: 'load'}, quiet('Loading …'));
+  const choice = (name, values) => el('select', {name, onchange: () => refresh()}, Object.keys(values).map((value) => el('option', {}, value)));
+  const order = choice('order', ORDERS);
+  const period = choice('period', PERIODS);
+  const refresh = async () => {
+    const chosen = order.value;
+    try {
+      update(place, render(await inspect('Top', {seconds: PERIODS[period.value], order: chosen.toUpperCase(), limit: ROWS}, signal), chosen));
+    } catch (error) {
+      update(place, error.denied ? quiet('Only users with the role root may see the load.') : el('p', {class: 'bad'}, error.message));
+    }
+  };
+  const timer = setInterval(() => document.hidden || refresh(), REFRESH_MILLIS);
+  signal.addEventListener('abort', () => clearInterval(timer));
+  refresh();
+  return el('div', {},
+      el('div', {class: 'line'}, el('h1', {}, 'Load'), el('span', {class: 'space'}), el('label', {}, 'Last', period), el('label', {}, 'Sort by', order)),
+      place);
+}
+
+function render(load, order) {
+  const {total, silent_members: silent, lagging_watchers: lagging} = load;
+  const ranking = (title, subject, rows, name, example) => rows.length === 0 ? [] : [
+    el('h2', {}, title),
+    table([subject, 'Kind', 'Share', 'Requests', 'Failed', 'Bytes', 'Time', 'For example'], rows.map((row) => {
+      const {requests, failures, bytes, nanos} = row.cost;
+      const share = row.cost[ORDERS[order]] / (total[ORDERS[order]] || 1);
+      return [name(row), row.kind, bar(share, percent(share)), number(requests), number(failures), size(bytes), latency(nanos / 1e9), example(row)];
+    })),
+  ];
+  return [
+    el('p', {}, el('strong', {}, counted(total.requests, 'request')),
+        ` and ${size(total.bytes)} in ${duration(load.millis / 1000)} on ${load.members.join(', ')}`),
+    silent.length ? el('p', {class: 'bad'}, `Not included: ${silent.join(', ')} (down, starting, or of an older release)`) : null,
+    ranking('Clients', 'Client', load.clients, client, (row) => key(row, '')),
+    ranking('Prefixes', 'Prefix', load.prefixes, (row) => key(row, 'all keys'), client),
+    ranking('Keys', 'Key', load.keys, key, client),
+    el('h2', {}, 'Watchers that lag'),
+    lagging.length === 0 ? quiet('No watcher lags.') : table(['Client', 'Key', 'Member', 'Revisions', 'Time'], lagging.map((lag) =>
+      [client(lag), key(lag), lag.member, number(lag.revisions), lag.age_millis < 0 ? 'unknown' : duration(lag.age_millis / 1000)])),
+  ];
+}
+
+function client({user, address}) {
+  return el('span', {class: 'key'}, user && `${show(new TextEncoder().encode(user))}@`, address || 'local socket');
+}
+
+function key(row, otherwise) {
+  return row.key ? keyLink(fromBase64(row.key)) : otherwise;
+}

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.incident;
+
+import io.cairn.cli.command.Responses;
+import io.cairn.cli.command.SharedOptions;
+import io.cairn.cli.command.ToolException;
+import io.cairn.cli.inspection.InspectionJson;
+import io.cairn.cli.inspection.Question;
+import io.cairn.client.CairnClient;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
+import picocli.CommandLine.ParseResult;
+
+/** Puts questions to a member of Cairn. */
+final class Inquiries {
+  private Inquiries() {}
+
+  static <T> T ask(CairnClient client, Question question, Class<T> response) throws ToolException {
+    try {
+      return InspectionJson.decode(
+          Responses.await(client.store().inspect(Caller.LOCAL, InspectionJson.encode(question))),
+          response);
+    } catch (ToolException e) {
+      throw switch (e.refusal()) {
+        case Reason.NotBuiltIn _ ->
+            new ToolException(
+                "the endpoint is etcd, a proxy of etcd or an older release of Cairn; with those,"
+                    + " only 'du --backup' and 'undo' with --rev, --backup or an archive work",
+                e);
+        case Reason.PermissionDenied _ ->
+            new ToolException(
+                e.getMessage()
+                    + (question instanceof Question.Top
+                        ? "; log in as a user with the role root"
+                        : "; name a prefix whose keys the user may all read"),
+                e);
+        case null, default -> e;
+      };
+    }
+  }
+
+  /** Returns a numeric option that must lie between 1 and {@code max}. */
+  static int count(ParseResult arguments, String name, int absent, int max) throws ToolException {
+    long given = SharedOptions.number(arguments, name, absent);
+    if (given < 1 || given > max) {
+      throw new ToolException(name + " must be between 1 and " + max, ToolException.ARGUMENTS);
+    }
+    return (int) given;
+  }
+}

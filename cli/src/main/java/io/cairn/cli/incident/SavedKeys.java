@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.incident;
+
+import io.cairn.cli.snapshot.BackupFile;
+import io.cairn.cli.snapshot.ScratchFile;
+import io.cairn.kernel.index.IndexCursor;
+import io.cairn.kernel.index.IndexReader;
+import io.cairn.kernel.index.KeyIndex;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.KeyValue;
+import io.cairn.spi.store.KeyValueFormat;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * A copy of some keys that is safe from compactions and needs almost no heap. The records are in a
+ * nameless file. A key index sorts them, and holds the position of each in place of a revision.
+ */
+@OnLane("caller")
+final class SavedKeys implements Iterable<KeyValue>, AutoCloseable {
+  private final FileChannel file;
+  private final KeyIndex index = new KeyIndex();
+  private long end = 1;
+
+  SavedKeys(Path directory) throws IOException {
+    file = ScratchFile.open(directory);
+  }
+
+  /** Adds a key, or replaces it. */
+  void put(KeyValue kv) {
+    ByteBuffer record = KeyValueFormat.encode(kv).asByteBuffer();
+    var _ = index.writer().put(kv.key(), end, 0, record.remaining(), 0);
+    try {
+      while (record.hasRemaining()) {
+        end += file.write(record, end);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  void remove(Bytes key) {
+    var _ = index.writer().tombstone(key, end++, 0);
+  }
+
+  /** Iterates in key order. */
+  @Override
+  public Iterator<KeyValue> iterator() {
+    IndexCursor rows = index.writer().scan(KeyRange.ALL, IndexReader.LATEST);
+    return Stream.iterate(rows, IndexCursor::next, UnaryOperator.identity())
+        .map(this::read)
+        .iterator();
+  }
+
+  private KeyValue read(IndexCursor row) {
+    byte[] record = new byte[row.valueLength()];
+    try {
+      new BackupFile(file).read(row.modRevision(), ByteBuffer.wrap(record));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return KeyValueFormat.decode(Bytes.of(record));
+  }
+
+  @Override
+  public void close() throws IOException {
+    index.close();
+    file.close();
+  }
+}

@@ -1,0 +1,284 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.incident;
+
+import io.cairn.cli.archive.OpenArchive;
+import io.cairn.cli.archive.TimeArgument;
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.Command;
+import io.cairn.cli.command.EtcdctlOptions;
+import io.cairn.cli.command.SharedOptions;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
+import io.cairn.cli.inspection.Question;
+import io.cairn.cli.snapshot.BackupFile;
+import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
+import io.cairn.environment.FileFailure;
+import io.cairn.environment.Printable;
+import io.cairn.kernel.inspection.Changes;
+import io.cairn.kernel.inspection.RevisionClock;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyRange;
+import io.cairn.spi.store.Reason;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParseResult;
+
+/** {@code cairnutl undo}: lists the changes of a prefix, and puts its keys back as they were. */
+public final class UndoCommand implements Command {
+  private static final String REV = "--rev";
+  private static final String AT = "--at";
+  private static final String UNTIL = "--until";
+  private static final String APPLY = "--apply";
+  private static final String BACKUP = "--backup";
+  private static final String ARCHIVE = "--archive-url";
+  private static final String MATCH = "--match";
+  private static final String REVERT_CHANGED = "--revert-changed";
+  private static final String REMOVE_NEW = "--remove-new";
+  private static final String LIMIT = "--limit";
+  private static final int LIMIT_DEFAULT = 10;
+
+  private final BackendSource backends;
+
+  private UndoCommand(BackendSource backends) {
+    this.backends = backends;
+  }
+
+  public static CommandSpec specification(BackendSource backends, List<String> arguments) {
+    CommandSpec undo =
+        new UndoCommand(backends)
+            .describedAs(
+                "Lists the changes of a prefix, and puts keys back as they were. It writes only"
+                    + " with --apply.");
+    return OpenArchive.addOptions(EtcdctlOptions.addTo(undo), arguments)
+        .addPositional(
+            PositionalParamSpec.builder()
+                .paramLabel("PREFIX")
+                .type(String.class)
+                .required(true)
+                .description("The keys; '' selects all.")
+                .build())
+        .addOption(SharedOptions.text(REV, "N", "Go back to this revision."))
+        .addOption(
+            SharedOptions.text(
+                AT, "TIME", "Go back to this time, such as '2026-12-26 14:05' or '10m ago'."))
+        .addOption(
+            SharedOptions.text(
+                BACKUP, "FILE", "Go back to the state in this backup of Cairn or etcd."))
+        .addOption(
+            SharedOptions.text(
+                UNTIL,
+                "N|now",
+                "Undo only the changes up to this revision, which the preview names."))
+        .addOption(
+            SharedOptions.text(MATCH, "REGEX", "Take only the keys in which this pattern occurs."))
+        .addOption(
+            SharedOptions.toggle(REVERT_CHANGED, "Also give changed keys their former values."))
+        .addOption(
+            SharedOptions.toggle(REMOVE_NEW, "Also delete the keys that did not exist then."))
+        .addOption(SharedOptions.toggle(APPLY, "Write, instead of showing a preview."))
+        .addOption(SharedOptions.text(LIMIT, "N", "The rows of each list; default 10."));
+  }
+
+  @Override
+  public void run(ParseResult arguments, Terminal terminal) throws ToolException {
+    UndoReport report = new UndoReport(Report.of(arguments, terminal));
+    StateReader keys =
+        new StateReader(Bytes.utf8(arguments.matchedPositionalValue(0, "")), pattern(arguments));
+    check(arguments);
+    try (CairnClient client = new EtcdctlOptions(arguments).connect()) {
+      if (hasAny(arguments, REV, AT, BACKUP, ARCHIVE)) {
+        undo(client, keys, arguments, terminal, report);
+      } else {
+        report.list(
+            Inquiries.ask(
+                client,
+                new Question.History(
+                    KeyRange.prefix(keys.prefix()),
+                    revision(arguments, UNTIL),
+                    Inquiries.count(arguments, LIMIT, LIMIT_DEFAULT, Changes.BURSTS_MAX)),
+                Changes.class));
+      }
+    }
+  }
+
+  private static void check(ParseResult arguments) throws ToolException {
+    refuse(
+        hasAny(arguments, REV) && hasAny(arguments, AT), "--at and --rev are mutually exclusive");
+    refuse(
+        hasAny(arguments, BACKUP) && hasAny(arguments, ARCHIVE),
+        "--backup and --archive-url are mutually exclusive");
+    refuse(
+        hasAny(arguments, BACKUP) && hasAny(arguments, AT),
+        "a backup has no times; leave out --at, or use --rev");
+    refuse(
+        !hasAny(arguments, REV, AT, BACKUP)
+            && hasAny(arguments, APPLY, MATCH, REVERT_CHANGED, REMOVE_NEW, ARCHIVE),
+        "name the state to go back to with --rev, --at or --backup; with only a prefix, the command"
+            + " lists the changes");
+    refuse(
+        arguments.matchedOptionValue(APPLY, false) && !hasAny(arguments, UNTIL),
+        "--apply needs the --until that a preview names, so run the command without --apply first;"
+            + " '--until now' does without a preview");
+    long until = revision(arguments, UNTIL);
+    refuse(
+        !hasAny(arguments, BACKUP, ARCHIVE) && until != 0 && until < revision(arguments, REV),
+        "--until must not be before --rev");
+  }
+
+  private void undo(
+      CairnClient client,
+      StateReader keys,
+      ParseResult arguments,
+      Terminal terminal,
+      UndoReport report)
+      throws ToolException {
+    Set<Outcome> actions = EnumSet.of(Outcome.RESTORE);
+    if (arguments.matchedOptionValue(REVERT_CHANGED, false)) {
+      actions.add(Outcome.REVERT);
+    }
+    if (arguments.matchedOptionValue(REMOVE_NEW, false)) {
+      actions.add(Outcome.REMOVE);
+    }
+    boolean writes = arguments.matchedOptionValue(APPLY, false);
+    Undo undo =
+        new Undo(
+            client.store(), actions, writes, SharedOptions.number(arguments, LIMIT, LIMIT_DEFAULT));
+    Path scratch =
+        Path.of(System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
+    try (SavedKeys former = new SavedKeys(scratch);
+        SavedKeys seen = new SavedKeys(scratch)) {
+      long revision = readFormer(client, keys, arguments, terminal, former);
+      long until =
+          read(client, keys, revision(arguments, UNTIL), seen, "preview again without --until");
+      try {
+        undo.run(former, seen);
+      } catch (ToolException e) {
+        if (!writes) {
+          throw e;
+        }
+        report.result(undo, true, revision, until, false);
+        throw new ToolException(
+            "%s; the undo is incomplete. To continue it, repeat the command with --rev %d --until %d"
+                .formatted(e.getMessage(), revision, until),
+            e);
+      }
+      report.result(undo, writes, revision, until, hasAny(arguments, AT));
+    } catch (IOException | UncheckedIOException e) {
+      throw new ToolException(
+          "cannot keep a copy of the keys in '%s': %s; set TMPDIR to a writable directory with free space"
+              .formatted(
+                  scratch,
+                  FileFailure.describe(
+                      e instanceof UncheckedIOException unchecked
+                          ? Objects.requireNonNull(unchecked.getCause())
+                          : (IOException) e)),
+          e);
+    }
+    if (undo.firstRefusal().isPresent()) {
+      throw new ToolException(
+          "the cluster has refused some keys: " + Printable.of(undo.firstRefusal().get()));
+    }
+  }
+
+  /** Copies the state to go back to, and returns its revision. */
+  private long readFormer(
+      CairnClient client,
+      StateReader keys,
+      ParseResult arguments,
+      Terminal terminal,
+      SavedKeys target)
+      throws ToolException {
+    long named = revision(arguments, REV);
+    if (hasAny(arguments, BACKUP)) {
+      return BackupFile.read(
+          arguments.matchedOptionValue(BACKUP, ""),
+          backup -> keys.fromRecords(backup.content(), named, target));
+    }
+    if (hasAny(arguments, ARCHIVE)) {
+      return OpenArchive.readState(
+          arguments, backends, terminal, state -> keys.fromRecords(state, 0, target));
+    }
+    return read(
+        client,
+        keys,
+        named != 0 ? named : revisionAt(client, TimeArgument.of(arguments, AT)),
+        target,
+        "read it from a backup with --backup, or from the archive with --archive-url");
+  }
+
+  private static long revisionAt(CairnClient client, Instant time) throws ToolException {
+    // The first request is slow, and its delay would move the time forward.
+    var _ = Inquiries.ask(client, new Question.Revision(0), Long.class);
+    long revision =
+        Inquiries.ask(
+            client,
+            new Question.Revision(Math.max(0, Duration.between(time, Instant.now()).toMillis())),
+            Long.class);
+    if (revision == RevisionClock.UNKNOWN) {
+      throw new ToolException(
+          "no member knows the revision of "
+              + time
+              + ", because members remember times only for some hours and not across a restart; use"
+              + " --rev, or add --archive-url");
+    }
+    return revision;
+  }
+
+  private static long read(
+      CairnClient client, StateReader keys, long revision, SavedKeys target, String ifCompacted)
+      throws ToolException {
+    try {
+      return keys.fromCluster(client, revision, target);
+    } catch (CairnException e) {
+      throw new ToolException(
+          e.reason() instanceof Reason.Compacted
+              ? (revision == 0
+                  ? "a compaction has interrupted the command; repeat it"
+                  : "revision %d has been compacted; %s".formatted(revision, ifCompacted))
+              : e.getMessage(),
+          e);
+    }
+  }
+
+  /** Returns 0 for the newest revision. */
+  private static long revision(ParseResult arguments, String option) throws ToolException {
+    if (!hasAny(arguments, option)
+        || (option.equals(UNTIL) && arguments.matchedOptionValue(UNTIL, "").equals("now"))) {
+      return 0;
+    }
+    long revision = SharedOptions.number(arguments, option, 0);
+    refuse(revision == 0, option + " must be at least 1");
+    return revision;
+  }
+
+  private static Pattern pattern(ParseResult arguments) throws ToolException {
+    try {
+      return Pattern.compile(arguments.matchedOptionValue(MATCH, ""));
+    } catch (PatternSyntaxException e) {
+      throw new ToolException(MATCH + " is not a regular expression: " + e.getDescription(), e);
+    }
+  }
+
+  private static boolean hasAny(ParseResult arguments, String... options) {
+    return Stream.of(options).anyMatch(arguments::hasMatchedOption);
+  }
+
+  private static void refuse(boolean condition, String message) throws ToolException {
+    if (condition) {
+      throw new ToolException(message, ToolException.ARGUMENTS);
+    }
+  }
+}

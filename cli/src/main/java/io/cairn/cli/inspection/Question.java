@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.inspection;
+
+import io.cairn.spi.store.Footprint;
+import io.cairn.spi.store.KeyRange;
+
+/** A request to a member. The field {@code ask} of its JSON has the name of the record. */
+public sealed interface Question {
+  /** Asks for a {@link Footprint}. */
+  record Usage(KeyRange range, int offset, int separator, int depth, int limit)
+      implements Question {
+    public Footprint.Request request() {
+      return new Footprint.Request(range, offset, separator, depth, limit);
+    }
+  }
+
+  /**
+   * Asks for the {@link io.cairn.kernel.inspection.Changes} up to the revision {@code until}, or
+   * for all if that is 0.
+   */
+  record History(KeyRange range, long until, int limit) implements Question {}
+
+  /**
+   * Asks for the revision that was current at a time. The response is a number, -1 if no member
+   * knows.
+   */
+  record Revision(long ageMillis) implements Question {}
+
+  /**
+   * Asks for the age of a revision in milliseconds. The response is -1 if the member does not know.
+   */
+  record Age(long revision) implements Question {}
+
+  /** Asks for the {@link Load} of the cluster. */
+  record Top(int seconds, Load.Order order, int limit) implements Question {}
+}

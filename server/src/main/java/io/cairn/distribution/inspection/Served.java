@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.distribution.inspection;
+
+import io.cairn.cli.inspection.Load;
+
+/** A request that has ended, with its client and its cost. */
+record Served(Summary request, String user, String address, Load.Cost cost) {
+  /**
+   * One number for all three measures: a request, a kibibyte and a millisecond weigh about the
+   * same.
+   */
+  long weight() {
+    return 1 + (cost.bytes() >> 10) + (cost.nanos() >> 20);
+  }
+}

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.Keys;
+import io.cairn.client.Lease;
+import io.cairn.endtoend.Concurrent;
+import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.ServerProcess;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.WatchMessage;
+import io.cairn.spi.store.WatchRequest;
+import io.cairn.spi.store.WatchStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code cairnutl du}, {@code undo} and {@code top} against one member with users. */
+@Concurrent
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class IncidentIT {
+  private HttpServer server;
+  private CairnClient store;
+  private Path directory;
+
+  @BeforeAll
+  void start(@TempDir Path temporary) throws Exception {
+    directory = temporary;
+    // The low limit makes the undo halve its batches.
+    server =
+        HttpServer.start(
+            directory,
+            "--bcrypt-cost=4",
+            "--max-txn-ops=40",
+            "--warning-unary-request-duration=1ns",
+            "--log-outputs=" + directory.resolve("log"));
+    store = CairnClient.of(server.store());
+    server.addUser("root");
+    server.addUser("shop");
+    server.permitReading("shop", "/shop/", "/shop0");
+    server.post("/v3/auth/enable", "{}");
+  }
+
+  @AfterAll
+  void stop() {
+    store.close();
+    server.close();
+  }
+
+  @Test
+  void undoRestoresOnlyWhatThePreviewShowedAndCanBeRepeatedAndUndone() throws Exception {
+    IntStream.range(0, 250).forEach(i -> store.put("/a/" + i, "old"));
+    long before = store.put("/a/changed", "old");
+    store.delete(Keys.between("/a/0", "/a/a"));
+    store.put("/a/changed", "new");
+    store.put("/a/new", "new");
+
+    assertThat(run("undo /a/")).containsPattern("250 +--rev " + before + " ");
+    String apply = "undo /a/ " + advice(run("undo /a/ --rev " + before));
+    store.put("/a/7", "later");
+    store.delete("/a/changed");
+    String result = run(apply);
+
+    assertThat(result).contains("restored: 249", "--until: 1\n  /a/7\n");
+    assertThat(keys("/a/"))
+        .hasSize(251)
+        .containsEntry("/a/7", "later")
+        .containsEntry("/a/8", "old")
+        .doesNotContainKey("/a/changed");
+    assertThat(run(apply)).contains("Already as they were: 249");
+    store.put("/a/newer", "x");
+    run("undo /a/ --apply " + advice(result));
+    assertThat(keys("/a/")).containsOnlyKeys("/a/7", "/a/new", "/a/newer");
+  }
+
+  @Test
+  void undoRevivesNoEndedLeaseAndNoLock() throws Exception {
+    try (Lease alive = store.lease(Duration.ofMinutes(10))) {
+      long before;
+      try (Lease ended = store.lease(Duration.ofMinutes(10))) {
+        store.put("/b/ended", "x", ended);
+        store.put("/b/lock/" + Long.toHexString(alive.id()), "", alive);
+        before = store.put("/b/alive", "x", alive);
+      }
+      store.delete(Keys.prefix("/b/"));
+
+      assertThat(run("undo /b/ --until now --apply --rev " + before))
+          .contains("has ended: 1", "election: 1");
+
+      assertThat(keys("/b/")).containsOnlyKeys("/b/alive");
+      assertThat(store.get("/b/alive").orElseThrow().lease()).isEqualTo(alive.id());
+    }
+  }
+
+  @Test
+  void backupIsMeasuredLikeTheStoreAndOutlastsACompaction() throws Exception {
+    IntStream.range(0, 5).forEach(_ -> store.put("/c/hot", "1234"));
+    store.put("/c/gone", "x");
+    store.delete("/c/gone");
+    long before = store.put("/c/other", "old");
+    run("snapshot save backup.db");
+    assertThat(run("du /c/ -w json"))
+        .contains("\"keys\":2,\"live_bytes\":21,\"history_records\":6,\"history_bytes\":55")
+        .isEqualTo(run("du /c/ -w json --backup backup.db"));
+    store.put("/c/hot", "new");
+    store.compact(store.put("/c/other", "new"));
+
+    assertThat(as("root", "undo /c/ --rev " + before, 1)).contains("compacted", "--backup");
+    run("undo /c/ --backup backup.db --match hot|gone --revert-changed --until now --apply");
+
+    assertThat(keys("/c/")).isEqualTo(Map.of("/c/hot", "1234", "/c/other", "new"));
+  }
+
+  @Test
+  void userLearnsAndWritesOnlyWhatItsRolesPermit() throws Exception {
+    long before = store.put("/shop/\u001b[2J\u009b", "x");
+    store.delete(Keys.prefix("/shop/"));
+
+    for (String command : List.of("top", "du", "undo /")) {
+      assertThat(as("shop", command, 1)).contains("PermissionDenied");
+    }
+    assertThat(as("shop", "undo /shop/ --until now --apply --rev " + before, 1))
+        .contains("Refused by the cluster: 1\n  /shop/\\x1b[2J\\xc2\\x9b");
+    assertThat(keys("/shop/")).isEmpty();
+  }
+
+  @Test
+  void topAndTheLogNameTheUserAndTheKeysButNoValue() throws Exception {
+    try (CairnClient client =
+        CairnClient.builder()
+            .endpoints(server.url())
+            .password("root", HttpServer.PASSWORD)
+            .connect()) {
+      IntStream.range(0, 20).forEach(_ -> client.put("/d/hot", "confidential".repeat(10_000)));
+    }
+
+    assertThat(run("top --limit 1"))
+        .containsPattern(" 20 +0 +2.3 MiB .* put +root@127.0.0.1:\\d+ +/d/\n")
+        .containsPattern("put +/d/hot ");
+    assertThat(Files.readString(directory.resolve("log")))
+        .containsPattern("request stats.*127.0.0.1:.*\"user\":\"root\".*KV/Put.*/d/hot")
+        .doesNotContain("confidential");
+  }
+
+  @Test
+  void topShowsAWatcherWhoseClientDoesNotRead() throws Exception {
+    try (WatchStream stream = server.store().watch().open(Caller.LOCAL, () -> {})) {
+      stream.create(
+          new WatchRequest(Bytes.utf8("/e"), Bytes.EMPTY, 0, false, false, false, false, 0, false));
+      assertThat(stream.next()).isInstanceOf(WatchMessage.Created.class);
+      store.put("/e", "x");
+
+      Eventually.holds(
+          "the watcher lags",
+          Duration.ofMinutes(1),
+          () -> run("top").matches("(?s).*Watchers that lag.*/e"));
+      assertThat(stream.next()).isInstanceOf(WatchMessage.Events.class);
+      assertThat(run("top")).doesNotContain("Watchers that lag");
+    }
+  }
+
+  @Test
+  void timeBeforeTheStartIsRefused() throws Exception {
+    assertThat(as("root", "undo / --at 2020-01-01T00:00Z", 1)).contains("no member knows", "--rev");
+  }
+
+  private Map<String, String> keys(String prefix) {
+    return store.list(Keys.prefix(prefix)).toMap();
+  }
+
+  private static String advice(String output) {
+    return output.substring(output.lastIndexOf(": ") + 2);
+  }
+
+  private String run(String arguments) throws Exception {
+    return as("root", arguments, 0);
+  }
+
+  private String as(String user, String arguments, int exitCode) throws Exception {
+    List<String> command = new ArrayList<>(List.of(arguments.split(" ", -1)));
+    command.addFirst(ServerProcess.launcher().resolveSibling("cairnutl").toString());
+    ServerProcess.Ended ended =
+        ServerProcess.run(
+            directory,
+            Map.of(
+                "ETCDCTL_ENDPOINTS",
+                server.url(),
+                "ETCDCTL_USER",
+                user + ":" + HttpServer.PASSWORD,
+                "ETCDCTL_DIAL_TIMEOUT",
+                "1m"),
+            command);
+    assertThat(ended.exitCode()).as("%s", ended.lines()).isEqualTo(exitCode);
+    return String.join("\n", ended.lines());
+  }
+}
