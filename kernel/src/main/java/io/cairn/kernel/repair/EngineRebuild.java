@@ -76,9 +76,12 @@ public final class EngineRebuild {
 
   /**
    * Searches {@code failure} and its causes for an exception that reports a damaged storage engine.
+   * A plugin that wraps one in {@code Failed} has judged that it is not damage (D4).
    */
   public static Optional<StorageException.Damaged> findDamage(Throwable failure) {
-    for (Throwable at = failure; at != null; at = at.getCause()) {
+    for (Throwable at = failure;
+        at != null && !(at instanceof StorageException.Failed);
+        at = at.getCause()) {
       if (at instanceof StorageException.Damaged damage) {
         return Optional.of(damage);
       }

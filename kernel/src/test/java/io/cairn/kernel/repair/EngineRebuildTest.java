@@ -78,6 +78,15 @@ final class EngineRebuildTest {
   }
 
   @Test
+  void wrongOptionIsNotDamageWhateverItsCause() {
+    var unreadable = new StorageException.Damaged("tag mismatch");
+
+    assertThat(EngineRebuild.findDamage(new IllegalStateException(unreadable))).isPresent();
+    assertThat(EngineRebuild.findDamage(new StorageException.Failed("wrong key", unreadable)))
+        .isEmpty();
+  }
+
+  @Test
   void cancelledRebuildKeepsTheEngine() throws IOException {
     Disk disk = FileDisk.withoutSync(data);
     EngineRebuild rebuild =
