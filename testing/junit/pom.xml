@@ -71,6 +71,18 @@
       <groupId>com.google.dagger</groupId>
       <artifactId>dagger</artifactId>
     </dependency>
+    <!-- Optional, because only tests with plugins need it. -->
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-server</artifactId>
+      <optional>true</optional>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-jdk14</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Optional, because projects that use jetcd already depend on it. -->
     <dependency>
       <groupId>io.etcd</groupId>

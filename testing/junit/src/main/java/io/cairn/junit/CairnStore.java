@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.junit;
 
+import io.cairn.spi.plugin.Plugin;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Inherited;
@@ -65,4 +66,13 @@ public @interface CairnStore {
 
   /** Whether leases also expire as real time passes, not only through {@link TestStore#advance}. */
   boolean realTime() default false;
+
+  /**
+   * Interceptors, routes and extensions that every member runs. Each needs a constructor without
+   * parameters, and {@code cairn-server} must be on the class path.
+   */
+  Class<? extends Plugin>[] plugins() default {};
+
+  /** The options of the {@link #plugins}, each as {@code --name=value}. */
+  String[] options() default {};
 }

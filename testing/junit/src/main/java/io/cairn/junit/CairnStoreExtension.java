@@ -65,7 +65,12 @@ final class CairnStoreExtension
 
     synchronized TestStore require(AnnotatedElement element, CairnStore wanted) {
       return started.computeIfAbsent(
-          element, _ -> TestStore.start(wanted.members(), wanted.realTime()));
+          element,
+          _ ->
+              TestStore.start(
+                  wanted.members(),
+                  wanted.realTime(),
+                  new WantedPlugins(List.of(wanted.plugins()), List.of(wanted.options()))));
     }
 
     synchronized List<TestStore> all() {

@@ -6,6 +6,7 @@ import dagger.Component;
 import io.cairn.apigrpc.GrpcSettings;
 import io.cairn.apigrpc.GrpcTransport;
 import io.cairn.apigrpc.GrpcTransportModule;
+import io.cairn.apigrpc.HttpFrontend;
 import io.cairn.apihttp.HttpApiModule;
 import io.cairn.authrbac.RbacBindings;
 import io.cairn.authrbac.login.LoginOptions;
@@ -25,6 +26,8 @@ interface MemberPlugins {
   AccessControl access();
 
   Authenticator authenticator();
+
+  HttpFrontend http();
 
   /** Provides the gRPC transport lazily. No port is opened until the transport is started. */
   Provider<GrpcTransport> transport();

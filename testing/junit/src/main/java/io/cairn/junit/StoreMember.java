@@ -4,7 +4,6 @@ package io.cairn.junit;
 import static io.cairn.junit.LocalMember.name;
 
 import io.cairn.apigrpc.GrpcSettings;
-import io.cairn.apigrpc.GrpcTransport;
 import io.cairn.authrbac.login.LoginOptions;
 import io.cairn.consensusraft.log.LogCompactor;
 import io.cairn.consensusraft.runtime.RaftConsensus;
@@ -28,10 +27,12 @@ import io.cairn.spi.environment.Rng;
 import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.metrics.MetricRegistry;
+import io.cairn.spi.plugin.PluginRegistry;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
 import io.cairn.spi.tracing.RequestTracer;
+import io.cairn.spi.transport.Transport;
 import io.cairn.spi.transport.TransportOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -39,6 +40,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -109,7 +111,8 @@ final class StoreMember {
       TestClock raftTime,
       LocalNetwork network,
       Journal journal,
-      int members) {}
+      int members,
+      WantedPlugins plugins) {}
 
   /** The components that exist only while the member is running. */
   private record Running(
@@ -119,7 +122,8 @@ final class StoreMember {
       MemberRun member,
       Consensus consensus,
       Kernel kernel,
-      CompletionStage<Void> announced) {}
+      CompletionStage<Void> announced,
+      Optional<LoadedPlugins> plugins) {}
 
   private final World world;
   private final int number;
@@ -131,10 +135,11 @@ final class StoreMember {
 
   // Written under the lock, read by any thread.
   private volatile @Nullable Running running;
+  private volatile @Nullable StoreService intercepted;
   private volatile @Nullable Throwable failure;
 
   // Guarded by this.
-  private @Nullable GrpcTransport transport;
+  private @Nullable Transport transport;
   private @Nullable InetSocketAddress address;
   private @Nullable Socket reserved;
 
@@ -143,7 +148,7 @@ final class StoreMember {
     this.number = number;
     this.id = LocalMember.id(number);
     this.log = new JournalLog(world.journal(), name(number));
-    this.service = new RecordingStore(this::kernel, world.journal(), world.leasesRestarted());
+    this.service = new RecordingStore(this::served, world.journal(), world.leasesRestarted());
   }
 
   int number() {
@@ -184,6 +189,15 @@ final class StoreMember {
     return now.kernel();
   }
 
+  /** Like {@link #kernel}, but with the interceptors. */
+  StoreService served() {
+    StoreService now = intercepted;
+    if (now == null) {
+      throw new StoreException(new Reason.Stopped());
+    }
+    return now;
+  }
+
   /** Interrupts the open watches of this member. */
   void cutWatches() {
     service.cutWatches();
@@ -218,7 +232,9 @@ final class StoreMember {
       return;
     }
     try {
-      running = open();
+      Running now = open();
+      running = now;
+      intercepted = now.plugins().map(each -> each.start(now.kernel())).orElse(now.kernel());
       InetSocketAddress former = address;
       if (former != null) {
         serve(former);
@@ -237,6 +253,19 @@ final class StoreMember {
     MetricRegistry metrics = new MetricRegistry();
     MemberPlugins parts =
         DaggerMemberPlugins.factory().create(scheduler, world.time(), log, LOGINS, GRPC, metrics);
+    Optional<LoadedPlugins> plugins =
+        world
+            .plugins()
+            .load(
+                List.of(
+                    log,
+                    scheduler,
+                    world.time(),
+                    rng.split("plugins"),
+                    disk,
+                    exit,
+                    metrics,
+                    new PluginRegistry()));
     Kernel.Environment environment =
         new Kernel.Environment(
             scheduler,
@@ -279,7 +308,8 @@ final class StoreMember {
         component.member(),
         component.consensus(),
         component.kernel(),
-        announced);
+        announced,
+        plugins);
   }
 
   private Error fail(String what, Throwable cause) {
@@ -309,10 +339,12 @@ final class StoreMember {
       return;
     }
     running = null;
+    intercepted = null;
     now.endpoint().stop();
     stopServing();
     disk.skipDelays(true);
     try {
+      now.plugins().ifPresent(LoadedPlugins::stop);
       if (failure == null) {
         now.member().stop();
       }
@@ -350,7 +382,10 @@ final class StoreMember {
     if (now == null) {
       throw new IllegalStateException(name(number) + " is stopped; heal() starts it again");
     }
-    GrpcTransport started = now.parts().transport().get();
+    Transport started =
+        now.plugins()
+            .map(each -> each.transport(GRPC, now.parts().http()))
+            .orElseGet(now.parts().transport()::get);
     releasePort();
     InetSocketAddress bound =
         started.start(service, List.of(wanted), TransportOptions.DEFAULT).getFirst();
@@ -360,7 +395,7 @@ final class StoreMember {
   }
 
   private void stopServing() {
-    GrpcTransport stopped = transport;
+    Transport stopped = transport;
     if (stopped != null) {
       transport = null;
       stopped.stop();

@@ -91,10 +91,11 @@ public final class TestStore implements AutoCloseable {
   // Guarded by this. The clients are closed in reverse order of creation.
   private final Deque<AutoCloseable> clients = new ArrayDeque<>();
 
-  private TestStore(int count, boolean leasesFollowTime) {
+  private TestStore(int count, boolean leasesFollowTime, WantedPlugins plugins) {
     TimeSource leaseClock = leasesFollowTime ? leaseTime : leaseTime.frozen();
     StoreMember.World world =
-        new StoreMember.World(time, leaseClock, leasesRestarted, raftTime, network, journal, count);
+        new StoreMember.World(
+            time, leaseClock, leasesRestarted, raftTime, network, journal, count, plugins);
     this.members =
         IntStream.rangeClosed(1, count).mapToObj(number -> new StoreMember(world, number)).toList();
   }
@@ -110,15 +111,15 @@ public final class TestStore implements AutoCloseable {
    * @throws IllegalArgumentException for other numbers
    */
   public static TestStore start(int members) {
-    return start(members, false);
+    return start(members, false, WantedPlugins.NONE);
   }
 
-  static TestStore start(int members, boolean leasesFollowTime) {
+  static TestStore start(int members, boolean leasesFollowTime, WantedPlugins plugins) {
     if (members != 1 && members != 3 && members != 5) {
       throw new IllegalArgumentException(
           "expected a store of 1, 3 or 5 members, not '" + members + "'");
     }
-    TestStore store = new TestStore(members, leasesFollowTime);
+    TestStore store = new TestStore(members, leasesFollowTime, plugins);
     try {
       store.startMembers();
     } catch (RuntimeException e) {
@@ -442,12 +443,12 @@ public final class TestStore implements AutoCloseable {
   private StoreService serving() {
     StoreMember leader = findLeader();
     return leader != null
-        ? leader.kernel()
+        ? leader.served()
         : members.stream()
             .filter(StoreMember::isRunning)
             .findFirst()
             .orElseThrow(() -> new StoreException(new Reason.Stopped()))
-            .kernel();
+            .served();
   }
 
   private int quorum() {
