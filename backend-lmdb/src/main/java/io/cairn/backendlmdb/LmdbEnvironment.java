@@ -88,11 +88,11 @@ final class LmdbEnvironment implements AutoCloseable {
       Path data = directory.resolve(DATA);
       boolean created = lock.isCreated();
       // LMDB would take an empty file for a new store.
-      if (created && (!Files.exists(data) || Files.size(data) == 0)) {
+      if (created && (Files.notExists(data) || Files.size(data) == 0)) {
         throw new StorageException.Damaged(
             "'" + data + "' is missing or empty; restore the directory");
       }
-      if (!Files.exists(data)) {
+      if (Files.notExists(data)) {
         create(directory, tables.size());
       }
       makeReaders(directory);

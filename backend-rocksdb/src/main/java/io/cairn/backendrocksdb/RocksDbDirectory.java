@@ -23,7 +23,7 @@ final class RocksDbDirectory {
    * but no {@code CURRENT} file, because RocksDB would then create an empty database.
    */
   static void check(Path directory, NativeDirectoryName name, List<Table> tables) {
-    if (!Files.exists(directory.resolve("CURRENT"))) {
+    if (Files.notExists(directory.resolve("CURRENT"))) {
       // The CURRENT file is missing. This is harmless only if there are no data files either: the
       // directory is then new, or its creation was interrupted.
       try (DirectoryStream<Path> data = Files.newDirectoryStream(directory, "*.sst")) {

@@ -61,7 +61,7 @@ final class SqliteFile implements AutoCloseable {
   /** Opens the write session, and creates or validates the tables. */
   Session openWriter(List<Table> tables) throws SQLException, IOException {
     boolean created = lock.isCreated();
-    if (created && !Files.exists(directory.resolve(DATA))) {
+    if (created && Files.notExists(directory.resolve(DATA))) {
       throw new StorageException.Damaged(
           "'" + directory + "' is missing the file '" + DATA + "'; restore the directory");
     }
@@ -179,7 +179,7 @@ final class SqliteFile implements AutoCloseable {
   }
 
   private static long bytes(Path file) throws IOException {
-    return Files.exists(file) ? Files.size(file) : 0;
+    return Files.notExists(file) ? 0 : Files.size(file);
   }
 
   Path directory() {
