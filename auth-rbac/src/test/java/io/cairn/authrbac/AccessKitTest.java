@@ -8,6 +8,7 @@ import io.cairn.authrbac.login.Surroundings;
 import io.cairn.conformancetests.auth.AccessExamination;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -32,5 +33,11 @@ final class AccessKitTest {
         new AccessExamination("rbac", () -> Surroundings.pair(new TokenKind.Simple())).run();
 
     assertThat(report.conformant()).as(report::toText).isTrue();
+    assertThat(report.results())
+        .filteredOn(result -> result.outcome() != Outcome.NOT_TESTED)
+        .map(result -> result.rule().id() + "_")
+        .as("every tested rule has a flaw")
+        .allMatch(rule ->
+            Stream.of(WrongAccess.Flaw.values()).anyMatch(flaw -> flaw.name().startsWith(rule)));
   }
 }

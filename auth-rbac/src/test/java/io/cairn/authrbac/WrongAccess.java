@@ -38,6 +38,7 @@ record WrongAccess(Flaw flaw) implements AccessFixture {
     A3_CHANGES_ITS_VIEWS,
     A4_CHECKS_WHILE_OFF,
     A5_TAKES_INVALID_TOKENS_FOR_NONE,
+    A6_STORES_NO_REVISION,
     A7_KEEPS_A_PASSWORD_THAT_WAS_EMPTIED,
     A8_REPLICATES_PASSWORDS,
     A9_REMEMBERS_TOKENS,
@@ -84,6 +85,10 @@ record WrongAccess(Flaw flaw) implements AccessFixture {
             default -> command;
           };
       AuthResult result = right.apply(index, wrong, batch);
+      if (flaw == Flaw.A6_STORES_NO_REVISION) {
+        batch.removeIf(
+            row -> row instanceof Mutation.Put put && put.key().equals(AccessTable.REVISION));
+      }
       if (flaw == Flaw.A2_FORGETS_ROLES) {
         batch.removeIf(row ->
             row instanceof Mutation.Put put

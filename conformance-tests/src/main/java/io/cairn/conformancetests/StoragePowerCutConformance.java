@@ -73,6 +73,17 @@ public abstract class StoragePowerCutConformance extends StorageSuite {
     Remark.EXAMINED.publish(reporter, tried.faults() + " runs with " + fault);
   }
 
+  @TestsRule(StorageRules.S8)
+  @ParameterizedTest(name = "-Dcairn.seed={0}")
+  @MethodSource("firstSeed")
+  final void anyOtherFailedCallIsReportedOrHarmless(long seed, TestReporter reporter) {
+    if (durable(reporter)) {
+      int runs = Effort.scale(Level.ofThisRun().pick(100, 400));
+      Explorer.Summary tried = traced(() -> explorer().exploreOtherCalls(seed, runs));
+      Remark.EXAMINED.publish(reporter, tried.faults() + " runs in which another call failed");
+    }
+  }
+
   private Explorer.Summary traced(Supplier<Explorer.Summary> exploration) {
     Optional<String> obstacle = powerCuts() == 0 ? Optional.of("turned off") : Trace.findObstacle();
     if (obstacle.isPresent()) {

@@ -55,6 +55,10 @@ final class ExplorerTest {
       List.of(
           new Row(Flaw.S4_A_FAILED_SYNC_IS_REPEATED, fault(Fault.FAILED_SYNC), "the power is cut"),
           new Row(Flaw.S4_A_LEFTOVER_FILE_IS_NOT_TRUNCATED, ExplorerTest::powerCuts, "checksum"),
+          new Row(
+              Flaw.S4_A_FAILED_STAT_IS_AN_EMPTY_STORE,
+              explorer -> explorer.exploreOtherCalls(SEED, 120),
+              "a state that is not allowed"),
           new Row(Flaw.S4_A_SHORT_WRITE_IS_IGNORED, fault(Fault.SHORT_WRITE), "checksum"),
           new Row(
               Flaw.S7_WORK_GOES_ON_AFTER_A_FAILED_BARRIER,

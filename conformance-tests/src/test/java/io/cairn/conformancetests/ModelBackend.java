@@ -29,7 +29,7 @@ public final class ModelBackend implements StorageBackend {
   public PluginDescriptor descriptor() {
     String summary = "a sorted map and a file";
     return new PluginDescriptor(
-        "model",
+        flaw == Flaw.P4_HAS_CAPITALS ? "Model" : "model",
         PluginDescriptor.Kind.STORAGE,
         flaw == Flaw.P2_MADE_FOR_ANOTHER_VERSION ? 17 : PluginDescriptor.SPI_VERSION,
         flaw == Flaw.P1_THE_DESCRIPTOR_CHANGES ? summary + DESCRIBED.incrementAndGet() : summary,

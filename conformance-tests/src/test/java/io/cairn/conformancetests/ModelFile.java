@@ -47,7 +47,9 @@ final class ModelFile implements AutoCloseable {
   Map<Table, NavigableMap<Bytes, Bytes>> read(List<Table> tables) {
     Path file = directory.resolve("state");
     Map<Table, NavigableMap<Bytes, Bytes>> state = new LinkedHashMap<>();
-    if (!Files.exists(file)) {
+    if (flaw == Flaw.S4_A_FAILED_STAT_IS_AN_EMPTY_STORE
+        ? !Files.exists(file)
+        : Files.notExists(file)) {
       return state;
     }
     boolean lenient = flaw == Flaw.S13_KEEPS_DATA_UNDECLARED;

@@ -7,6 +7,10 @@ import io.cairn.conformancetests.report.Examination;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.conformancetests.report.Rule;
+import io.cairn.spi.plugin.PluginDescriptor;
+import io.cairn.spi.storage.StorageBackend;
+import io.cairn.spi.storage.StorageEngine;
+import io.cairn.spi.storage.StorageOptions;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -42,7 +46,12 @@ final class StorageConformanceTest {
             .given(
                 GivenStorageConformance.Choice.class,
                 new GivenStorageConformance.Choice(
-                    () -> new ModelBackend(flaw), List.of(), Optional.of(0)))
+                    () ->
+                        flaw == Flaw.P5_IS_NOT_LISTED
+                            ? new Unlisted(new ModelBackend())
+                            : new ModelBackend(flaw),
+                    List.of(),
+                    Optional.of(0)))
             .run(GivenStorageConformance.class);
 
     assertThat(report.conformant()).isFalse();
@@ -76,15 +85,26 @@ final class StorageConformanceTest {
         .containsExactly(StorageRules.S9);
   }
 
-  /** P4 cannot be broken, and P5 is about the jar. */
   @Test
   void everyRuleHasAFlaw() {
     List<String> rules = StorageRules.CATALOGUE.rules().stream().map(Rule::id).toList();
 
     assertThat(List.of(Flaw.values()))
         .extracting(Flaw::rule)
-        .containsAll(rules.stream().filter(rule -> rule.matches("S\\d+|P[123]")).toList())
+        .containsAll(rules.stream().filter(rule -> rule.matches("S\\d+|P\\d")).toList())
         .hasSizeGreaterThanOrEqualTo(WRONG_BACKENDS_MIN);
+  }
+
+  private record Unlisted(StorageBackend backend) implements StorageBackend {
+    @Override
+    public PluginDescriptor descriptor() {
+      return backend.descriptor();
+    }
+
+    @Override
+    public StorageEngine open(StorageOptions options) {
+      return backend.open(options);
+    }
   }
 
   /** This suite is meant to fail, so only the enclosing test runs it. */

@@ -7,16 +7,14 @@ import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
 import io.cairn.conformancetests.tls.TlsExamination;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Checks that the kit detects a faulty provider and reports the broken rule. K5 is not covered,
- * because only a custom TLS engine could break it.
- */
+/** Checks that the kit detects a faulty provider and reports the broken rule. */
 @Tag("slow")
 final class TlsKitTest {
   @TempDir Path folder;
@@ -39,5 +37,11 @@ final class TlsKitTest {
     Report report = new TlsExamination("pem", new PemFixture(folder)).run();
 
     assertThat(report.conformant()).as(report::toText).isTrue();
+    assertThat(report.results())
+        .filteredOn(result -> result.outcome() != Outcome.NOT_TESTED)
+        .map(result -> result.rule().id() + "_")
+        .as("every tested rule has a flaw")
+        .allMatch(rule ->
+            Stream.of(WrongTls.Flaw.values()).anyMatch(flaw -> flaw.name().startsWith(rule)));
   }
 }

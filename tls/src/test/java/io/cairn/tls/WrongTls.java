@@ -21,6 +21,7 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
     K3_REFUSES_OTHER_PROTOCOLS,
     K4_DEMANDS_NO_CERTIFICATE,
     K4_TAKES_ANY_HOST,
+    K5_DELEGATES_NOTHING,
     K6_INVENTS_NAMES
   }
 
@@ -84,7 +85,7 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
         parameters.setApplicationProtocols(new String[] {"h2"});
         engine.setSSLParameters(parameters);
       }
-      return engine;
+      return flaw == Flaw.K5_DELEGATES_NOTHING ? new InlineEngine(engine) : engine;
     }
 
     @Override

@@ -22,13 +22,15 @@ enum Flaw {
   T3_STOPPING_DOES_NOTHING,
   T4_TAKES_ANY_SIZE,
   P1_THE_DESCRIPTOR_CHANGES,
-  P2_MADE_FOR_ANOTHER_VERSION;
+  P2_MADE_FOR_ANOTHER_VERSION,
+  P4_HAS_CAPITALS;
 
   private static final int TRIED_IN_A_BUILD = 2;
 
   /** The flaws that this run tries. */
   static Stream<Flaw> ofThisRun() {
-    return PlantedFlaws.ofThisRun(Flaw.class, TRIED_IN_A_BUILD);
+    return PlantedFlaws.ofThisRun(Flaw.class, TRIED_IN_A_BUILD)
+        .filter(flaw -> flaw != P4_HAS_CAPITALS);
   }
 
   String rule() {

@@ -2,6 +2,7 @@
 package io.cairn.apigrpc.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
@@ -46,15 +47,17 @@ final class TransportKitTest {
         .contains(flaw.rule());
   }
 
-  /** P4 has no flaw, because a descriptor with an invalid name cannot be created. */
+  @Test
+  void invalidNameIsRefusedBeforeAnyTest() {
+    assertThatThrownBy(
+            new TransportExamination("P4", () -> new WrongTransport(Flaw.P4_HAS_CAPITALS))::run)
+        .hasMessageContaining("'GRPC'");
+  }
+
   @Test
   void everyRuleHasAFlaw() {
     assertThat(List.of(Flaw.values()))
         .extracting(Flaw::rule)
-        .containsAll(
-            TransportExamination.catalogue().rules().stream()
-                .map(Rule::id)
-                .filter(rule -> !rule.equals("P4"))
-                .toList());
+        .containsAll(TransportExamination.catalogue().rules().stream().map(Rule::id).toList());
   }
 }

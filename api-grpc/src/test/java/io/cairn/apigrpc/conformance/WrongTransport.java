@@ -31,7 +31,7 @@ final class WrongTransport implements Transport {
   public PluginDescriptor descriptor() {
     PluginDescriptor right = new GrpcFixture().transport().descriptor();
     return new PluginDescriptor(
-        right.name(),
+        flaw == Flaw.P4_HAS_CAPITALS ? "GRPC" : right.name(),
         right.kind(),
         flaw == Flaw.P2_MADE_FOR_ANOTHER_VERSION ? 17 : right.spiVersion(),
         flaw == Flaw.P1_THE_DESCRIPTOR_CHANGES ? "number " + number : right.summary(),

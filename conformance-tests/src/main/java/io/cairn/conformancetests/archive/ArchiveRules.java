@@ -20,23 +20,16 @@ final class ArchiveRules {
           "archive",
           List.of(
               Rule.must(B1, "an object is read back exactly as it was put")
-                  .withMistake("the store ignores the offset of the content, or keeps its array")
                   .withUntested(
                       "durability after a power failure, unless the store uses local files"),
               Rule.must(B2, "a put is atomic, and may be repeated")
-                  .withMistake("the store writes an object under its final name")
                   .withUntested("a put that fails, unless the store uses local files"),
               Rule.must(B3, "an object is reported as absent only if it does not exist")
-                  .withMistake("the store throws an exception for an absent object")
                   .withUntested("a remote store that is unreachable or denies access"),
-              Rule.must(B4, "a listing is complete and sorted, and starts and stops where asked")
-                  .withMistake("the store reads only the first page, or sorts directories by name"),
-              Rule.must(B5, "delete removes one object, and succeeds if the object does not exist")
-                  .withMistake("the store throws an exception for an absent object"),
-              Rule.must(B6, "the URL alone determines which objects a store contains")
-                  .withMistake("the store uses the path of its URL without a final slash"),
-              Rule.must(B7, "several threads and stores may work at the same time")
-                  .withMistake("all uploads share a buffer or a temporary file")));
+              Rule.must(B4, "a listing is complete and sorted, and starts and stops where asked"),
+              Rule.must(B5, "delete removes one object, and succeeds if the object does not exist"),
+              Rule.must(B6, "the URL alone determines which objects a store contains"),
+              Rule.must(B7, "several threads and stores may work at the same time")));
 
   private ArchiveRules() {}
 }

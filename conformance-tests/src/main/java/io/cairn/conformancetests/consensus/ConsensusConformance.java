@@ -4,6 +4,7 @@ package io.cairn.conformancetests.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.cairn.conformancetests.report.BrokenRule;
 import io.cairn.conformancetests.report.Level;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.consensus.ConfigurationChange.Kind;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -337,6 +339,25 @@ public abstract class ConsensusConformance extends SoleMemberRules {
       }
 
       assertThat(claimed).isNotEmpty().doesNotContain(former);
+    }
+  }
+
+  @Nested
+  @TestsRule(ConsensusRules.ALL)
+  @DisplayName("All rules hold for a member that is far behind")
+  class Lagging {
+    @ParameterizedTest
+    @EnumSource
+    void memberIsUsedWhileItCatchesUp(RandomFaults.Lag lag) {
+      for (boolean losesLeader : List.of(false, true)) {
+        List<String> violations = new RandomFaults(clusterOf(3)).runWithLag(lag, losesLeader);
+
+        if (!violations.isEmpty()) {
+          String rule = violations.getFirst().split(":", 2)[0];
+          throw new BrokenRule(
+              rule.matches("C\\d+") ? rule : ConsensusRules.ALL, violations.getFirst());
+        }
+      }
     }
   }
 

@@ -4,7 +4,9 @@ package io.cairn.conformancetests.consensus;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -35,6 +37,50 @@ final class RandomFaults {
       happen();
       world.passMillis(world.random().nextInt(120));
     }
+    return settle();
+  }
+
+  /** What a member has missed. */
+  enum Lag {
+    MANY_ENTRIES,
+    LARGE_ENTRIES,
+    A_RESTART,
+    A_SNAPSHOT
+  }
+
+  /** Leaves a member far behind, and uses it while it catches up. Returns the violations. */
+  List<String> runWithLag(Lag lag, boolean losesLeader) {
+    Member behind = cluster.follower();
+    cluster.network().isolate(behind.id());
+    for (int batch = 0; batch < (lag == Lag.LARGE_ENTRIES ? 8 : 20); batch++) {
+      Member leader = cluster.leader();
+      for (int i = 0; i < (lag == Lag.LARGE_ENTRIES ? 10 : 100); i++) {
+        leader.propose(lag == Lag.LARGE_ENTRIES ? 20_000 : 200);
+      }
+      world.passMillis(50);
+      if (lag == Lag.A_SNAPSHOT) {
+        cluster.running().forEach(member -> member.machine().barrier());
+        world.passMillis(200);
+      }
+    }
+    if (losesLeader) {
+      cluster.leader().kill();
+    }
+    if (lag == Lag.A_RESTART) {
+      behind.cutPower();
+      behind.start();
+    }
+    read(behind);
+    cluster.network().heal();
+    for (int millis = 0; millis < 100; millis++) {
+      cluster.running().forEach(this::read);
+      behind.propose();
+      world.passMillis(millis);
+    }
+    return settle();
+  }
+
+  private List<String> settle() {
     cluster.network().heal();
     cluster.members().stream().filter(member -> !member.isRunning()).forEach(Member::start);
     world.passMillis(2L * Cluster.REQUEST_MILLIS);
@@ -107,7 +153,7 @@ final class RandomFaults {
       if (reason != null) {
         violations.add("member %d has exited: %s".formatted(member.id(), reason));
       }
-      List<String> applied = member.machine().applied();
+      Set<String> applied = new HashSet<>(member.machine().applied());
       ledger
           .appliedCommands()
           .filter(command -> !applied.contains(command.text()))

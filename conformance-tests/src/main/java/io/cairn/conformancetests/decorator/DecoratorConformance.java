@@ -4,6 +4,9 @@ package io.cairn.conformancetests.decorator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.cairn.conformancetests.explore.Explorer;
+import io.cairn.conformancetests.report.BrokenRule;
+import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.decorator.StorageDecorator;
@@ -23,13 +26,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests the rules D2 to D4 of {@link io.cairn.spi.decorator}. The tests of a decorator extend this
- * class and override only {@link #fixture}. For D1, they run the storage suites on the result of
- * {@link StorageDecorator#decorate}.
+ * Tests the rules D1 to D4 of {@link io.cairn.spi.decorator}. The tests of a decorator extend this
+ * class and override only {@link #fixture}. For D1, they also run the storage suites on the result
+ * of {@link StorageDecorator#decorate}.
  */
 public abstract class DecoratorConformance {
   @RegisterExtension
@@ -41,6 +45,8 @@ public abstract class DecoratorConformance {
           .<Mutation>mapToObj(i ->
               new Mutation.Put(TABLE, Bytes.utf8("k" + i), Bytes.utf8(("v" + i).repeat(i % 100))))
           .toList();
+
+  private static final Table META = new Table("meta", Table.KeyOrder.ANY);
 
   private ObservedBackend backend;
   private StorageOptions options;
@@ -54,12 +60,27 @@ public abstract class DecoratorConformance {
   @BeforeEach
   final void createBackend(@TempDir Path real, @TempDir Path shown, @TempDir Path natives) {
     backend = new ObservedBackend(fixture().open().backend(), real);
-    options = new StorageOptions(shown, List.of(TABLE), 16 << 20, natives);
+    options = new StorageOptions(shown, List.of(TABLE, META), 16 << 20, natives);
   }
 
   @AfterEach
   final void disposeBackend() {
     backend.dispose();
+  }
+
+  @Test
+  @TestsRule(DecoratorRules.D1)
+  final void decoratedEngineAgreesWithTheModel(@TempDir Path scratch) {
+    DecoratorFixture.Subject subject = fixture().open();
+    try {
+      new Explorer(
+              StorageDecorator.decorate(subject.backend(), subject.decorator()),
+              scratch,
+              options.nativeDirectory())
+          .explore(1, 5);
+    } catch (BrokenRule e) {
+      throw new BrokenRule(DecoratorRules.D1, e.rule() + ": " + e.getMessage(), e);
+    }
   }
 
   @Test
@@ -97,7 +118,7 @@ public abstract class DecoratorConformance {
   @TestsRule(DecoratorRules.D4)
   final void exceptionsKeepTheirClass() {
     IOException cause = new IOException("injected");
-    for (String call : List.of("open", "view", "commit", "barrier", "reclaim")) {
+    for (String call : List.of("open", "view", "read", "commit", "barrier", "reclaim")) {
       for (StorageException failure :
           List.of(
               new StorageException.Full("injected", cause),
@@ -109,6 +130,44 @@ public abstract class DecoratorConformance {
             .as("the exception after a failed %s", call)
             .hasSameClassAs(failure);
       }
+    }
+  }
+
+  @Test
+  @TestsRule(DecoratorRules.D4)
+  final void wrongOptionFailsTheOpenOrShowsInTheCheckRow(TestReporter reporter) {
+    StorageDecorator wrong = fixture().withWrongOption().orElse(null);
+    if (wrong == null) {
+      Remark.NOT_TRIED.publish(reporter, "a wrong option (the fixture has none)");
+      return;
+    }
+    var check =
+        new Mutation.Put(META, Bytes.utf8("format"), Bytes.of(new byte[] {0, 0, 0, 0, 0, 0, 0, 1}));
+    try (StorageEngine engine = open()) {
+      engine.commit(ROWS);
+      engine.commit(List.of(check));
+    }
+
+    Throwable refusal = catchThrowable(() -> wrong.open(backend, options).close());
+
+    if (refusal != null) {
+      assertThat(refusal).isInstanceOf(StorageException.Failed.class);
+    } else {
+      try (StorageEngine engine = wrong.open(backend, options);
+          StorageView view = engine.view()) {
+        List<Bytes> read = new ArrayList<>();
+        Throwable failure =
+            catchThrowable(
+                () -> view.get(META, List.of(check.key()), (_, value) -> read.add(value)));
+        assertThat(
+                failure instanceof StorageException
+                    || (!read.isEmpty() && !read.contains(check.value())))
+            .as("whether the check row (D7) shows the option that open has accepted")
+            .isTrue();
+      }
+    }
+    try (StorageEngine engine = open()) {
+      assertThat(rowsOf(engine)).as("the rows under the right option").isEqualTo(ROWS);
     }
   }
 

@@ -3,6 +3,7 @@ package io.cairn.conformancetests.decorator;
 
 import io.cairn.spi.decorator.StorageDecorator;
 import io.cairn.spi.storage.StorageBackend;
+import java.util.Optional;
 
 /** Provides the decorator to test. */
 @FunctionalInterface
@@ -17,4 +18,12 @@ public interface DecoratorFixture {
 
   /** Creates the decorator under test, with the same options each time. */
   Subject open();
+
+  /**
+   * Creates the decorator with an option under which it cannot read its data, such as another key.
+   * The result is empty if there is no such option.
+   */
+  default Optional<StorageDecorator> withWrongOption() {
+    return Optional.empty();
+  }
 }

@@ -2,6 +2,7 @@
 package io.cairn.conformancetests.decorator;
 
 import io.cairn.conformancetests.forwarding.ForwardingEngine;
+import io.cairn.conformancetests.forwarding.ForwardingView;
 import io.cairn.spi.plugin.PluginDescriptor;
 import io.cairn.spi.storage.Mutation;
 import io.cairn.spi.storage.StorageBackend;
@@ -72,7 +73,19 @@ final class ObservedBackend implements StorageBackend, ForwardingEngine {
   @Override
   public StorageView view() {
     observe("view");
-    return delegate().view();
+    StorageView view = delegate().view();
+    return new ForwardingView() {
+      @Override
+      public StorageView delegate() {
+        observe("read");
+        return view;
+      }
+
+      @Override
+      public void close() {
+        view.close();
+      }
+    };
   }
 
   @Override

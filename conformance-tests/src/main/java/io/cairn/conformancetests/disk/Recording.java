@@ -34,6 +34,7 @@ public final class Recording {
   private final List<Fault.Site> sites = new ArrayList<>();
   private final Map<String, Integer> ordinals = new TreeMap<>();
   private final Set<String> mapped = new TreeSet<>();
+  private final OtherCalls others = new OtherCalls();
   private Fault.@Nullable Site faulted;
   private long marksDescriptor = -1;
   private int mark = -1;
@@ -66,7 +67,15 @@ public final class Recording {
     return sites.stream().filter(site -> fault.affects(site.call())).toList();
   }
 
-  /** The first call that had an injected fault. */
+  /**
+   * The calls that neither read, write, sync nor rename. Any of them can be the site of a {@link
+   * Fault#FAILED_WRITE}.
+   */
+  public List<Fault.Site> otherSites() {
+    return others.sites(allNames().toList());
+  }
+
+  /** The first call that had an injected fault. The release of a lock is named {@code unlock}. */
   public Optional<Fault.Site> findFault() {
     return Optional.ofNullable(faulted);
   }
@@ -109,6 +118,23 @@ public final class Recording {
   }
 
   private void take(SystemCall call) {
+    if (OtherCalls.covers(call.name())) {
+      String file = fileOf(call);
+      if (file != null) {
+        others.add(call, file, mark);
+      }
+      if (call.injected() && faulted == null) {
+        faulted =
+            new Fault.Site(
+                call.says("{l_type=F_UNLCK") ? "unlock" : call.name(),
+                0,
+                String.valueOf(file),
+                mark);
+      }
+      if (call.injected() || OtherCalls.changesNothing(call.name())) {
+        return;
+      }
+    }
     if (call.name().equals("close")) {
       // The descriptor is released even if the call fails.
       descriptors.remove(call.number(0));
@@ -129,6 +155,15 @@ public final class Recording {
         default -> used(call, call.number(call.name().equals("mmap") ? 4 : 0));
       }
     }
+  }
+
+  private @Nullable String fileOf(SystemCall call) {
+    String number = call.plain().get(call.name().equals("mmap") ? 4 : 0);
+    if (number.matches("\\d+")) {
+      Descriptor open = descriptors.get(Long.valueOf(number));
+      return open == null ? null : open.name;
+    }
+    return call.quoted().isEmpty() ? null : nameOf(call.path(0));
   }
 
   private void opened(SystemCall call) {

@@ -45,7 +45,7 @@ public final class Trace implements AutoCloseable {
   private final Recording recording;
   private final Process strace;
 
-  /** A mark is a seek in this file, because no fault makes a seek fail. */
+  /** A mark is a seek in this file. */
   private final FileChannel marks;
 
   /** If there is a rehearsal, only the calls on its {@link #files} are recorded. */
@@ -53,8 +53,13 @@ public final class Trace implements AutoCloseable {
 
   private final List<Path> files;
 
-  private Trace(Path directory, List<String> faults, @Nullable Recording rehearsal)
+  /** False if the fault could hit the calls that make a mark. There are then no power cuts. */
+  private final boolean isMarked;
+
+  private Trace(
+      Path directory, List<String> faults, @Nullable Recording rehearsal, boolean isMarked)
       throws IOException {
+    this.isMarked = isMarked;
     this.directory = directory;
     this.rehearsal = rehearsal;
     files = rehearsal == null ? List.of() : rehearsal.allNames().map(directory::resolve).toList();
@@ -64,7 +69,9 @@ public final class Trace implements AutoCloseable {
     options.add("--output=" + output);
     if (!files.isEmpty()) {
       files.forEach(file -> options.add("--trace-path=" + file));
-      options.add("--trace-path=" + output);
+      if (isMarked) {
+        options.add("--trace-path=" + output);
+      }
     }
     strace = attach(options);
     try {
@@ -91,7 +98,7 @@ public final class Trace implements AutoCloseable {
    * directory by this absolute path. Its present files count as durable, and must not be open.
    */
   public static Trace start(Path directory) throws IOException {
-    return new Trace(directory, List.of(), null);
+    return new Trace(directory, List.of(), null, true);
   }
 
   /** Starts to record a repetition of the work in {@code rehearsal}, with a fault at one site. */
@@ -102,13 +109,17 @@ public final class Trace implements AutoCloseable {
         fault == Fault.FULL_DISK
             ? List.of(fault.option(site), NO_FREE_SPACE)
             : List.of(fault.option(site)),
-        fault.needsFileNames() ? rehearsal : null);
+        fault.needsFileNames() ? rehearsal : null,
+        !OtherCalls.covers(site.call()));
   }
 
   /**
    * Marks this moment. Marks are numbered from 0; the first must precede all use of the directory.
    */
   public void mark() {
+    if (!isMarked) {
+      return;
+    }
     try {
       lookForOtherFiles(directory.toFile());
       marks.position(0);
@@ -166,7 +177,7 @@ public final class Trace implements AutoCloseable {
     List<String> command =
         new ArrayList<>(List.of("strace", "-f", "-xx", "-s", "67108864", "--signal=none"));
     command.add("--attach=" + ProcessHandle.current().pid());
-    command.add("--trace=" + String.join(",", CALLS, READS, COPIES));
+    command.add("--trace=" + String.join(",", CALLS, READS, COPIES, OtherCalls.TRACED));
     command.add("--raw=" + READS);
     // A copy inside the kernel would hide the data. After this error, callers read and write
     // instead.

@@ -50,7 +50,9 @@ final class DiskTrials {
 
     /** File names often contain a counter or a random number, which does not make a new kind. */
     String kindOf(Fault.Site site) {
-      return marks.get(site.mark()).phase() + site.call() + site.file().replaceAll("[0-9a-f]", "");
+      return (site.mark() == 0 ? "NEW" : marks.get(site.mark()).phase())
+          + site.call()
+          + site.file().replaceAll("[0-9a-f]", "");
     }
   }
 
@@ -122,8 +124,24 @@ final class DiskTrials {
 
   /** Runs a history up to {@code count} times, with the fault at a different call each time. */
   void inject(Fault fault, List<Step> steps, int count) {
+    inject(new Injection(fault.name(), fault, fault, all -> all.sites(fault)), steps, count);
+  }
+
+  /** Fails the calls that no fault covers. Streams of the JDK report these errors unchecked. */
+  void failOtherCalls(List<Step> steps, int count) {
+    inject(
+        new Injection("EIO", Fault.FAILED_WRITE, Fault.SHORT_WRITE, Recording::otherSites),
+        steps,
+        count);
+  }
+
+  private record Injection(
+      String name, Fault effect, Fault reportedLike, Function<Recording, List<Fault.Site>> sites) {}
+
+  private void inject(Injection fault, List<Step> steps, int count) {
     Run rehearsal = rehearse(steps);
-    List<Fault.Site> sites = worthTrying(rehearsal.recording().sites(fault), rehearsal::kindOf);
+    List<Fault.Site> sites =
+        worthTrying(fault.sites().apply(rehearsal.recording()), rehearsal::kindOf);
     for (Fault.Site site : sampler.pick(sites, count, rehearsal::kindOf)) {
       try {
         attempt(rehearsal.kindOf(site), () -> injectAt(site, fault, steps, rehearsal));
@@ -132,7 +150,7 @@ final class DiskTrials {
             e.rule(),
             "%s hits %s of './%s' %s\n%s"
                 .formatted(
-                    fault,
+                    fault.name(),
                     site.call(),
                     site.file(),
                     rehearsal.marks().get(site.mark()),
@@ -142,14 +160,25 @@ final class DiskTrials {
     }
   }
 
-  private void injectAt(Fault.Site site, Fault fault, List<Step> steps, Run rehearsal) {
+  private void injectAt(Fault.Site site, Injection fault, List<Step> steps, Run rehearsal) {
     Run run =
         subject.inNewDirectory(directory -> {
           Run faulty;
-          try (Trace trace = Trace.start(directory, rehearsal.recording(), fault, site)) {
-            List<Mark> marks =
-                new Execution(subject, directory, List.of(Contents.EMPTY), trace, fault).run(steps);
-            faulty = new Run(trace.finish(), marks);
+          try (Trace trace = Trace.start(directory, rehearsal.recording(), fault.effect(), site)) {
+            try {
+              List<Mark> marks =
+                  new Execution(
+                          subject, directory, List.of(Contents.EMPTY), trace, fault.reportedLike())
+                      .run(steps);
+              faulty = new Run(trace.finish(), marks);
+            } catch (BrokenRule e) {
+              Recording failed = trace.finish();
+              if (failed.findFault().filter(hit -> hit.call().equals("unlock")).isEmpty()) {
+                throw e;
+              }
+              // The JDK cannot close a channel whose lock it has failed to release.
+              return new Run(failed, List.of());
+            }
           }
           try {
             new Execution(subject, directory, faulty.marks().getLast().recoverable(), null, null)

@@ -26,6 +26,7 @@ public final class Explorer {
   private static final int REPLAYED_RACES = 30;
   private static final int REPLAYED_CUTS = 500;
   private static final int REPLAYED_FAULTS = 60;
+  private static final int OTHER_CALLS_PER_HISTORY = 20;
 
   /**
    * What an exploration under a trace has tried.
@@ -93,6 +94,25 @@ public final class Explorer {
     return trials.summary();
   }
 
+  /** Runs up to this many histories in which a call fails that no {@link Fault} covers. */
+  public Summary exploreOtherCalls(long seed, int runs) {
+    DiskTrials trials = new DiskTrials(subject, seed);
+    for (int done = 0; done < runs; done += OTHER_CALLS_PER_HISTORY) {
+      int count = Math.min(OTHER_CALLS_PER_HISTORY, runs - done);
+      // The first steps give every later open something to lose.
+      List<Step> history =
+          new ArrayList<>(
+              List.of(
+                  Steps.commit(Steps.put(Steps.AB, "6b", Steps.noise(3, 0))),
+                  Steps.barrier(),
+                  Steps.reopen(Subject.MEBIBYTES)));
+      history.addAll(
+          new Swarm(seed, done / OTHER_CALLS_PER_HISTORY, Swarm.Purpose.FAULTS).history());
+      check(history, "replayWithOtherCalls(", steps -> trials.failOtherCalls(steps, count));
+    }
+    return trials.summary();
+  }
+
   /** Compares the engine with the model in one history. A history with a race runs many times. */
   public void replay(Step... steps) {
     for (int i = hasRace(List.of(steps)) ? REPLAYED_RACES : 1; i > 0; i--) {
@@ -112,6 +132,13 @@ public final class Explorer {
   /** Runs one history many times, with the fault at a different system call each time. */
   public void replayWithFault(Fault fault, Step... steps) {
     new DiskTrials(subject, 0).inject(fault, List.of(steps), REPLAYED_FAULTS);
+  }
+
+  /**
+   * Runs one history many times, and fails another call of {@link #exploreOtherCalls} each time.
+   */
+  public void replayWithOtherCalls(Step... steps) {
+    new DiskTrials(subject, 0).failOtherCalls(List.of(steps), 10 * OTHER_CALLS_PER_HISTORY);
   }
 
   private void run(List<Step> steps) {

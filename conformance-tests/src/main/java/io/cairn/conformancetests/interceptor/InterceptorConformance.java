@@ -3,6 +3,8 @@ package io.cairn.conformancetests.interceptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.report.BrokenRule;
+import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.auth.Requester;
@@ -17,19 +19,24 @@ import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.TxnRequest;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
@@ -41,6 +48,9 @@ public abstract class InterceptorConformance {
   static final RuleExplainer EXPLAINER = new RuleExplainer(InterceptorRules.CATALOGUE);
 
   private static final int THREADS = 4;
+
+  /** A check is slow or blocking only if it is so this many times in a row. */
+  private static final int ATTEMPTS = 10;
 
   /** The server's timeout is for a warm process, whereas a test also loads the plugin's classes. */
   private static final Duration GRACE = Duration.ofSeconds(30);
@@ -96,6 +106,7 @@ public abstract class InterceptorConformance {
               Request.ofLeaseGrant(sender, Long.MAX_VALUE),
               Request.of(sender, Request.Kind.COMPACT),
               Request.of(sender, Request.Kind.LEASE_REVOKE),
+              Request.ofLeaseRevoke(sender, -1, _ -> CompletableFuture.completedFuture(true)),
               Request.of(sender, Request.Kind.LEASE_QUERY),
               Request.of(sender, Request.Kind.ROUTE))) {
         var _ = allows(request);
@@ -122,10 +133,24 @@ public abstract class InterceptorConformance {
 
   @Test
   @TestsRule(InterceptorRules.I2)
-  final void forbiddenOperationsCannotHideInTransactions() throws InterruptedException {
+  final void forbiddenOperationsCannotHideInTransactions(TestReporter reporter)
+      throws InterruptedException {
+    if (subject.forbidden().isEmpty()) {
+      Remark.NOT_TRIED.publish(reporter, "forbidden operations (the fixture has none)");
+    }
     Operation allowed = subject.allowed();
     for (Operation forbidden : subject.forbidden()) {
       assertRefused(txn(forbidden));
+      List<Operation> many = new ArrayList<>(Collections.nCopies(127, allowed));
+      many.add(forbidden);
+      assertRefused(new TxnRequest(List.of(), many, List.of()));
+      assertRefused(txn(forbidden, allowed));
+      for (Operation other :
+          List.of(
+              RangeRequest.of(KeyRange.single(Bytes.utf8("other"))),
+              new DeleteRequest(KeyRange.single(Bytes.utf8("other")), false))) {
+        assertRefused(txn(other, forbidden, other));
+      }
       assertRefused(txn(allowed, forbidden, allowed));
       assertRefused(new TxnRequest(List.of(), List.of(allowed), List.of(txn(txn(forbidden)))));
     }
@@ -142,6 +167,44 @@ public abstract class InterceptorConformance {
 
       assertThat(copy).isEqualTo(PutRequest.of(put.key(), put.value()));
     }
+    for (String text : List.of("/Mixed Case//", " x ")) {
+      Supplier<Operation> all =
+          () ->
+              txn(
+                  PutRequest.of(Bytes.utf8(text), Bytes.utf8(text)),
+                  RangeRequest.of(KeyRange.prefix(Bytes.utf8(text))),
+                  new DeleteRequest(KeyRange.prefix(Bytes.utf8(text)), false));
+      Operation shown = all.get();
+
+      var _ = allows(shown);
+
+      assertThat(shown).isEqualTo(all.get());
+    }
+  }
+
+  @Test
+  @TestsRule(InterceptorRules.I1)
+  final void onlyWorkersWait() {
+    int waits = 0;
+    for (int i = 0; i < ATTEMPTS; i++) {
+      long before = waitsOfThisThread();
+      var decision =
+          subject
+              .interceptor()
+              .checkAsync(Request.of(subject.requester(), subject.allowed()), threads);
+      waits += waitsOfThisThread() > before ? 1 : 0;
+      assertThat(decision).succeedsWithin(GRACE);
+    }
+
+    assertThat(waits)
+        .as("the calls of checkAsync that would block an event loop")
+        .isLessThan(ATTEMPTS);
+  }
+
+  private static long waitsOfThisThread() {
+    return ManagementFactory.getThreadMXBean()
+        .getThreadInfo(Thread.currentThread().threadId())
+        .getWaitedCount();
   }
 
   @Test
@@ -179,8 +242,23 @@ public abstract class InterceptorConformance {
     return allows(Request.of(subject.requester(), operation));
   }
 
-  /** Returns the interceptor's decision, and fails the test if there is none. */
+  /** Returns the interceptor's decision, and fails the test if it has none in time. */
   private boolean allows(Request request) throws InterruptedException {
+    Duration timeout = subject.interceptor().timeout();
+    for (int i = 0; i < ATTEMPTS; i++) {
+      long begun = System.nanoTime();
+      boolean isAllowed = decide(request);
+      if (Duration.ofNanos(System.nanoTime() - begun).compareTo(timeout) <= 0) {
+        return isAllowed;
+      }
+    }
+    throw new BrokenRule(
+        InterceptorRules.I1,
+        "%d checks of %s in a row exceed the timeout of %d ms"
+            .formatted(ATTEMPTS, request, timeout.toMillis()));
+  }
+
+  private boolean decide(Request request) throws InterruptedException {
     AsyncInterceptor interceptor = subject.interceptor();
     try {
       interceptor

@@ -17,16 +17,10 @@ final class InterceptorRules {
           "interceptor",
           List.of(
               Rule.must(I1, "every request is allowed or refused in time")
-                  .withMistake(
-                      "the check expects a put, a user or well-formed text, or lets a parser's"
-                          + " exception escape"),
-              Rule.must(I2, "a forbidden operation is refused anywhere in a transaction")
-                  .withMistake(
-                      "the check looks at the request's kind, or only at its first operation"),
-              Rule.must(I3, "the bytes of a request stay unchanged")
-                  .withMistake("the check decodes a key or value in its backing array"),
-              Rule.must(I4, "concurrent checks decide as single ones do")
-                  .withMistake("the checks share a parser or a buffer")));
+                  .withUntested("file or network I/O on the thread that calls checkAsync"),
+              Rule.must(I2, "a forbidden operation is refused anywhere in a transaction"),
+              Rule.must(I3, "the bytes of a request stay unchanged"),
+              Rule.must(I4, "concurrent checks decide as single ones do")));
 
   private InterceptorRules() {}
 }

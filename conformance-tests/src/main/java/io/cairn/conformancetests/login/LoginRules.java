@@ -16,15 +16,9 @@ final class LoginRules {
           "login",
           List.of(
               Rule.must(L1, "a correct name and password always return their account")
-                  .withMistake(
-                      "the check reads its accounts from a stream that it can read only once")
                   .withUntested("changes of the accounts, and a source of accounts that fails"),
-              Rule.must(L2, "a wrong password or an unknown name returns no account")
-                  .withMistake(
-                      "an empty password counts as an anonymous login, only a part of the password"
-                          + " is compared, or a successful login is cached by name alone"),
-              Rule.must(L3, "no character in a name or password has a special meaning")
-                  .withMistake("a name or password becomes part of a pattern, a query or a path")));
+              Rule.must(L2, "a wrong password or an unknown name returns no account"),
+              Rule.must(L3, "no character in a name or password has a special meaning")));
 
   private LoginRules() {}
 }

@@ -59,6 +59,7 @@ final class ClusterRules {
   @RuleText("all members return the same member list")
   void everyMemberKnowsTheSame(Client client) {
     assertThat(members(client.elsewhere()).getMembersList())
+        .isNotEmpty()
         .isEqualTo(members(client).getMembersList());
   }
 

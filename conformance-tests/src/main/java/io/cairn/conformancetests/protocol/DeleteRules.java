@@ -52,7 +52,7 @@ final class DeleteRules {
 
     assertThat(one.getDeleted()).isZero();
     assertThat(range.getDeleted()).isZero();
-    assertThat(one.getHeader().getRevision()).isEqualTo(before);
+    assertThat(one.getHeader().getRevision()).isPositive().isEqualTo(before);
     assertThat(range.getHeader().getRevision()).isEqualTo(before);
     assertThat(client.revision()).isEqualTo(before);
   }

@@ -76,7 +76,7 @@ final class HeaderRules {
     ResponseHeader header =
         client.endpoint().maintenance().alarm(AlarmRequest.getDefaultInstance()).getHeader();
 
-    assertThat(header.getClusterId()).isEqualTo(before.getClusterId());
+    assertThat(header.getClusterId()).isNotZero().isEqualTo(before.getClusterId());
     assertThat(header.getMemberId()).isEqualTo(before.getMemberId());
     assertThat(header.getRevision()).isGreaterThanOrEqualTo(before.getRevision());
   }
@@ -88,7 +88,7 @@ final class HeaderRules {
     ResponseHeader here = client.all().getHeader();
     ResponseHeader there = client.elsewhere().all().getHeader();
 
-    assertThat(there.getClusterId()).isEqualTo(here.getClusterId());
+    assertThat(there.getClusterId()).isNotZero().isEqualTo(here.getClusterId());
     assertThat(there.getMemberId() == here.getMemberId()).isEqualTo(client.members() == 1);
   }
 }

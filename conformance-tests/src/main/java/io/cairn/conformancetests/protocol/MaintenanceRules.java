@@ -103,7 +103,7 @@ final class MaintenanceRules {
   void hashHasItsRevision(Client client) {
     long revision = client.put(client.key("a"), "1").getHeader().getRevision();
 
-    assertThat(hash(client, revision).getHashRevision()).isEqualTo(revision);
+    assertThat(hash(client, revision).getHashRevision()).isPositive().isEqualTo(revision);
     assertThat(hash(client, 0).getHashRevision()).isGreaterThanOrEqualTo(revision);
   }
 

@@ -176,7 +176,7 @@ public final class ProtocolExamination {
   private static Rule rule(Method method) {
     RuleText ruleText = method.getAnnotation(RuleText.class);
     String id = id(method);
-    return new Rule(id, ruleText.demand(), ruleText.value(), "", ProtocolMistakes.of(id));
+    return new Rule(id, ruleText.demand(), ruleText.value(), "");
   }
 
   private static String id(Method method) {

@@ -34,7 +34,6 @@ public final class ProtocolKit implements KitCommand {
             + "of the cluster",
         "--endpoints URLS several members, separated by commas",
         "--store WORD     own (the default: it is compacted, and alarms are raised) or shared",
-        "--rule ID        test only this rule (PUT-3) or group (LOCK); may be repeated",
         "--cacert FILE    the CAs that verify the servers",
         "--cert FILE      the client's certificate",
         "--key FILE       the client's private key",

@@ -105,6 +105,7 @@ final class RangeOrderRules {
     ORDERS.forEach((target, order) ->
         assertThat(sorted(client, target, SortOrder.NONE, 0).getKvsList())
             .as("by %s", target)
+            .isNotEmpty()
             .isEqualTo(stored.stream().sorted(order).toList()));
   }
 
@@ -155,7 +156,9 @@ final class RangeOrderRules {
 
     assertThat(keysIn(response))
         .isEqualTo(stored.stream().sorted(byValue).map(KeyValue::getKey).toList());
-    assertThat(response.getKvsList()).allSatisfy(kv -> assertThat(kv.getValue()).isEmpty());
+    assertThat(response.getKvsList())
+        .isNotEmpty()
+        .allSatisfy(kv -> assertThat(kv.getValue()).isEmpty());
   }
 
   @Test

@@ -81,6 +81,7 @@ final class RangeRules {
     assertThat(inverted.getKvsList()).isEmpty();
     assertThat(inverted.getCount()).isZero();
     assertThat(same.getCount()).isZero();
+    assertThat(client.all().getCount()).isOne();
   }
 
   @Test

@@ -32,6 +32,7 @@ final class RangeStreamRules {
 
     assertThat(parts).hasSizeGreaterThan(1);
     assertThat(merged(parts)).isEqualTo(client.range(request));
+    assertThat(merged(parts).getKvsCount()).isEqualTo(keys.size());
     for (RangeResponse part : parts.subList(0, parts.size() - 1)) {
       assertThat(part.hasHeader()).isFalse();
       assertThat(part.getCount()).isZero();
@@ -45,6 +46,8 @@ final class RangeStreamRules {
   void limitCuts(Client client) throws Exception {
     Bulk.put(client, Requests.keys(client.prefix(), 60), 10);
     RangeRequest.Builder request = Requests.rangeOf(client.prefix()).setLimit(37);
+
+    assertThat(merged(stream(client, request)).getKvsCount()).isEqualTo(37);
 
     assertThat(merged(stream(client, request))).isEqualTo(client.range(request));
   }
@@ -124,6 +127,7 @@ final class RangeStreamRules {
     for (int i : new int[] {3, 5, 0, 7, 2, 6, 1, 4, 5, 0, 5}) {
       var _ = client.put(keys.get(i), "v" + i * 5 % 8);
     }
+    assertThat(client.all().getCount()).isEqualTo(keys.size());
     for (SortTarget target : SortTarget.values()) {
       for (int only = 0; only < 3 && target != SortTarget.UNRECOGNIZED; only++) {
         RangeRequest.Builder request =

@@ -108,7 +108,7 @@ final class TxnRules {
         client.txn(txn(op(Requests.put(client.key("b"), "1"))).addCompare(NEVER));
 
     for (TxnResponse response : List.of(nothing, reads, deletes, notTaken)) {
-      assertThat(response.getHeader().getRevision()).isEqualTo(before);
+      assertThat(response.getHeader().getRevision()).isPositive().isEqualTo(before);
     }
     assertThat(client.revision()).isEqualTo(before);
   }
@@ -211,6 +211,7 @@ final class TxnRules {
                 op(Requests.range(client.key("a"))),
                 op(Requests.delete(client.key("absent")))));
 
+    assertThat(response.getResponsesList()).hasSize(3);
     for (ResponseOp each : response.getResponsesList()) {
       ResponseHeader header = innerHeader(each);
       assertThat(header)

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.ClassOrderer;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.core.LauncherConfig;
@@ -108,6 +109,8 @@ public final class Examination {
             // Ignore the caller's JUnit settings, which could skip the kit's tests or run them in
             // parallel.
             .enableImplicitConfigurationParameters(false)
+            .configurationParameter(
+                ClassOrderer.DEFAULT_ORDER_PROPERTY_NAME, QuickFirst.class.getName())
             .build();
     LauncherConfig config =
         LauncherConfig.builder()
@@ -118,6 +121,7 @@ public final class Examination {
             .build();
     try (LauncherSession session = LauncherFactory.openSession(config)) {
       given.forEach((type, value) -> Given.put(session.getStore(), type, value));
+      Given.put(session.getStore(), RuleListener.class, listener);
       session.getLauncher().execute(request);
     }
     return new Report(

@@ -3,6 +3,8 @@ package io.cairn.conformancetests.report;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.ConditionEvaluationResult;
+import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.StoreScope;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -14,7 +16,7 @@ import org.junit.platform.engine.support.store.NamespacedHierarchicalStore;
  * Passes values from the {@link Examination} to a suite's constructor. Values are matched to
  * parameters by type. The suite must be annotated with {@code @ExtendWith(Given.class)}.
  */
-public final class Given implements ParameterResolver {
+public final class Given implements ParameterResolver, ExecutionCondition {
   private static final String NAME = "io.cairn.conformancetests.given";
 
   /** Called by JUnit. */
@@ -22,6 +24,17 @@ public final class Given implements ParameterResolver {
 
   static void put(NamespacedHierarchicalStore<Namespace> session, Class<?> type, Object value) {
     session.put(Namespace.create(NAME), type, value);
+  }
+
+  /** Skips the tests that the command line has not selected. */
+  @Override
+  public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
+    return find(context, RuleListener.class)
+            .filter(listener ->
+                context.getTestMethod().isPresent() && !listener.wants(context.getUniqueId()))
+            .isPresent()
+        ? ConditionEvaluationResult.disabled(RuleListener.LEFT_OUT)
+        : ConditionEvaluationResult.enabled("selected");
   }
 
   @Override

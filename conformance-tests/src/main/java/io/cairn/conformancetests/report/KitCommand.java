@@ -6,7 +6,8 @@ import java.util.List;
 
 /**
  * A subcommand that runs one conformance kit. The runner handles {@code --level}, {@code --seed},
- * {@code --json} and {@code --html}, prints the report, and sets the exit code.
+ * {@code --rule}, {@code --fail-fast}, {@code --json} and {@code --html}, prints the report, and
+ * sets the exit code.
  */
 public interface KitCommand {
   /** The subcommand's name on the command line, such as {@code storage}. */

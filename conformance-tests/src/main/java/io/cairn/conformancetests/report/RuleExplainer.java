@@ -11,9 +11,9 @@ import org.opentest4j.AssertionFailedError;
 import org.opentest4j.TestAbortedException;
 
 /**
- * Prefixes the message of a failed test with the broken rule and the most likely cause. The actual
- * and expected values follow. The explanation is therefore visible even without a report, for
- * example in an IDE or a build log.
+ * Prefixes the message of a failed test with the broken rule and its hint, if it has one. The
+ * actual and expected values follow. The explanation is therefore visible even without a report,
+ * for example in an IDE or a build log.
  */
 public final class RuleExplainer implements TestExecutionExceptionHandler {
   private final Catalogue catalogue;

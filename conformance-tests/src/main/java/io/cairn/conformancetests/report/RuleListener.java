@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestSource;
+import org.junit.platform.engine.UniqueId;
 import org.junit.platform.engine.reporting.ReportEntry;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.engine.support.descriptor.MethodSource;
@@ -36,6 +38,8 @@ import org.junit.platform.launcher.TestPlan;
 final class RuleListener implements TestExecutionListener {
   /** The prefix of the note about a skipped test. */
   static final String SKIPPED = "skipped: ";
+
+  static final String LEFT_OUT = "because of --rule or --fail-fast";
 
   private static final int MESSAGE_LINES_MAX = 14;
   private static final int LINE_CHARACTERS_MAX = 300;
@@ -58,6 +62,7 @@ final class RuleListener implements TestExecutionListener {
   private final Set<String> uncounted = new HashSet<>();
   private @Nullable TestPlan plan;
   private int classesStarted;
+  private final Selection selection = Selection.ofThisRun();
 
   RuleListener(
       Catalogue catalogue,
@@ -82,6 +87,19 @@ final class RuleListener implements TestExecutionListener {
         .getKeyValuePairs()
         .forEach(
             (key, text) -> Remark.findByKey(key).ifPresent(remark -> remarked(test, remark, text)));
+  }
+
+  /** Whether the test with this unique id should still run. */
+  synchronized boolean wants(String test) {
+    if (selection.failsFast()
+        && results().stream()
+            .anyMatch(
+                each -> each.outcome() == Outcome.FAILED && each.rule().demand() == Demand.MUST)) {
+      return false;
+    }
+    return selection.rules().isEmpty()
+        || rules(Objects.requireNonNull(plan).getTestIdentifier(UniqueId.parse(test))).stream()
+            .anyMatch(selection::wants);
   }
 
   private void remarked(TestIdentifier test, Remark remark, String text) {
@@ -116,7 +134,7 @@ final class RuleListener implements TestExecutionListener {
 
   @Override
   public synchronized void executionSkipped(TestIdentifier test, String reason) {
-    note(test, SKIPPED + path(test) + ": " + reason);
+    note(test, SKIPPED + (reason.equals(LEFT_OUT) ? "" : path(test) + ": ") + reason);
   }
 
   @Override
@@ -146,6 +164,7 @@ final class RuleListener implements TestExecutionListener {
             thrown.map(RuleListener::message).orElse("the test failed without an exception"),
             thrown.map(RuleListener::trace).orElse(""));
     progress.accept("failed: " + failure.test());
+    steps.accept(failure.message().indent(2).stripTrailing());
     List<Tally> concerned =
         thrown.orElse(null) instanceof BrokenRule own
             ? Optional.ofNullable(tallies.get(own.rule())).stream().toList()

@@ -12,20 +12,16 @@ import io.cairn.spi.route.RouteContext;
 import io.cairn.spi.route.RouteRequest;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
-import io.cairn.spi.store.StoreService;
-import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,11 +35,14 @@ public abstract class RouteConformance {
   @RegisterExtension static final RuleExplainer EXPLAINER = new RuleExplainer(RouteRules.CATALOGUE);
 
   private static final Caller CLIENT = new Caller("token", null, false, false, Caller.Call.ENDLESS);
-  private static final Requester ROOT = new Requester("root", List.of("root"), true, "", "", false);
+  private static final List<Requester> SENDERS =
+      List.of(
+          new Requester("root", List.of("root"), true, "", "", false),
+          new Requester("", List.of(), true, "", "", false),
+          Requester.of("ann"));
   private static final List<String> ODD =
       List.of("", "-1", "9".repeat(30), "../..", "\r\n", "\0\u00e9", "%\"\\(", "[".repeat(4000));
 
-  private final List<Object> callers = new CopyOnWriteArrayList<>();
   private RouteFixture.Subject subject;
 
   /** Called by the test class of a plugin. */
@@ -74,33 +73,54 @@ public abstract class RouteConformance {
   @Test
   @TestsRule(RouteRules.R2)
   final void malformedRequestsGetAResponseOrARefusal() {
-    for (Route route : subject.routes().list()) {
-      RouteRequest valid = exampleFor(route);
-      String subpath = valid.subpath();
-      for (String odd : ODD) {
-        call(
-            route, new RouteRequest(subpath, valid.parameters(), valid.headers(), Bytes.utf8(odd)));
-        if (route.name().endsWith("/")) {
-          call(route, new RouteRequest(odd, valid.parameters(), valid.headers(), valid.body()));
-        }
+    forEachCall(call -> {
+      if (call.failure != null && !call.store.hasInvented()) {
+        throw new AssertionError(call.what + " failed with " + call.failure, call.failure);
       }
-      for (var parameters : variantsOf(valid.parameters())) {
-        call(route, new RouteRequest(subpath, parameters, valid.headers(), valid.body()));
-      }
-      for (var headers : variantsOf(valid.headers())) {
-        call(route, new RouteRequest(subpath, valid.parameters(), headers, valid.body()));
-      }
-    }
+    });
   }
 
   @Test
   @TestsRule(RouteRules.R3)
   final void storeIsCalledAsTheClient() {
-    for (Route route : subject.routes().list()) {
-      call(route, exampleFor(route));
+    forEachCall(call -> {
+      assertThat(call.store.callers()).as("the callers of %s", call.what).allMatch(CLIENT::equals);
+      assertThat(call.what.startsWith("GET ") && call.store.isChanged())
+          .as("whether %s writes", call.what)
+          .isFalse();
+    });
+  }
 
-      assertThat(callers).as("the callers that %s used", route.name()).allMatch(CLIENT::equals);
+  /** The outcome of one request. A refusal is not a failure. */
+  private record Call(String what, ScriptedStore store, @Nullable Throwable failure) {}
+
+  private void forEachCall(Consumer<Call> check) {
+    for (Route route : subject.routes().list()) {
+      for (RouteRequest request : requestsFor(route)) {
+        for (ScriptedStore.Script script : ScriptedStore.Script.values()) {
+          SENDERS.forEach(sender -> check.accept(call(route, request, sender, script)));
+        }
+      }
     }
+  }
+
+  private List<RouteRequest> requestsFor(Route route) {
+    RouteRequest valid = exampleFor(route);
+    String subpath = valid.subpath();
+    List<RouteRequest> all = new ArrayList<>(List.of(valid));
+    for (String odd : ODD) {
+      all.add(new RouteRequest(subpath, valid.parameters(), valid.headers(), Bytes.utf8(odd)));
+      if (route.name().endsWith("/")) {
+        all.add(new RouteRequest(odd, valid.parameters(), valid.headers(), valid.body()));
+      }
+    }
+    for (var parameters : variantsOf(valid.parameters())) {
+      all.add(new RouteRequest(subpath, parameters, valid.headers(), valid.body()));
+    }
+    for (var headers : variantsOf(valid.headers())) {
+      all.add(new RouteRequest(subpath, valid.parameters(), headers, valid.body()));
+    }
+    return all;
   }
 
   private RouteRequest exampleFor(Route route) {
@@ -122,18 +142,20 @@ public abstract class RouteConformance {
     return variants;
   }
 
-  private void call(Route route, RouteRequest request) {
-    var context = new RouteContext(ROOT, CLIENT, refusing(StoreService.class));
+  private static Call call(
+      Route route, RouteRequest request, Requester sender, ScriptedStore.Script script) {
+    var store = new ScriptedStore(script);
+    var context = new RouteContext(sender, CLIENT, store.service());
     Throwable thrown =
         catchThrowable(() -> assertThat(respond(route, request, context)).isNotNull());
     Throwable cause =
         thrown instanceof CompletionException || thrown instanceof ExecutionException
             ? thrown.getCause()
             : thrown;
-    if (thrown != null && !(cause instanceof StoreException)) {
-      throw new AssertionError(
-          "%s failed on %s with %s".formatted(route.name(), request, cause), thrown);
-    }
+    return new Call(
+        "%s on %s by '%s' (store: %s)".formatted(route.name(), request, sender.user(), script),
+        store,
+        cause instanceof StoreException ? null : thrown);
   }
 
   private static Object respond(Route route, RouteRequest request, RouteContext context)
@@ -142,26 +164,5 @@ public abstract class RouteConformance {
       case Route.Http http -> http.handler().handle(request, context);
       case Route.Grpc grpc -> grpc.handler().handle(request.body(), context);
     };
-  }
-
-  /** Returns the store, or one of its services. It records each caller and denies permission. */
-  private <T> T refusing(Class<T> service) {
-    return service.cast(
-        Proxy.newProxyInstance(
-            service.getClassLoader(),
-            new Class<?>[] {service},
-            (_, method, arguments) -> {
-              if (method.getDeclaringClass() == StoreService.class) {
-                return refusing(method.getReturnType());
-              }
-              if (arguments != null) {
-                callers.add(arguments[0]);
-              }
-              StoreException denied = new StoreException(new Reason.PermissionDenied());
-              if (method.getReturnType() == CompletionStage.class) {
-                return CompletableFuture.failedFuture(denied);
-              }
-              throw denied;
-            }));
   }
 }

@@ -17,12 +17,11 @@ final class RouteRules {
           List.of(
               Rule.must(R1, "no two routes have the same name"),
               Rule.must(R2, "every request gets a response or a StoreException")
-                  .withMistake(
-                      "the handler expects a parameter or a well-formed body, or copies input into"
-                          + " a header"),
-              Rule.must(R3, "a handler calls the store as its client")
-                  .withMistake("the handler uses Caller.LOCAL, which has every permission")
-                  .withUntested("calls after the first, which the kit's store refuses")));
+                  .withUntested("failures after a comparison, or after a read that finds a key"),
+              Rule.must(R3, "a handler calls the store as its client, and a GET writes nothing")
+                  .withUntested(
+                      "code that needs particular stored values, a stream or an administrative"
+                          + " call; calls to the store that start receives")));
 
   private RouteRules() {}
 }

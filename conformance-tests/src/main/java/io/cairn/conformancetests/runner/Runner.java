@@ -16,7 +16,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs a kit: reads the common options, and writes the reports. */
 final class Runner {
@@ -25,6 +27,8 @@ final class Runner {
       List.of(
           "--level LEVEL  smoke (the default) or full: more and longer random histories",
           "--seed NUMBER  repeat the random tests with the seed that a report names",
+          "--rule ID      test only this rule (S4, PUT-3) or group (LOCK); may be repeated",
+          "--fail-fast    stop at the first failure of a MUST rule",
           "--json FILE    write the report as JSON",
           "--html FILE    write the report as HTML");
 
@@ -50,7 +54,7 @@ final class Runner {
       prepare(options);
       Optional<Path> json = fileFor(options.find("--json"));
       Optional<Path> html = fileFor(options.find("--html"));
-      Report report = command.run(options, err);
+      Report report = examine(command, options);
       out.print(report.toText());
       write(json, report.toJson());
       write(html, report.toHtml());
@@ -58,6 +62,25 @@ final class Runner {
     } catch (CannotRunException e) {
       err.println(e.getMessage());
       return USAGE;
+    }
+  }
+
+  private Report examine(KitCommand command, Options options) throws CannotRunException {
+    try {
+      System.setProperty("cairn.kit.rules", String.join(",", options.list("--rule")));
+      System.setProperty("cairn.kit.fail-fast", options.find("--fail-fast").orElse("false"));
+      Report report = command.run(options, err);
+      for (String asked : options.list("--rule")) {
+        if (report.results().stream()
+            .noneMatch(each -> each.rule().id().matches(Pattern.quote(asked) + "(-\\d+)?"))) {
+          throw new CannotRunException(
+              "the " + command.name() + " kit has no rule or group '" + asked + "'");
+        }
+      }
+      return report;
+    } finally {
+      System.clearProperty("cairn.kit.rules");
+      System.clearProperty("cairn.kit.fail-fast");
     }
   }
 
@@ -82,7 +105,7 @@ final class Runner {
 
   /** Returns the options that take no value. They are recognized from the command's help text. */
   private static Set<String> switches(KitCommand command) {
-    return command.optionLines().stream()
+    return Stream.concat(command.optionLines().stream(), COMMON.stream())
         .filter(line -> line.matches("\\S+  .*"))
         .map(Runner::firstWord)
         .collect(Collectors.toSet());

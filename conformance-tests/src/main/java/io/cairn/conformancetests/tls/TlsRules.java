@@ -18,36 +18,19 @@ final class TlsRules {
       new Catalogue(
           "tls",
           List.of(
-              Rule.must(K1, "opening a TLS role loads its files, or fails and names the cause")
-                  .withMistake(
-                      "files are read at the first connection, or a library's exception is"
-                          + " propagated without the name of the file"),
+              Rule.must(K1, "opening a TLS role loads its files, or fails and names the cause"),
               Rule.must(
-                      K2,
-                      "every connection gets a new SSLEngine, in client or server mode as its role"
-                          + " requires")
-                  .withMistake(
-                      "one engine is used for several connections, or a listener gets"
-                          + " one in client mode"),
+                  K2,
+                  "every connection gets a new SSLEngine, in client or server mode as its role"
+                      + " requires"),
               Rule.must(
-                      K3,
-                      "clients get h2 or http/1.1 if they offer it, and are accepted if they"
-                          + " offer neither")
-                  .withMistake("clients with other protocols, or without ALPN, are refused"),
+                  K3,
+                  "clients get h2 or http/1.1 if they offer it, and are accepted if they"
+                      + " offer neither"),
               Rule.must(K4, "a handshake succeeds only if the remote certificate is trusted")
-                  .withMistake(
-                      "the engine does not check the host"
-                          + " (setEndpointIdentificationAlgorithm), or client certificates"
-                          + " are only asked for, not required")
                   .withUntested("expired and revoked certificates"),
-              Rule.must(K5, "slow steps of a handshake run as delegated tasks")
-                  .withMistake(
-                      "the trust manager runs within wrap or unwrap instead of in a delegated"
-                          + " task"),
-              Rule.must(K6, "identities come from verified certificates")
-                  .withMistake(
-                      "names are read from the certificate that was sent, before it"
-                          + " was verified"),
+              Rule.must(K5, "slow steps of a handshake run as delegated tasks"),
+              Rule.must(K6, "identities come from verified certificates"),
               Rule.must(
                       "K7",
                       "renewed certificates apply to new connections; invalid ones are ignored")

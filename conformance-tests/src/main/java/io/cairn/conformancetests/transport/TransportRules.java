@@ -23,41 +23,23 @@ final class TransportRules {
                       T1,
                       "a transport decodes requests and encodes results; all checks are in the"
                           + " store")
-                  .withMistake(
-                      "a field is dropped or gets a default although it was not set, or "
-                          + "the transport rejects a request that the store should decide")
                   .withUntested(
                       "leases, members, maintenance and authentication, which the protocol kit"
                           + " tests on a whole server"),
               Rule.must(
-                      T2,
-                      "start returns when every address is bound and served; if one cannot be bound"
-                          + " nothing stays bound")
-                  .withMistake(
-                      "addresses that were bound before one failed are not closed, or"
-                          + " start returns before the last is served"),
+                  T2,
+                  "start returns when every address is bound and served; if one cannot be bound"
+                      + " nothing stays bound"),
               Rule.must(
-                      T3,
-                      "drain ends watches, lets running calls finish and takes no new ones; stop"
-                          + " ends everything and releases the addresses")
-                  .withMistake(
-                      "drain ends calls that still run, or stop leaves an address" + " bound"),
+                  T3,
+                  "drain ends watches, lets running calls finish and takes no new ones; stop"
+                      + " ends everything and releases the addresses"),
               Rule.must(T4, "a malformed or hostile request affects no other connection")
-                  .withMistake(
-                      "a decoding exception affects other calls, or kills the thread that serves"
-                          + " other connections")
                   .withUntested("floods: many connections, many streams, slow readers"),
-              Rule.must(P1, "a descriptor is constant and names the plugin's kind")
-                  .withMistake(
-                      "the descriptor depends on something that changes, or its kind"
-                          + " is not TRANSPORT"),
+              Rule.must(P1, "a descriptor is constant and names the plugin's kind"),
               Rule.must(
-                      P2,
-                      "a descriptor contains the SPI version that the plugin was compiled against")
-                  .withMistake(
-                      "the version is written as a number; use" + " PluginDescriptor.SPI_VERSION"),
-              Rule.must(P4, "a name consists of lower-case letters, digits and hyphens")
-                  .withMistake("the name has capital letters, underscores or spaces")));
+                  P2, "a descriptor contains the SPI version that the plugin was compiled against"),
+              Rule.must(P4, "a name consists of lower-case letters, digits and hyphens")));
 
   private TransportRules() {}
 }

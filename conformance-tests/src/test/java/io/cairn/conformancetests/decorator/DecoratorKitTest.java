@@ -4,7 +4,9 @@ package io.cairn.conformancetests.decorator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.conformancetests.ModelBackend;
+import io.cairn.conformancetests.WrongPlugins;
 import io.cairn.conformancetests.forwarding.ForwardingEngine;
+import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.spi.decorator.StorageDecorator;
 import io.cairn.spi.decorator.ValueCodec;
@@ -15,11 +17,19 @@ import io.cairn.spi.storage.StorageException;
 import io.cairn.spi.storage.Table;
 import io.cairn.spi.store.Bytes;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The kit passes a correct decorator, and reports the rule that a faulty one breaks. */
-final class DecoratorKitTest {
+final class DecoratorKitTest extends WrongPlugins {
+  @Override
+  protected Catalogue catalogue() {
+    return DecoratorRules.CATALOGUE;
+  }
+
   @Test
   void correctDecoratorPasses() {
     assertThat(broken((backend, options) -> ValueCodec.wrap(backend.open(options), new Masking(1))))
@@ -33,13 +43,15 @@ final class DecoratorKitTest {
     assertThat(
             broken((backend, options) ->
                 ValueCodec.wrap(backend.open(options), new Masking(masks.incrementAndGet()))))
-        .containsExactly("D2");
+        .contains("D2")
+        .isSubsetOf("D1", "D2");
   }
 
   @Test
   void splittingABatchBreaksD3() {
     assertThat(broken((backend, options) -> new Splitting(backend.open(options))))
-        .containsExactly("D3");
+        .contains("D3")
+        .isSubsetOf("D1", "D3");
   }
 
   @Test
@@ -52,11 +64,52 @@ final class DecoratorKitTest {
                 throw new StorageException.Damaged("cannot open", e);
               }
             }))
-        .containsExactly("D4");
+        .contains("D4")
+        .isSubsetOf("D1", "D4");
+  }
+
+  @BeforeAll
+  static void doNotShrink() {
+    System.setProperty("cairn.shrink.seconds", "0");
+  }
+
+  @AfterAll
+  static void shrinkAsUsual() {
+    System.clearProperty("cairn.shrink.seconds");
+  }
+
+  @Test
+  void droppingDeletionsBreaksD1() {
+    assertThat(broken((backend, options) -> new Keeping(backend.open(options)))).contains("D1");
+  }
+
+  @Test
+  void wrongKeyThatNoCheckShowsBreaksD4() {
+    assertThat(broken(masking(1), Optional.of(masking(2)))).isEmpty();
+    assertThat(broken(masking(1), Optional.of(masking(1)))).containsExactly("D4");
+  }
+
+  private static Unnamed masking(int mask) {
+    return (backend, options) -> ValueCodec.wrap(backend.open(options), new Masking(mask));
   }
 
   private static List<String> broken(Unnamed decorator) {
-    DecoratorFixture fixture = () -> new DecoratorFixture.Subject(decorator, new ModelBackend());
+    return broken(decorator, Optional.empty());
+  }
+
+  private static List<String> broken(Unnamed decorator, Optional<StorageDecorator> wrong) {
+    var fixture =
+        new DecoratorFixture() {
+          @Override
+          public Subject open() {
+            return new Subject(decorator, new ModelBackend());
+          }
+
+          @Override
+          public Optional<StorageDecorator> withWrongOption() {
+            return wrong;
+          }
+        };
     return new DecoratorKit()
         .examine("test", fixture, _ -> {}).resultsWith(Outcome.FAILED).stream()
             .map(result -> result.rule().id())
@@ -81,6 +134,13 @@ final class DecoratorKitTest {
     @Override
     public void stopReclaiming() {
       delegate.stopReclaiming();
+    }
+  }
+
+  private record Keeping(StorageEngine delegate) implements ForwardingEngine {
+    @Override
+    public void commit(List<Mutation> batch) {
+      delegate.commit(batch.stream().filter(Mutation.Put.class::isInstance).toList());
     }
   }
 

@@ -3,6 +3,8 @@ package io.cairn.conformancetests.interceptor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.WrongPlugins;
+import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.spi.auth.Requester;
 import io.cairn.spi.interceptor.Interceptor;
@@ -10,15 +12,23 @@ import io.cairn.spi.interceptor.Request;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.Refusal;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** The kit passes a correct interceptor, and reports the rule that a faulty one breaks. */
-final class InterceptorKitTest {
+final class InterceptorKitTest extends WrongPlugins {
+  @Override
+  protected Catalogue catalogue() {
+    return InterceptorRules.CATALOGUE;
+  }
+
   @Test
   void correctInterceptorPasses() {
     assertThat(broken(InterceptorKitTest::check)).isEmpty();
@@ -31,6 +41,43 @@ final class InterceptorKitTest {
               request.puts().forEach(put -> put.value().byteAt(0));
               check(request);
             }))
+        .containsExactly("I1");
+  }
+
+  @Test
+  void exceedingTheOwnTimeoutBreaksI1() {
+    assertThat(
+            broken(
+                new Interceptor() {
+                  @Override
+                  public Duration timeout() {
+                    return Duration.ofNanos(1);
+                  }
+
+                  @Override
+                  public void check(Request request) {
+                    InterceptorKitTest.check(request);
+                  }
+                }))
+        .contains("I1");
+  }
+
+  @Test
+  void waitingOnTheEventLoopBreaksI1() {
+    assertThat(
+            broken(
+                new Interceptor() {
+                  @Override
+                  public CompletionStage<?> checkAsync(Request request, Executor workers) {
+                    return Interceptor.super.checkAsync(request, Runnable::run);
+                  }
+
+                  @Override
+                  public void check(Request request) throws InterruptedException {
+                    var _ = new CountDownLatch(1).await(2, TimeUnit.MILLISECONDS);
+                    InterceptorKitTest.check(request);
+                  }
+                }))
         .containsExactly("I1");
   }
 

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
@@ -76,6 +77,12 @@ final class LoginKitTest {
         .isEqualTo(row.broken);
     assertThat(report.conformant()).isEqualTo(row.broken.isEmpty());
     assertThat(report.toJson()).doesNotContain(PASSWORD);
+  }
+
+  @Test
+  void everyRuleHasAWrongPlugin() {
+    assertThat(LoginRules.CATALOGUE.rules())
+        .allMatch(rule -> ROWS.stream().anyMatch(row -> row.broken.contains(rule.id())));
   }
 
   private static boolean isRight(String name, String password) {

@@ -141,6 +141,30 @@ final class ExaminationTest {
   }
 
   @Test
+  void onlyTheSelectedRuleRuns() {
+    Report report = runWith("cairn.kit.rules", "R3");
+
+    assertThat(report.results()).map(RuleResult::tests).containsExactly(0, 0, 2, 0, 0, 0);
+    assertThat(report.verdict()).contains("R1, R2, R4");
+  }
+
+  @Test
+  void firstFailureCanEndTheRun() {
+    assertThat(runWith("cairn.kit.fail-fast", "true").resultsWith(Outcome.FAILED))
+        .map(result -> result.rule().id())
+        .containsExactly("R1", "R5");
+  }
+
+  private static Report runWith(String property, String value) {
+    System.setProperty(property, value);
+    try {
+      return examine(false).run(SampleSuite.class);
+    } finally {
+      System.clearProperty(property);
+    }
+  }
+
+  @Test
   void untestedRulesHaveReasons() {
     Report report = examine(true).run(SampleSuite.class);
 

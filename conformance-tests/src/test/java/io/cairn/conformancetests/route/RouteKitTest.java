@@ -3,6 +3,8 @@ package io.cairn.conformancetests.route;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.conformancetests.WrongPlugins;
+import io.cairn.conformancetests.report.Catalogue;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.spi.route.Route;
 import io.cairn.spi.route.RouteContext;
@@ -11,13 +13,20 @@ import io.cairn.spi.route.RouteResponse;
 import io.cairn.spi.route.Routes;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.DeleteRequest;
+import io.cairn.spi.store.KeyRange;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The kit passes a correct route, and reports the rule that a faulty one breaks. */
-final class RouteKitTest {
+final class RouteKitTest extends WrongPlugins {
   private static final Route CORRECT = route((_, context) -> list(context, context.caller()));
+
+  @Override
+  protected Catalogue catalogue() {
+    return RouteRules.CATALOGUE;
+  }
 
   @Test
   void correctRoutePasses() {
@@ -44,6 +53,29 @@ final class RouteKitTest {
   @Test
   void callingAsTheProcessBreaksR3() {
     assertThat(broken(route((_, context) -> list(context, Caller.LOCAL)))).containsExactly("R3");
+  }
+
+  @Test
+  void callingAsTheProcessLaterBreaksR3() {
+    assertThat(
+            broken(
+                route((_, context) -> {
+                  var _ = list(context, context.caller());
+                  return list(context, Caller.LOCAL);
+                })))
+        .containsExactly("R3");
+  }
+
+  @Test
+  void deletingInAGetBreaksR3() {
+    var all = new DeleteRequest(KeyRange.ALL, false);
+
+    assertThat(
+            broken(
+                route((_, context) ->
+                    RouteResponse.text(
+                        "" + context.await(context.store().kv().delete(context.caller(), all))))))
+        .containsExactly("R3");
   }
 
   private static RouteResponse list(RouteContext context, Caller caller)

@@ -118,6 +118,10 @@ final class WrongConsensus implements Consensus {
 
   @Override
   public CompletionStage<Long> readIndex() {
+    if (flaw == Flaw.C7_READS_ONLY_ONE_PAGE_AHEAD) {
+      long page = status().appliedIndex() + 1000;
+      return right.readIndex().thenApply(index -> Math.min(index, page));
+    }
     return flaw == Flaw.C7_READS_WHAT_IT_HAS
         ? CompletableFuture.completedStage(status().appliedIndex())
         : right.readIndex();

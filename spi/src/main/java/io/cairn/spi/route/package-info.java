@@ -11,7 +11,7 @@
  *       io.cairn.spi.store.StoreException}: one from the store, or its own {@link
  *       io.cairn.spi.store.Refusal}.
  *   <li>R3 A handler calls the store as the caller of its context, so that the client's permissions
- *       and memory limit apply.
+ *       and memory limit apply. A handler for {@code GET} writes nothing.
  * </ul>
  *
  * <p>{@code RouteConformance} of {@code cairn-conformance-tests} tests these rules.

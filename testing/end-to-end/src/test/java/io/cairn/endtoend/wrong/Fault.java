@@ -41,6 +41,11 @@ public interface Fault {
     return List.of(response);
   }
 
+  /** Replaces the error with which a call fails. */
+  default Throwable error(Throwable failure) {
+    return failure;
+  }
+
   /** Returns how the server treats a client that does not read its stream. */
   default SlowReader slowReader() {
     return SlowReader.WAITED_FOR;

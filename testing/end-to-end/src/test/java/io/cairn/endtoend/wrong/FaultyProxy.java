@@ -193,7 +193,7 @@ public final class FaultyProxy implements AutoCloseable {
       }
       answers.onCompleted();
     } catch (StatusRuntimeException e) {
-      answers.onError(e);
+      answers.onError(fault.error(e));
     }
   }
 
@@ -295,7 +295,7 @@ public final class FaultyProxy implements AutoCloseable {
     @Override
     public void onError(Throwable failure) {
       if (!answers.isCancelled()) {
-        answers.onError(failure);
+        answers.onError(fault.error(failure));
       }
     }
 

@@ -4,22 +4,28 @@ package io.cairn.endtoend.wrong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import com.google.protobuf.Message;
+import io.cairn.apiprotos.etcdserverpb.AlarmRequest;
 import io.cairn.conformancetests.Seeds;
 import io.cairn.conformancetests.protocol.ProtocolExamination;
 import io.cairn.conformancetests.report.Outcome;
 import io.cairn.conformancetests.report.Report;
+import io.cairn.conformancetests.report.Rule;
 import io.cairn.conformancetests.report.RuleResult;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.RootLogin;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.wrong.WrongServers.WrongServer;
+import io.grpc.Status;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -122,6 +128,52 @@ final class WrongServersIT {
           .extracting(RuleResult::outcome)
           .containsOnly(Outcome.PASSED);
       assertThat(report.conformant()).isTrue();
+    }
+  }
+
+  /** Most rules have no wrong server of their own. None may pass if every response is void. */
+  @Test
+  void everyOtherRuleFailsAServerThatSaysNothing() throws Exception {
+    Fault blank =
+        new Fault() {
+          @Override
+          public Message answer(Message request, Right server) {
+            if (request instanceof AlarmRequest alarm
+                && alarm.getAction() == AlarmRequest.AlarmAction.DEACTIVATE) {
+              var _ = server.ask(request);
+              throw Status.DATA_LOSS.asRuntimeException();
+            }
+            return server.ask(request).getDefaultInstanceForType();
+          }
+
+          @Override
+          public Throwable error(Throwable failure) {
+            return Status.DATA_LOSS.asRuntimeException();
+          }
+
+          @Override
+          public List<Message> responses(Message response) {
+            return List.of(response.getDefaultInstanceForType());
+          }
+        };
+    List<String> others =
+        new ArrayList<>(ProtocolExamination.catalogue().rules().stream().map(Rule::id).toList());
+    Stream.concat(WrongServers.ALL.stream(), WrongServers.WITH_LOGIN.stream())
+        .forEach(wrong -> others.remove(wrong.rule()));
+    try (var own =
+            ServerProcess.start(
+                ServerProcess.Kind.CAIRN, folder.resolve("own"), "--backend=memory");
+        FaultyProxy proxy = FaultyProxy.start(own.port(), blank)) {
+      Report report =
+          new ProtocolExamination(List.of(proxy.url()))
+              .only(others)
+              .patience(Duration.ofSeconds(1))
+              .run();
+
+      assertThat(report.resultsWith(Outcome.FAILED)).isNotEmpty();
+      assertThat(report.resultsWith(Outcome.PASSED))
+          .map(result -> result.rule().id() + " " + result.rule().sentence())
+          .isEmpty();
     }
   }
 
