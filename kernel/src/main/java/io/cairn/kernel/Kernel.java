@@ -85,7 +85,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * The runtime environment of a kernel.
    *
    * @param leaseTime the clock by which leases expire; tests advance it manually
-   * @param spareMemory the memory limit of the secondary cache
+   * @param spareMemory what the cache may borrow
    */
   public record Environment(
       Scheduler scheduler,
@@ -124,7 +124,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
    * @param learnerServesReads whether a learner serves linearizable reads, watches and logins
    * @param scrubNanos the period in which the whole engine is verified; 0 for never
    * @param rebuild present if the member rebuilds a damaged engine after it has stopped
-   * @param clients present if the value cache, leases and users share the heap with clients
+   * @param clients present if leases and users share the heap with clients
    * @param labels what the member announces in addition to its features
    */
   public record Policy(
@@ -368,7 +368,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   }
 
   private void shareHeap(ClientMemory clients, AccessControl access) {
-    HeapShares shares = new HeapShares(clients, replica.cache);
+    HeapShares shares = new HeapShares(clients);
     Runnable update = () -> shares.stateChanged(replica.leases.count(), access.heapBytes());
     update.run();
     replica.statePublisher.listen((_, _) -> update.run());

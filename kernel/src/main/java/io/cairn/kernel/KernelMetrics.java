@@ -145,8 +145,8 @@ record KernelMetrics(
             "The storage size in bytes above which writes are refused.")
         .add(options.effectiveQuotaBytes());
     MetricSink.Values caches = sink.gauge("cairn_cache_bytes", "Memory used by cached records.");
-    caches.add(replica.cache.bytes(), "cache", "value");
-    caches.add(replica.secondaryCache.bytes(), "cache", "secondary");
+    caches.add(replica.cache.ownBytes(), "cache", "value");
+    caches.add(replica.cache.borrowedBytes(), "cache", "secondary");
     State state;
     try (StateView view = StateView.pin(replica.statePublisher)) {
       state = view.state();

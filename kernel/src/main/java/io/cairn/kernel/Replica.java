@@ -18,8 +18,7 @@ import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.ProposalTraces;
 import io.cairn.kernel.records.RecentLog;
-import io.cairn.kernel.records.SecondaryCache;
-import io.cairn.kernel.records.ValueCache;
+import io.cairn.kernel.records.RecordCache;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.snapshot.EngineSnapshots;
 import io.cairn.kernel.state.AppliedCompaction;
@@ -63,8 +62,7 @@ final class Replica implements AutoCloseable {
   final ProposalTraces traces;
   final ChangeJournal journal;
   final DamagedStorage whenDamaged;
-  final ValueCache cache;
-  final SecondaryCache secondaryCache;
+  final RecordCache cache;
 
   private final StoreRetirement retirement;
   private final Optional<ImageKeeper> imageKeeper;
@@ -85,9 +83,16 @@ final class Replica implements AutoCloseable {
                 ImageLoader.load(location, parts.engine(), indexBytes, environment.log()))
             .orElse(null);
     KeyIndex index = image == null ? new KeyIndex(indexBytes) : image.index();
-    ValueCache cache = new ValueCache(options.memory().cacheBytes());
+    Lane background = environment.scheduler().lane("background");
+    RecordCache cache =
+        new RecordCache(
+            options.memory().cacheBytes(),
+            environment.spareMemory(),
+            environment.scheduler(),
+            background,
+            environment.time());
     try {
-      return new Replica(options, policy, parts, environment, index, image, cache);
+      return new Replica(options, policy, parts, environment, index, image, cache, background);
     } catch (RuntimeException e) {
       cache.close();
       index.close();
@@ -102,7 +107,8 @@ final class Replica implements AutoCloseable {
       Kernel.Environment environment,
       KeyIndex index,
       ImageLoader.@Nullable Loaded image,
-      ValueCache cache) {
+      RecordCache cache,
+      Lane background) {
     Scheduler scheduler = environment.scheduler();
     this.cache = cache;
     this.readLanes = new ReadLanes(scheduler);
@@ -134,7 +140,7 @@ final class Replica implements AutoCloseable {
             new StateStore(parts.engine(), index));
     this.statePublisher = new StatePublisher(state);
     this.memberStatus = new MemberStatus(options, policy.learnerServesReads());
-    this.background = scheduler.lane("background");
+    this.background = background;
     this.traces =
         new ProposalTraces(environment.tracer(), memberStatus, new PeerCalls(parts.network()));
     this.whenDamaged =
@@ -146,9 +152,8 @@ final class Replica implements AutoCloseable {
             background,
             environment.log(),
             policy.rebuild().map(this::withoutSnapshots));
-    this.secondaryCache =
-        new SecondaryCache(environment.spareMemory(), scheduler, background, environment.time());
-    this.records = new StoredRecords(statePublisher, cache, secondaryCache, whenDamaged);
+
+    this.records = new StoredRecords(statePublisher, cache, whenDamaged);
     this.flush =
         new EngineFlusher(statePublisher, recent, cache, scheduler, options.flush(), whenDamaged);
     this.pins =
@@ -253,6 +258,5 @@ final class Replica implements AutoCloseable {
     retirement.close();
     statePublisher.state().store().close();
     cache.close();
-    secondaryCache.close();
   }
 }

@@ -41,6 +41,8 @@ final class GatewayStreamedResponse {
     call.onEnd(range::close);
     if (slot != null) {
       slot.sending(() -> call.loop.execute(this::cutOff));
+    } else {
+      call.checkThatTakes(client);
     }
     readNext();
   }

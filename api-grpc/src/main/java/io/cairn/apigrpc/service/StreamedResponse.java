@@ -17,7 +17,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a message that is too large to hold in memory.
+ * Sends a long message while the store reads it.
  *
  * <p>The length is sent first, followed by the parts. The next part is read while the current part
  * is being written. The message therefore takes the memory of two parts, however large it is and
@@ -88,6 +88,8 @@ final class StreamedResponse {
     }
     if (slot != null) {
       slot.sending(() -> call.loop.execute(this::cutOff));
+    } else {
+      call.checkThatTakes(stream);
     }
     call.countSent(size());
     call.sendHeaders();

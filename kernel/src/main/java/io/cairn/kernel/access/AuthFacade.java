@@ -61,9 +61,9 @@ public final class AuthFacade implements AuthService {
     this.access = access;
     this.authenticator = authenticator;
     this.log = new AuthLog(context.log());
-    // The login queue gets 1/512 of the heap. The value cache's budget is a quarter of the heap, so
+    // The login queue gets 1/512 of the heap. The budget of leases is a quarter of the heap, so
     // divide that budget by 128.
-    this.loginQueue = new LoginQueue(context.options().memory().cacheBytes() / 128);
+    this.loginQueue = new LoginQueue(context.options().memory().leaseBytes() / 128);
   }
 
   @Override

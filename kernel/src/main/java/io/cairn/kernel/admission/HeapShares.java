@@ -1,20 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.admission;
 
-import io.cairn.kernel.records.ValueCache;
-import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.ClientMemory;
 
 /**
- * Divides a heap budget among three consumers by priority. Their individual limits add up to more
- * than the budget.
+ * Divides a part of the heap between replicated state and clients.
  *
  * <p>Leases and users come first, because they are replicated and cannot be evicted. Clients come
  * second. Suppose that their memory limit is initially L. Once leases and users take more than L/2,
- * the limit shrinks by the excess, down to a minimum of L/4. The value cache comes last, and
- * shrinks when either of the others needs the memory.
+ * the limit shrinks by the excess, down to a minimum of L/4.
  */
-@ThreadSafe
+@OnLane("apply")
 public final class HeapShares {
   /**
    * The memory used by leases and users is rounded down to a multiple of {@code clientBytesMax /
@@ -23,28 +20,19 @@ public final class HeapShares {
   private static final int STEPS = 64;
 
   private final ClientMemory clients;
-  private final ValueCache cache;
+
   private final long clientBytesMax;
 
-  // Written by the lane that publishes states, and read by the threads that account for client
-  // memory.
-  private volatile long stateBytes;
-
-  // Written by the listener of `clients`, which runs on one thread at a time.
-  private volatile long clientBytes;
+  private long stateBytes;
 
   /**
    * Creates an instance that adjusts the memory limit of {@code clients}. The limit is never raised
    * above its initial value.
    */
-  public HeapShares(ClientMemory clients, ValueCache cache) {
+  public HeapShares(ClientMemory clients) {
     this.clients = clients;
-    this.cache = cache;
+
     this.clientBytesMax = clients.capacity();
-    clients.onChange(bytes -> {
-      clientBytes = bytes;
-      resizeCache();
-    });
   }
 
   /**
@@ -58,16 +46,6 @@ public final class HeapShares {
       stateBytes = rounded;
       clients.setCapacity(
           Math.clamp(clientBytesMax * 3 / 2 - rounded, clientBytesMax / 4, clientBytesMax));
-      resizeCache();
     }
-  }
-
-  /** Repeats until the sum is stable, because this thread may overwrite a newer sum of another. */
-  private void resizeCache() {
-    long yielded;
-    do {
-      yielded = stateBytes + clientBytes;
-      cache.yieldBytes(yielded);
-    } while (yielded != stateBytes + clientBytes);
   }
 }

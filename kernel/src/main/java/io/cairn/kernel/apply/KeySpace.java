@@ -31,7 +31,6 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -48,11 +47,6 @@ import org.jspecify.annotations.Nullable;
  */
 @OnLane("apply")
 public final class KeySpace {
-  /**
-   * The number of records that are read at a time. Their sizes are not known in advance, so their
-   * memory is reserved only after they have been read.
-   */
-  private static final int READ_AT_ONCE = 16;
 
   /**
    * The number of bytes that a transaction may read without reserving memory. The allowance is
@@ -60,9 +54,6 @@ public final class KeySpace {
    * the current value even when other requests hold all the memory.
    */
   private static final int UNCHARGED_READ_BYTES = 2 << 20;
-
-  /** The memory overhead of a record, in bytes. */
-  private static final int RECORD_BYTES = 40;
 
   /**
    * A range deletion collects its keys in batches. These constants limit the number of keys and the
@@ -267,7 +258,7 @@ public final class KeySpace {
     if (record == null || within == null) {
       return null;
     }
-    if (new Bounded(within).gathered(RECORD_BYTES + record.length())) {
+    if (new Bounded(within).gathered(RecordSource.RECORD_BYTES + record.length())) {
       return record;
     }
     room = null;
@@ -395,25 +386,7 @@ public final class KeySpace {
 
     @Override
     public boolean fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
-      int atOnce = Scale.count(READ_AT_ONCE);
-      for (int from = 0; from < count; from += atOnce) {
-        int to = Math.min(count, from + atOnce);
-        @Nullable Bytes[] found = new Bytes[to - from];
-        KeySpace.this.fetch(
-            Arrays.copyOfRange(mains, from, to),
-            Arrays.copyOfRange(subs, from, to),
-            to - from,
-            found);
-        long bytes = 0;
-        for (int i = from; i < to; i++) {
-          Bytes record = Objects.requireNonNull(found[i - from]);
-          into[i] = record;
-          bytes += RECORD_BYTES + record.length();
-        }
-        if (!gathered(bytes)) {
-          return false;
-        }
-      }
+      KeySpace.this.fetch(mains, subs, count, into);
       return true;
     }
 
@@ -450,17 +423,13 @@ public final class KeySpace {
    */
   private void fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
     long published = recent.published().lastRevision();
-    boolean cold = false;
+    boolean old = false;
     boolean young = false;
     for (int i = 0; i < count; i++) {
-      if (mains[i] > published) {
-        young = true;
-      } else {
-        into[i] = records.tryRead(mains[i], subs[i]);
-        cold |= into[i] == null;
-      }
+      old |= mains[i] <= published;
+      young |= mains[i] > published;
     }
-    if (cold) {
+    if (old) {
       records.read(mains, subs, count, into);
     }
     if (young) {

@@ -97,7 +97,7 @@ public final class KvFacade implements KvService {
   @Override
   public CompletableFuture<? extends RangeAnswer> rangeOfAnyLength(
       Caller caller, RangeRequest request) {
-    return LongRange.suits(request)
+    return LongRange.suits(request) && !caller.call().room().equals(AnswerRoom.UNBOUNDED)
         ? range(caller, request, () -> readLongRange(caller, request))
         : range(caller, request);
   }

@@ -3,6 +3,7 @@ package io.cairn.kernel.kv;
 
 import io.cairn.kernel.index.IndexReader;
 import io.cairn.kernel.range.RangeReader;
+import io.cairn.kernel.range.RecordSource;
 import io.cairn.kernel.request.MemberStatus;
 import io.cairn.kernel.state.RevisionPins;
 import io.cairn.kernel.state.StateView;
@@ -20,7 +21,6 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.WireCursor;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -31,10 +31,9 @@ import org.jspecify.annotations.Nullable;
  * Reads a key range of any size in several parts on the read lanes. All parts are read at the same
  * revision as the first part.
  *
- * <p>If all records fit into memory, they are buffered and returned as the response. If memory runs
- * out, the buffer is dropped, and the remaining parts are read only to measure their size. All
- * parts are then read a second time when the transport asks for them. Records never change, so both
- * passes give the same result.
+ * <p>A range that ends within its first part is returned whole. The key index gives the length of a
+ * longer one, whose parts are read when the transport asks for them. Such a response holds two
+ * parts at a time. If that much memory is not free, it waits for its turn.
  *
  * <p>The revision stays pinned until the response is complete, so that compaction does not free its
  * records. If the pin is revoked anyway ({@link RevisionPins}), a request for the newest state is
@@ -59,11 +58,9 @@ final class LongRange implements LongRangeResult {
 
   private int attempt = 1;
 
-  /** The records read so far; null after memory has run out. */
-  private @Nullable List<Bytes> held = new ArrayList<>();
+  /** The first part, until the transport takes it. */
+  private @Nullable List<Bytes> first;
 
-  private long heldBytes;
-  private long takenBytes;
   private long fieldBytes;
 
   // The response header, which is fixed when the first part of the range is read.
@@ -94,44 +91,49 @@ final class LongRange implements LongRangeResult {
         && request.order() != RangeRequest.SortOrder.DESCEND;
   }
 
-  /**
-   * Reads the range. If its records do not fit into the available memory, this method only measures
-   * their size.
-   */
   CompletableFuture<RangeAnswer> read() {
-    readNext();
+    start();
     return result;
   }
 
-  private void readNext() {
+  private void start() {
     reads.readPart(
         caller,
-        this::read,
+        this::readFirst,
         (part, failure) -> {
           if (failure != null) {
             failed(failure);
           } else {
-            gathered(Objects.requireNonNull(part));
+            respond(Objects.requireNonNull(part));
           }
         });
   }
 
-  private @Nullable List<Bytes> read(StateView view, ReadExecutor.Records records) {
-    RevisionPins.Pin pinned = pin;
-    if (pinned == null) {
-      long at = ReadRevision.of(request.revision(), view.state());
-      long latest = view.state().revision();
-      pinned = reads.pin(caller, at == IndexReader.LATEST ? latest : at);
-      pin = pinned;
-      header = memberStatus.header(latest);
-      count = new RangeReader(view.keys(), request, at).count();
-      left = request.limit() > 0 ? Math.min(request.limit(), count) : count;
+  private List<Bytes> readFirst(StateView view, ReadExecutor.Records records) {
+    long at = ReadRevision.of(request.revision(), view.state());
+    long latest = view.state().revision();
+    pin = reads.pin(caller, at == IndexReader.LATEST ? latest : at);
+    header = memberStatus.header(latest);
+    count = new RangeReader(view.keys(), request, at).count();
+    left = request.limit() > 0 ? Math.min(request.limit(), count) : count;
+    List<Bytes> kvs = read(view, records);
+    fieldBytes = 0;
+    if (kvs.size() < left) {
+      fieldBytes = new RangeReader(view.keys(), request, at).fieldBytes();
+    } else {
+      for (Bytes kv : kvs) {
+        fieldBytes += 1 + WireCursor.varintSize(kv.length()) + kv.length();
+      }
     }
-    long at = ReadRevision.of(pinned, view.state());
+    return kvs;
+  }
+
+  private List<Bytes> read(StateView view, ReadExecutor.Records records) {
+    long at = ReadRevision.of(Objects.requireNonNull(pin), view.state());
     List<Bytes> kvs =
         new RangeReader(view.keys(), RangePages.rest(request, place, left), at)
             .readSome(records, Scale.bytes(PART_BYTES));
-    if (left > 0 && kvs != null && kvs.isEmpty()) {
+    if (kvs == null || (left > 0 && kvs.isEmpty())) {
       throw new IllegalStateException("the last " + left + " of " + count + " keys are missing");
     }
     return kvs;
@@ -145,68 +147,33 @@ final class LongRange implements LongRangeResult {
     }
   }
 
-  private void gathered(List<Bytes> kvs) {
-    pass(kvs);
-    for (Bytes kv : kvs) {
-      fieldBytes += 1 + WireCursor.varintSize(kv.length()) + kv.length();
-      heldBytes += ReadExecutor.RECORD_BYTES + kv.length();
-    }
-    boolean measuring = held == null;
-    List<Bytes> all = hold(kvs);
-    if (all == null && !measuring) {
+  private void respond(List<Bytes> kvs) {
+    boolean isWhole = kvs.size() == left;
+    long needed =
+        isWhole
+            ? fieldBytes + left * RecordSource.RECORD_BYTES - Scale.bytes(ReadExecutor.FREE_BYTES)
+            : 2L * Scale.bytes(PART_BYTES);
+    if (needed > 0 && !room.takeInLine(needed)) {
+      // A call that waits holds no records, so its first part is read again.
       room.awaitTurn()
-          .whenComplete((there, refusal) -> {
+          .whenComplete((_, refusal) -> {
             if (refusal != null) {
               close();
               result.completeExceptionally(refusal);
             } else {
-              proceed();
+              result.complete(this);
             }
           });
-    } else if (all == null || left > 0) {
-      proceed();
-    } else {
+    } else if (isWhole) {
       close();
-      result.complete(new RangeResult(header(), all, more(), count));
+      result.complete(new RangeResult(header(), kvs, more(), count));
+    } else {
+      first = kvs;
+      result.complete(this);
     }
-  }
-
-  /**
-   * Adds {@code kvs} to the buffered response, and returns all buffered records. Returns null if
-   * memory has run out.
-   */
-  private @Nullable List<Bytes> hold(List<Bytes> kvs) {
-    List<Bytes> all = held;
-    if (all == null) {
-      return null;
-    }
-    long untaken = heldBytes - Scale.bytes(ReadExecutor.FREE_BYTES) - takenBytes;
-    if (untaken > 0) {
-      if (!room.takeInLine(untaken)) {
-        held = null;
-        takenBytes = 0;
-        return null;
-      }
-      takenBytes += untaken;
-    }
-    all.addAll(kvs);
-    return all;
-  }
-
-  private void proceed() {
-    if (left > 0) {
-      readNext();
-      return;
-    }
-    // The response size is now known. Rewind to the first key, because the transport will request
-    // the range part by part.
-    place = request.range().key();
-    left = request.limit() > 0 ? Math.min(request.limit(), count) : count;
-    result.complete(this);
   }
 
   private void failed(StoreException failure) {
-    room.giveBack(takenBytes);
     close();
     boolean overtaken = failure.reason() instanceof Reason.Compacted && request.revision() <= 0;
     if (!overtaken || attempt == ATTEMPTS) {
@@ -214,21 +181,17 @@ final class LongRange implements LongRangeResult {
       return;
     }
     attempt++;
-    if (held != null) {
-      // Discard the buffered records. If memory has already run out, `held` stays null and the new
-      // attempt only measures the range.
-      held = new ArrayList<>();
-    }
-    heldBytes = 0;
-    takenBytes = 0;
-    fieldBytes = 0;
-    place = request.range().key();
-    pin = null;
-    readNext();
+    start();
   }
 
   @Override
   public CompletionStage<List<Bytes>> next() {
+    List<Bytes> known = first;
+    if (known != null) {
+      first = null;
+      pass(known);
+      return CompletableFuture.completedFuture(known);
+    }
     CompletableFuture<List<Bytes>> next = new CompletableFuture<>();
     reads.readPart(
         caller,
@@ -237,28 +200,12 @@ final class LongRange implements LongRangeResult {
           if (failure != null) {
             next.completeExceptionally(failure);
           } else {
-            List<Bytes> kvs = bounded(Objects.requireNonNull(part));
+            List<Bytes> kvs = Objects.requireNonNull(part);
             pass(kvs);
             next.complete(kvs);
           }
         });
     return next;
-  }
-
-  /**
-   * Truncates {@code kvs} to about {@code PART_BYTES} bytes. The limit bounds memory use, because
-   * this part of the response is held in memory while the client is still reading the previous
-   * part.
-   */
-  private static List<Bytes> bounded(List<Bytes> kvs) {
-    long bytes = 0;
-    for (int i = 0; i < kvs.size(); i++) {
-      bytes += kvs.get(i).length();
-      if (bytes >= Scale.bytes(PART_BYTES)) {
-        return List.copyOf(kvs.subList(0, i + 1));
-      }
-    }
-    return kvs;
   }
 
   @Override

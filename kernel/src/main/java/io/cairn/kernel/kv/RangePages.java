@@ -19,13 +19,15 @@ import io.cairn.spi.store.RangeStream;
 import io.cairn.spi.store.ResponseHeader;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Streams a key range in parts, which are all read at the same revision. As in etcd, the number of
- * keys in each part depends on the size of the previous part.
+ * keys in each part depends on the size of the previous part. A part is read while the previous one
+ * is sent.
  */
 @OnLane("caller")
 final class RangePages implements RangeStream {
@@ -62,6 +64,9 @@ final class RangePages implements RangeStream {
   // Only one thread uses this field at a time.
   private RevisionPins.@Nullable Pin pin;
 
+  private CompletableFuture<Optional<Step>> ahead =
+      CompletableFuture.completedFuture(Optional.empty());
+
   RangePages(
       ReadExecutor reads,
       Caller caller,
@@ -84,12 +89,22 @@ final class RangePages implements RangeStream {
     // released.
     caller.call().room().giveBack(taken);
     taken = 0;
-    CompletableFuture<Step> step = reads.run(caller, (view, records) -> read(from, view, records));
+    CompletableFuture<Step> step =
+        StoreFutures.then(
+            ahead,
+            early ->
+                early
+                    .map(CompletableFuture::completedFuture)
+                    .orElseGet(
+                        () -> reads.run(caller, (view, records) -> read(from, view, records))));
     return StoreFutures.then(
         step,
         done -> {
           place = done.after();
           taken = done.taken();
+          if (!done.part().last()) {
+            ahead = reads.readAhead(caller, (view, records) -> read(done.after(), view, records));
+          }
           return CompletableFuture.completedFuture(done.part());
         });
   }

@@ -18,8 +18,8 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -33,14 +33,8 @@ final class ReadExecutor {
   /** The maximum number of keys that a read on the caller's thread may visit. */
   static final int SHORT_KEYS = 256;
 
-  /**
-   * The size limit for responses that are built on the caller's thread. A response with a single
-   * record may exceed the limit.
-   */
+  /** The size limit for responses that are built on the caller's thread. */
   private static final int SHORT_BYTES = 64 << 10;
-
-  /** The memory overhead of a record, in bytes. */
-  static final int RECORD_BYTES = 32;
 
   /**
    * The number of bytes that a read may collect without reserving memory. This allowance ensures
@@ -171,6 +165,28 @@ final class ReadExecutor {
         });
   }
 
+  /**
+   * Reads a part that has not been requested yet. The result is empty if memory is short or the
+   * read is refused, because the call still holds its previous part and so must not wait.
+   */
+  <R> CompletableFuture<Optional<R>> readAhead(Caller caller, Read<R> read) {
+    CompletableFuture<Optional<R>> future = new CompletableFuture<>();
+    lanes
+        .next()
+        .execute(() -> {
+          Anywhere gathered = new Anywhere(caller, true);
+          try (StateView view = StateView.pin(statePublisher)) {
+            future.complete(Optional.ofNullable(read.run(view, gathered)));
+          } catch (MemoryUnavailable | StoreException notNow) {
+            gathered.giveBack();
+            future.complete(Optional.empty());
+          } catch (RuntimeException | Error bug) {
+            future.completeExceptionally(report(bug));
+          }
+        });
+    return future;
+  }
+
   /** Thrown when the read needs more memory than is free. This exception never leaves the class. */
   private static final class MemoryUnavailable extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -244,23 +260,13 @@ final class ReadExecutor {
 
     @Override
     public boolean gathered(long bytes) {
-      return true; // A short read takes so little memory that no reservation is needed.
+      this.bytes += bytes;
+      return this.bytes <= Scale.bytes(SHORT_BYTES);
     }
 
     @Override
     public boolean fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
-      for (int i = 0; i < count; i++) {
-        Bytes record = ReadExecutor.this.records.tryRead(mains[i], subs[i]);
-        if (record == null) {
-          return false;
-        }
-        bytes += record.length();
-        if (bytes > Scale.bytes(SHORT_BYTES) && count > 1) {
-          return false;
-        }
-        into[i] = record;
-      }
-      return true;
+      return records.tryRead(mains, subs, count, into);
     }
   }
 
@@ -270,7 +276,6 @@ final class ReadExecutor {
     private final boolean counted;
     private long gathered;
     private long taken;
-    private final FetchSize size = new FetchSize();
 
     /**
      * Creates a source of records for a read by {@code caller}.
@@ -300,46 +305,14 @@ final class ReadExecutor {
 
     @Override
     public boolean fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
-      return fetchSome(Long.MAX_VALUE, mains, subs, count, into) == count;
-    }
-
-    @Override
-    public int fetchSome(
-        long bytesMin, long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
-      int from = 0;
-      long missing = bytesMin;
-      while (from < count && missing > 0) {
-        resume();
-        int some = Math.min(count - from, size.next(missing));
-        @Nullable Bytes[] found = new Bytes[some];
-        if (ReadExecutor.this.records.readWithin(
-            FetchSize.bytesMax(some),
-            Arrays.copyOfRange(mains, from, from + some),
-            Arrays.copyOfRange(subs, from, from + some),
-            some,
-            found)) {
-          long bytes = bytesOf(found);
-          take(bytes + (long) some * RECORD_BYTES);
-          size.fetched(some, bytes);
-          System.arraycopy(found, 0, into, from, some);
-          from += some;
-          missing -= bytes;
-        } else {
-          size.exceeded(some);
-        }
-      }
-      return from;
-    }
-
-    private long bytesOf(@Nullable Bytes[] found) {
-      long bytes = 0;
-      for (Bytes record : found) {
-        if (record == null) {
+      resume();
+      records.read(mains, subs, count, into);
+      for (int i = 0; i < count; i++) {
+        if (into[i] == null) {
           throw new StoreException(new Reason.Compacted(statePublisher.state().compactRevision()));
         }
-        bytes += record.length();
       }
-      return bytes;
+      return true;
     }
 
     @Override

@@ -19,6 +19,7 @@ import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A read-only transaction. All of its reads see the same state of the store. */
@@ -91,6 +92,11 @@ final class ReadOnlyTxn {
   private void fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
     if (!records.fetch(mains, subs, count, into)) {
       throw new GaveUp();
+    }
+    for (int i = 0; i < count; i++) {
+      if (!records.gathered(Objects.requireNonNull(into[i]).length())) {
+        throw new GaveUp();
+      }
     }
   }
 

@@ -83,8 +83,8 @@ final class LeaseRenewer {
     this.memberStatus = context.memberStatus();
     this.consensus = context.consensus();
     // Limit the total size of the keys in a response. As for other non-streaming responses, the
-    // limit equals the size of the value cache, which is an eighth of the memory budget.
-    this.keysBytesMax = Math.max(KEYS_BYTES_MIN, context.options().memory().cacheBytes());
+    // limit equals the memory of leases, which is an eighth of the memory budget.
+    this.keysBytesMax = Math.max(KEYS_BYTES_MIN, context.options().memory().leaseBytes());
   }
 
   /** Whether this member is tracking lease deadlines, which only the leader does. */

@@ -150,7 +150,7 @@ public record KernelOptions(
    * The kernel's memory limits. Memory for responses is limited separately, by the transport.
    *
    * @param recentBytes the amount of recent history that stays in memory after it has been flushed
-   * @param cacheBytes the size of the value cache
+   * @param cacheBytes the size of the cache of records, without what it borrows
    * @param leaseBytes the memory of leases at which grants are refused
    * @param indexBytes the size of the key index at which puts are refused
    */

@@ -17,6 +17,7 @@ import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.WireCursor;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -42,6 +43,9 @@ public final class RangeReader {
    * read between chunks.
    */
   static final int CHUNK = 512;
+
+  /** A chunk also ends once its records have this size. */
+  private static final int CHUNK_BYTES = 1 << 20;
 
   /**
    * The number of bytes that a read may collect before it reports its memory use to the record
@@ -156,13 +160,27 @@ public final class RangeReader {
   public @Nullable List<Bytes> readSome(RecordSource source, long bytesMin) {
     Collector out = new Collector(source, (int) Math.min(limit, Scale.count(CHUNK)));
     IndexCursor cursor = index.scan(range, revision);
-    out.bytesMin = bytesMin;
+
     while (out.size < limit && out.bytes < bytesMin && cursor.next()) {
       if (!out.add(cursor)) {
         return null;
       }
     }
     return out.flush() ? out.kvs : null;
+  }
+
+  /**
+   * The size of the key-values as fields of a response, in key order without filters. No record is
+   * read.
+   */
+  public long fieldBytes() {
+    long bytes = 0;
+    IndexCursor cursor = index.scan(range, revision);
+    for (long keys = 0; keys < limit && cursor.next(); keys++) {
+      int length = cursor.recordLength(!request.keysOnly());
+      bytes += 1 + WireCursor.varintSize(length) + length;
+    }
+    return bytes;
   }
 
   private @Nullable RangeResult readSingle(ResponseHeader header, RecordSource source) {
@@ -175,7 +193,7 @@ public final class RangeReader {
       return null;
     }
     Bytes record = records[0];
-    return record == null
+    return record == null || !source.gathered(RecordSource.RECORD_BYTES + record.length())
         ? null
         : new RangeResult(
             header,
@@ -358,13 +376,14 @@ public final class RangeReader {
   }
 
   /** A key that is collected for sorting. */
-  private record Row(long create, long main, int sub, long version, Bytes key) {
+  private record Row(long create, long main, int sub, long version, int length, Bytes key) {
     static Row of(IndexCursor cursor, boolean withKey) {
       return new Row(
           cursor.createRevision(),
           cursor.modRevision(),
           cursor.sub(),
           cursor.version(),
+          cursor.recordLength(true),
           withKey ? cursor.key() : Bytes.EMPTY);
     }
 
@@ -382,8 +401,7 @@ public final class RangeReader {
     private final int[] subs;
     private final @Nullable Bytes[] records;
 
-    /** The collector may stop fetching records once it has this many bytes. */
-    private long bytesMin = Long.MAX_VALUE;
+    private long pendingBytes;
 
     private int pending;
     private long size;
@@ -400,7 +418,7 @@ public final class RangeReader {
 
     boolean add(IndexCursor cursor) {
       if (!fromIndex) {
-        return add(cursor.modRevision(), cursor.sub());
+        return add(cursor.modRevision(), cursor.sub(), cursor.recordLength(true));
       }
       return addFromIndex(
           cursor.key(), cursor.createRevision(), cursor.modRevision(), cursor.version());
@@ -408,7 +426,7 @@ public final class RangeReader {
 
     boolean add(Row row) {
       if (!fromIndex) {
-        return add(row.main(), row.sub());
+        return add(row.main(), row.sub(), row.length());
       }
       return addFromIndex(row.key(), row.create(), row.main(), row.version());
     }
@@ -421,12 +439,14 @@ public final class RangeReader {
       return gather(source, KEY_BYTES + key.length());
     }
 
-    private boolean add(long main, int sub) {
+    private boolean add(long main, int sub, int length) {
+      bytes += length;
+      pendingBytes += RecordSource.RECORD_BYTES + length;
       mains[pending] = main;
       subs[pending] = sub;
       pending++;
       size++;
-      return pending < mains.length || flush();
+      return (pending < mains.length && pendingBytes < Scale.bytes(CHUNK_BYTES)) || flush();
     }
 
     /** Fetches the pending records. Returns false if the record source aborted the read. */
@@ -434,20 +454,20 @@ public final class RangeReader {
       if (pending == 0) {
         return true;
       }
-      int fetched = source.fetchSome(bytesMin - bytes, mains, subs, pending, records);
-      if (fetched == 0) {
+      if (!source.gathered(pendingBytes) || !source.fetch(mains, subs, pending, records)) {
         return false;
       }
-      for (int i = 0; i < fetched; i++) {
+      for (int i = 0; i < pending; i++) {
         Bytes record = records[i];
         if (record == null) {
           return false;
         }
         kvs.add(record);
-        bytes += record.length();
+
         records[i] = null;
       }
       pending = 0;
+      pendingBytes = 0;
       return true;
     }
   }

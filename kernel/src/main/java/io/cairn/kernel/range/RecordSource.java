@@ -6,6 +6,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Fetches the records of a range in chunks. A source can also abort the read. */
 public interface RecordSource {
+  /** The memory overhead of a record, in bytes. */
+  int RECORD_BYTES = 32;
+
   /**
    * Fetches the records identified by the first {@code count} elements of {@code mains} and {@code
    * subs}.
@@ -17,18 +20,8 @@ public interface RecordSource {
   boolean fetch(long[] mains, int[] subs, int count, @Nullable Bytes[] into);
 
   /**
-   * Works like {@link #fetch}, but may stop early, once it has fetched {@code bytesMin} bytes.
-   *
-   * @return n if the first n records were fetched; 0 if fetching would block
-   */
-  default int fetchSome(
-      long bytesMin, long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
-    return fetch(mains, subs, count, into) ? count : 0;
-  }
-
-  /**
-   * Called periodically as the read collects keys and rows. {@code bytes} is the additional memory
-   * that they use.
+   * Called before a chunk of records is fetched, and periodically as the read collects keys and
+   * rows. {@code bytes} is the additional memory that they use.
    *
    * @return false if the source refuses the memory; the read then stops without a result
    * @throws io.cairn.spi.store.StoreException if the read is refused, because it takes too much

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
  * off only if the same records are read repeatedly; a scan that reads each record once should take
  * no memory.
  *
+ * <p>A hit saves one lookup, whatever the size of the record. So the larger a record is, the sooner
+ * a read must follow the last one to count as a repeat. This is the five-minute rule of Gray and
+ * Putzolu.
+ *
  * <p>This class samples about one record per 256 KiB. The choice depends on the revision, so a
  * given record is either always or never sampled. Each repeated read of a sampled record earns 4
  * MiB of credit (16 times 256 KiB). Admitting a record to the cache costs its size in credit, and
@@ -27,44 +31,46 @@ final class CacheAdmission {
   /** The sample table has 2^SAMPLES_BITS slots, which is enough to cover 8 GiB of records. */
   private static final int SAMPLES_BITS = 15;
 
-  private static final long NANOS_PER_SECOND = 1_000_000_000;
+  /**
+   * A record of 500 bytes is worth its memory if it is read once a minute, and one of 10 kB every
+   * three seconds.
+   */
+  private static final long BREAK_EVEN_BYTE_MILLIS = 30_000_000;
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final TimeSource time;
-  private final long windowSeconds;
+
   private final AtomicLong creditBytes = new AtomicLong();
 
   // The sample table, which is created on first use and guarded by this object's lock. Each element
-  // holds a record's fingerprint, and the time in seconds at which the record was read.
+  // holds a record's fingerprint, and the time in milliseconds at which the record was read.
   private long @Nullable [] samples;
 
-  /**
-   * Creates the admission policy. A read counts as a repeat if the same record was read within the
-   * last {@code windowNanos}.
-   */
-  CacheAdmission(TimeSource time, long windowNanos) {
+  CacheAdmission(TimeSource time) {
     this.time = time;
-    this.windowSeconds = windowNanos / NANOS_PER_SECOND;
   }
 
   /** Registers a read of a record from the engine, and returns whether to cache the record. */
   boolean admits(long main, int sub, int length) {
     long hash = mix(mix(main) + sub);
-    if ((hash & (Scale.bytes(SAMPLE_BYTES) - 1)) < length && isRepeat(hash)) {
+    if ((hash & (Scale.bytes(SAMPLE_BYTES) - 1)) < length && isRepeat(hash, length)) {
       creditBytes.updateAndGet(credit -> Math.min(CREDIT_BYTES_MAX, credit + REPEAT_CREDIT_BYTES));
     }
     return creditBytes.get() > 0 && creditBytes.getAndAdd(-length) > 0;
   }
 
-  private synchronized boolean isRepeat(long hash) {
+  private synchronized boolean isRepeat(long hash, int length) {
     if (samples == null) {
       samples = new long[1 << SAMPLES_BITS];
     }
     int slot = (int) (hash >>> (Long.SIZE - SAMPLES_BITS));
     int fingerprint = (int) (hash / SAMPLE_BYTES) | 1;
-    int second = (int) Math.floorDiv(time.nanos(), NANOS_PER_SECOND);
+    int millis = (int) Math.floorDiv(time.nanos(), NANOS_PER_MILLI);
     long before = samples[slot];
-    samples[slot] = (long) fingerprint << Integer.SIZE | Integer.toUnsignedLong(second);
-    return (int) (before >>> Integer.SIZE) == fingerprint && second - (int) before <= windowSeconds;
+    samples[slot] = (long) fingerprint << Integer.SIZE | Integer.toUnsignedLong(millis);
+    return (int) (before >>> Integer.SIZE) == fingerprint
+        && Integer.toUnsignedLong(millis - (int) before) * length <= BREAK_EVEN_BYTE_MILLIS;
   }
 
   private static long mix(long value) {

@@ -1,188 +1,181 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.records;
 
-import io.cairn.spi.environment.Scale;
+import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import java.lang.foreign.Arena;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A 1 MiB block of off-heap memory that holds records of a {@link CacheShard}, back to back. A
- * record has its main revision (8 bytes), its sub revision (4), its length (4), then its bytes,
- * padded to a multiple of eight. The upper bits of the sub revision and the length are flags.
+ * A block of off-heap memory with records of a {@link CacheQueue}, back to back. A record has its
+ * main revision (8 bytes), its sub revision (4), its length (4), and its bytes.
  *
- * <p><b>Threads.</b> Callers must hold the shard's lock.
+ * <p><b>Threads.</b> Readers take no lock. A segment only grows until it is retired, and its memory
+ * then passes to another segment. A reader therefore copies first, and discards the copy if the
+ * segment has been retired.
  */
-final class CacheSegment implements AutoCloseable {
-  static final int BYTES = 1 << 20;
+@ThreadSafe
+final class CacheSegment {
+  static final int HEADER = 16;
 
-  private static final int ALIGNMENT_BITS = 3;
-  private static final int OFFSET_BITS = 17;
   private static final int AT_SUB = 8;
   private static final int AT_LENGTH = 12;
-  private static final int HEADER = 16;
-  private static final int WAS_READ = 1 << 30;
-  private static final int IS_NEW = 1 << 29;
 
-  /** This flag is not in the word of the length, because readers write that word concurrently. */
-  private static final int IS_REPLACED = 1 << 31;
+  /** A mark covers 32 bytes. Tiny records may share one, which only affects eviction. */
+  private static final int MARK_BITS = 5;
 
-  private final Arena arena = Arena.ofShared();
-  private final ByteBuffer bytes =
-      arena.allocate(Scale.bytes(BYTES), Long.BYTES).asByteBuffer().order(ByteOrder.nativeOrder());
+  final int number;
+  final long createdNanos;
 
-  private int number;
+  private final Arena arena;
+  private final ByteBuffer bytes;
+
+  // Any thread sets marks with plain writes. A lost mark evicts one record early or late.
+  private final long[] read;
+  private final long[] replaced;
+
+  // Guarded by the queue's lock.
   private int used;
-  private int replacedBytes;
-  private long writtenNanos;
+  private int records;
 
-  /**
-   * Returns the space that a record of {@code length} bytes occupies, including its header and
-   * padding.
-   */
-  static int sizeOf(int length) {
-    return (HEADER + length + Long.BYTES - 1) & -Long.BYTES;
+  private volatile boolean isRetired;
+
+  CacheSegment(int number, long nowNanos, int capacity) {
+    this(number, nowNanos, Arena.ofShared(), capacity);
   }
 
-  /** Extracts the segment number from the record address {@code place}. */
-  static int numberOf(int place) {
-    return place >>> OFFSET_BITS;
+  /** Takes over the memory of a retired segment. */
+  CacheSegment(int number, long nowNanos, CacheSegment retired) {
+    this(number, nowNanos, retired.arena, retired.bytes);
   }
 
-  /** Extracts the offset within the segment from the record address {@code place}. */
-  static int offsetOf(int place) {
-    return (place & ((1 << OFFSET_BITS) - 1)) << ALIGNMENT_BITS;
+  private CacheSegment(int number, long nowNanos, Arena arena, int capacity) {
+    this(
+        number,
+        nowNanos,
+        arena,
+        arena.allocate(capacity).asByteBuffer().order(ByteOrder.nativeOrder()));
   }
 
-  /**
-   * Converts an offset in this segment to a record address. The address has 32 bits, is unique
-   * within the shard, and is never 0.
-   */
-  int place(int at) {
-    return number << OFFSET_BITS | at >>> ALIGNMENT_BITS;
-  }
-
-  int number() {
-    return number;
-  }
-
-  /**
-   * Assigns a number to this empty segment. Segment numbers within a shard range from 1 to 32,767.
-   */
-  void assign(int number) {
+  private CacheSegment(int number, long nowNanos, Arena arena, ByteBuffer bytes) {
     this.number = number;
+    this.createdNanos = nowNanos;
+    this.arena = arena;
+    this.bytes = bytes;
+    this.read = new long[wordOf(bytes.capacity()) + 1];
+    this.replaced = new long[read.length];
   }
 
-  /** The offset after the last record. */
   int used() {
     return used;
   }
 
-  boolean hasRoom(int size) {
+  int records() {
+    return records;
+  }
+
+  boolean fits(int size) {
     return used + size <= bytes.capacity();
   }
 
-  /** When the last record was written. */
-  long writtenNanos() {
-    return writtenNanos;
-  }
-
-  /** Marks the whole segment as free. The records stay readable until they are overwritten. */
-  void rewind() {
-    used = 0;
-    replacedBytes = 0;
-  }
-
   boolean holds(int at, long main, int sub) {
-    return bytes.getLong(at) == main && subAt(at) == sub;
+    return at + HEADER <= bytes.capacity()
+        && bytes.getLong(at) == main
+        && bytes.getInt(at + AT_SUB) == sub;
   }
 
-  int hashAt(int at) {
-    return (int) CacheSlots.hash(bytes.getLong(at), subAt(at));
+  long hashAt(int at) {
+    return CacheSlots.hash(bytes.getLong(at), bytes.getInt(at + AT_SUB));
   }
 
   int sizeAt(int at) {
-    return sizeOf(lengthAt(at));
+    return HEADER + bytes.getInt(at + AT_LENGTH);
   }
 
-  boolean wasRead(int at) {
-    return (bytes.getInt(at + AT_LENGTH) & WAS_READ) != 0;
-  }
-
-  /** Whether the record has been neither read nor moved. */
-  boolean isNew(int at) {
-    return (bytes.getInt(at + AT_LENGTH) & IS_NEW) != 0;
-  }
-
-  boolean isReplaced(int at) {
-    return (bytes.getInt(at + AT_SUB) & IS_REPLACED) != 0;
-  }
-
-  /** Only one thread calls this method, so the read lock is enough. */
-  void markReplaced(int at) {
-    bytes.putInt(at + AT_SUB, subAt(at) | IS_REPLACED);
-    replacedBytes += sizeAt(at);
-  }
-
-  /** Whether a sweep would copy at most three bytes for each byte that it frees. */
-  boolean isWasteful() {
-    return replacedBytes >= bytes.capacity() / 4;
-  }
-
-  /**
-   * Returns a copy of the record, and marks the record as read. Concurrent readers do not conflict,
-   * because they all set the flag to the same value.
-   */
-  Bytes read(int at) {
-    int length = lengthAt(at);
-    if (!wasRead(at)) {
-      bytes.putInt(at + AT_LENGTH, length | WAS_READ);
+  /** Returns a copy of a record, or null if the segment has been retired. */
+  @Nullable Bytes copy(int at) {
+    int length = bytes.getInt(at + AT_LENGTH);
+    if (length < 0 || length > bytes.capacity() - at - HEADER) {
+      return null;
     }
     byte[] record = new byte[length];
     bytes.get(at + HEADER, record);
-    return Bytes.of(record);
+    VarHandle.acquireFence();
+    return isRetired ? null : Bytes.of(record);
   }
 
-  /** Appends a record, and returns its address in the shard. */
-  int append(long main, int sub, Bytes record, long nowNanos) {
-    int at = reserve(sizeOf(record.length()), nowNanos);
-    bytes.putLong(at, main);
-    bytes.putInt(at + AT_SUB, sub);
-    bytes.putInt(at + AT_LENGTH, record.length() | IS_NEW);
-    bytes.put(at + HEADER, record.array(), record.offset(), record.length());
-    return place(at);
+  void markRead(int at) {
+    if (!has(read, at)) {
+      read[wordOf(at)] |= bitOf(at);
+    }
   }
 
-  /**
-   * Appends a copy of a record from {@code source}, and marks the copy as unread. The source may be
-   * this segment.
-   */
-  int append(CacheSegment source, int from, long nowNanos) {
-    int length = source.lengthAt(from);
-    int at = reserve(sizeOf(length), nowNanos);
-    bytes.put(at, source.bytes, from, HEADER + length);
-    bytes.putInt(at + AT_LENGTH, length);
-    return place(at);
+  void markReplaced(int at) {
+    replaced[wordOf(at)] |= bitOf(at);
   }
 
-  @Override
-  public void close() {
-    arena.close();
+  /** Whether a record deserves a second chance. */
+  boolean isWanted(int at) {
+    return has(read, at) && !has(replaced, at);
   }
 
-  private int reserve(int size, long nowNanos) {
-    int at = used;
-    used += size;
-    writtenNanos = nowNanos;
+  boolean hasBeenRead() {
+    return Arrays.stream(read).anyMatch(marks -> marks != 0);
+  }
+
+  int replacedRecords() {
+    return Arrays.stream(replaced).mapToInt(Long::bitCount).sum();
+  }
+
+  /** Appends a record, and returns its offset. */
+  int append(long main, int sub, Bytes record) {
+    int at = reserve(HEADER + record.length());
+    bytes
+        .putLong(at, main)
+        .putInt(at + AT_SUB, sub)
+        .putInt(at + AT_LENGTH, record.length())
+        .put(at + HEADER, record.array(), record.offset(), record.length());
     return at;
   }
 
-  private int lengthAt(int at) {
-    return bytes.getInt(at + AT_LENGTH) & ~(WAS_READ | IS_NEW);
+  /**
+   * Appends a record of a retired segment, which may share this one's memory. Returns its offset.
+   */
+  int append(CacheSegment source, int from, int size) {
+    int at = reserve(size);
+    bytes.put(at, source.bytes, from, size);
+    return at;
   }
 
-  private int subAt(int at) {
-    return bytes.getInt(at + AT_SUB) & ~IS_REPLACED;
+  void retire() {
+    isRetired = true;
+    VarHandle.storeStoreFence();
+  }
+
+  /** Frees the memory. A reader that still uses it gets an {@link IllegalStateException}. */
+  void free() {
+    arena.close();
+  }
+
+  private int reserve(int size) {
+    records++;
+    used += size;
+    return used - size;
+  }
+
+  private static boolean has(long[] marks, int at) {
+    return (marks[wordOf(at)] & bitOf(at)) != 0;
+  }
+
+  private static int wordOf(int at) {
+    return (at >>> MARK_BITS) / Long.SIZE;
+  }
+
+  private static long bitOf(int at) {
+    return 1L << (at >>> MARK_BITS);
   }
 }

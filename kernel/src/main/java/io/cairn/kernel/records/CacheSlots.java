@@ -8,21 +8,22 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 
 /**
- * The table of {@link ValueCache}: open addressing with linear probing over words outside the heap.
+ * The table of a {@link CacheQueue}: open addressing with linear probing over words outside the
+ * heap.
  *
- * <p>An entry is one word: an in-use bit and 15 bits of the hash, the number of a chunk (24 bits),
- * the offset in that chunk (24 bits). 0 means empty. Entries are never removed. An entry that
- * points to a dropped chunk is skipped, and overwritten when a new entry needs its slot. Only one
- * thread writes at a time, and readers read whole words.
+ * <p>An entry is one word: an in-use bit and 15 bits of the hash, the number of a segment (24
+ * bits), the offset in that segment (24 bits). 0 means empty. Entries are never removed. An entry
+ * that points to a dropped segment is skipped, and overwritten when a new entry needs its slot.
+ * Only one thread writes at a time, and readers read whole words.
  *
  * <p>Eight consecutive revisions have their home slots in one CPU cache line, and probing goes from
  * line to line. So a flush or a range over consecutive records has one cache miss per eight
  * records.
  */
-final class CacheSlots {
+final class CacheSlots implements AutoCloseable {
 
-  static final int CHUNK_MASK = 0xff_ffff;
-  static final int OFFSET_MAX = 0xff_ffff;
+  static final int SEGMENT_MASK = 0xff_ffff;
+  private static final int OFFSET_MAX = 0xff_ffff;
 
   private static final int LINE_BITS = 3;
   private static final int LINE_WORDS = 1 << LINE_BITS;
@@ -32,6 +33,7 @@ final class CacheSlots {
   private static final long HASH_BITS = 0xffffL << 48;
   private static final VarHandle WORD = JAVA_LONG.varHandle();
 
+  private final Arena arena = Arena.ofShared();
   private final MemorySegment words;
   private final int mask;
 
@@ -39,7 +41,7 @@ final class CacheSlots {
   private int used;
 
   /** Creates an empty table with {@code count} slots. The count must be a power of two. */
-  CacheSlots(Arena arena, int count) {
+  CacheSlots(int count) {
     this.words = arena.allocate((long) count * Long.BYTES, LINE_WORDS * Long.BYTES);
     this.mask = count - 1;
   }
@@ -103,33 +105,33 @@ final class CacheSlots {
     return (entry & HASH_BITS) == (MARK | (hash & HASH_BITS));
   }
 
-  static int chunk(long entry) {
-    return (int) (entry >>> 24) & CHUNK_MASK;
+  static int segment(long entry) {
+    return (int) (entry >>> 24) & SEGMENT_MASK;
   }
 
   static int offset(long entry) {
     return (int) entry & OFFSET_MAX;
   }
 
-  /** Stores an entry in slot {@code i}. The slot must be empty or point to a dropped chunk. */
-  void set(int i, long hash, int chunk, int offset) {
+  /** Stores an entry in slot {@code i}. The slot must be empty or point to a dropped segment. */
+  void set(int i, long hash, int segment, int offset) {
     if (get(i) == 0) {
       used++;
     }
-    long entry = MARK | (hash & HASH_BITS) | (long) chunk << 24 | offset;
+    long entry = MARK | (hash & HASH_BITS) | (long) segment << 24 | offset;
     WORD.setRelease(words, (long) i * Long.BYTES, entry);
   }
 
   /**
    * Adds an entry in the first empty slot. The table must not contain entries that point to dropped
-   * chunks.
+   * segments.
    */
-  void add(long hash, int chunk, int offset) {
+  void add(long hash, int segment, int offset) {
     int i = home(hash);
     while (get(i) != 0) {
       i = next(i);
     }
-    set(i, hash, chunk, offset);
+    set(i, hash, segment, offset);
   }
 
   void clear() {
@@ -139,5 +141,10 @@ final class CacheSlots {
       words.asSlice(at, Math.min(CLEARED_BYTES, words.byteSize() - at)).fill((byte) 0);
     }
     used = 0;
+  }
+
+  @Override
+  public void close() {
+    arena.close();
   }
 }

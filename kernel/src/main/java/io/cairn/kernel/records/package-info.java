@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Encoded records by revision: the recent log, the value cache, the secondary cache, and the format
- * of records in the engine.
+ * Encoded records by revision: the recent log, the cache, and the format of records in the engine.
  *
  * <pre>{@code
  * // apply lane                                       // any thread
  * log.appendPut(key, create, main, sub, ...);         Bytes kv = log.published().find(main, sub);
- * log.appendTombstone(key, main, sub + 1);            if (kv == null) kv = cache.find(main, sub);
- * RecentView view = log.publish();                    if (kv == null) ... engine, cache.insert(...)
+ * log.appendTombstone(key, main, sub + 1);            if (kv == null) kv = cache.find(...);
+ * RecentView view = log.publish();                    if (kv == null) ... engine, cache.read(...)
  *
  * // flush lane, with the position of a whole entry   // watchers
  * RecentCursor c = view.fromPosition(flushed);        RecentCursor c = view.from(revision);
@@ -20,10 +19,6 @@
  * }</pre>
  *
  * <p>This package must never know the index, watchers, or the kind of engine.
- *
- * <p>Locks: {@link io.cairn.kernel.records.ValueCache} takes a lock to insert. The lock is held
- * while one record is copied or the records of one array are visited; nothing else is locked
- * meanwhile. This also holds for each shard of the {@link io.cairn.kernel.records.SecondaryCache}.
  *
  * <p>Start reading at {@link io.cairn.kernel.records.RecentLog}.
  */

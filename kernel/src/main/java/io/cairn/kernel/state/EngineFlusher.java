@@ -5,7 +5,7 @@ import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.records.RecentCursor;
 import io.cairn.kernel.records.RecentLog;
 import io.cairn.kernel.records.RecentView;
-import io.cairn.kernel.records.ValueCache;
+import io.cairn.kernel.records.RecordCache;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.OnLane;
@@ -59,7 +59,7 @@ public final class EngineFlusher implements FlushedEngine {
 
   private final PublishedEngine readable;
   private final RecentLog recent;
-  private final ValueCache cache;
+  private final RecordCache cache;
   private final Scheduler scheduler;
   private final Lane lane;
   private final KernelOptions.Flush options;
@@ -118,7 +118,7 @@ public final class EngineFlusher implements FlushedEngine {
   public EngineFlusher(
       StatePublisher statePublisher,
       RecentLog recent,
-      ValueCache cache,
+      RecordCache cache,
       Scheduler scheduler,
       KernelOptions.Flush options,
       Consumer<StorageException.Damaged> whenDamaged) {
@@ -505,7 +505,7 @@ public final class EngineFlusher implements FlushedEngine {
       Bytes record = cursor.stored();
       mutations.addRecord(cursor.main(), cursor.sub(), tombstone, record);
       if (!tombstone) {
-        cache.insertWritten(cursor.main(), cursor.sub(), record);
+        cache.written(cursor.main(), cursor.sub(), record);
       }
     }
 

@@ -7,7 +7,7 @@ import io.cairn.spi.store.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds stored key-values by revision: first in the recent log, then in the caches, and then in the
+ * Finds stored key-values by revision: first in the recent log, then in the cache, and then in the
  * engine. Records never change, so a lookup does not need a consistent view of the engine. Records
  * below the compact revision may be missing. Tombstones are never looked up by revision, and are
  * not found here.
@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 @ThreadSafe
 public interface RecordReader {
   /**
-   * Returns the encoded key-value, or null if it is not in memory. The result may be a copy. This
-   * method never blocks.
+   * Looks up the first {@code count} revisions in memory, without blocking. Returns whether all
+   * were found.
    */
-  @Nullable Bytes tryRead(long main, int sub);
+  boolean tryRead(long[] mains, int[] subs, int count, @Nullable Bytes[] into);
 
   /**
    * Reads the encoded key-values of many revisions from memory or from the engine. Cache misses are
@@ -31,26 +31,20 @@ public interface RecordReader {
    * @throws io.cairn.spi.storage.StorageException.Damaged if a record is damaged, or is missing for
    *     a reason other than compaction
    */
-  default void read(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
-    var _ = readWithin(Long.MAX_VALUE, mains, subs, count, into);
-  }
+  void read(long[] mains, int[] subs, int count, @Nullable Bytes[] into);
 
   /**
-   * Reads a record from the engine without caching it. This suits a record that has been replaced,
-   * because it would displace current ones. The call may block.
+   * Reads a record that has been replaced. It is not cached for this, because it would displace
+   * current ones.
    *
-   * @return null if a compaction has removed the record
+   * @return null if a compaction has removed the record, or if it is not in memory and the call
+   *     must not block
    */
-  @Nullable Bytes readUncached(long main, int sub);
+  @Nullable Bytes readReplaced(long main, int sub, boolean mayBlock);
 
-  /** Reports that the key of a record has been changed or deleted, so that caches can drop it. */
+  /**
+   * Reports that the key of a record has been changed or deleted, so that the cache can drop it.
+   */
   @OnLane("apply")
   void replaced(long main, int sub);
-
-  /**
-   * Works like {@link #read}, but copies at most {@code bytesMax} bytes of records.
-   *
-   * @return false if the records exceed that size; {@code into} is then incomplete
-   */
-  boolean readWithin(long bytesMax, long[] mains, int[] subs, int count, @Nullable Bytes[] into);
 }

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.state;
 
+import io.cairn.kernel.records.RecordCache;
 import io.cairn.kernel.records.RecordFormat;
 import io.cairn.kernel.records.RevisionKey;
-import io.cairn.kernel.records.SecondaryCache;
-import io.cairn.kernel.records.ValueCache;
 import io.cairn.spi.environment.Scale;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.storage.StorageEngine;
@@ -16,12 +15,11 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the records of published revisions in the recent log, the caches and the engine.
+ * Finds the records of published revisions in the recent log, the cache and the engine.
  *
  * <p>Records are always looked up in the current recent log and the current engine, even for a read
  * of an older state. This is safe because records never change, and only compacted records can be
@@ -38,8 +36,8 @@ public final class StoredRecords implements RecordReader {
 
   private final StatePublisher statePublisher;
   private final StorageEngine engine;
-  private final ValueCache cache;
-  private final SecondaryCache secondary;
+  private final RecordCache cache;
+
   private final Consumer<StorageException.Damaged> whenDamaged;
 
   /**
@@ -49,110 +47,84 @@ public final class StoredRecords implements RecordReader {
   private final AtomicInteger scans = new AtomicInteger();
 
   /**
-   * Creates a reader that tries the recent log first, then {@code cache}, then {@code secondary},
-   * then the engine.
+   * Creates a reader that tries the recent log first, then {@code cache}, then the engine.
    *
    * @param whenDamaged called when a read finds damaged data, before that read fails
    */
   public StoredRecords(
       StatePublisher statePublisher,
-      ValueCache cache,
-      SecondaryCache secondary,
+      RecordCache cache,
       Consumer<StorageException.Damaged> whenDamaged) {
     this.statePublisher = statePublisher;
     this.engine = new PublishedEngine(statePublisher);
     this.cache = cache;
-    this.secondary = secondary;
+
     this.whenDamaged = whenDamaged;
   }
 
   @Override
-  public @Nullable Bytes tryRead(long main, int sub) {
-    Bytes young = statePublisher.state().recent().find(main, sub);
-    Bytes onHeap = young != null ? young : cache.find(main, sub);
-    return onHeap != null ? onHeap : secondary.find(main, sub);
-  }
-
-  @Override
-  public boolean readWithin(
-      long bytesMax, long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
+  public boolean tryRead(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
     var recent = statePublisher.state().recent();
     for (int i = 0; i < count; i++) {
       into[i] = recent.find(mains[i], subs[i]);
     }
     cache.findAll(mains, subs, count, into);
-    List<Miss> misses = new ArrayList<>();
-    long bytesLeft = bytesMax;
-    for (int i = 0; i < count && bytesLeft >= 0; i++) {
+    for (int i = 0; i < count; i++) {
       if (into[i] == null) {
-        Bytes record = secondary.find(mains[i], subs[i]);
-        if (record == null) {
-          misses.add(new Miss(mains[i], subs[i], i));
-        } else {
-          bytesLeft -= record.length();
-        }
-        into[i] = record;
+        return false;
       }
     }
-    return bytesLeft >= 0
-        && (misses.isEmpty() || fetch(misses, bytesLeft, into, caching(misses.size(), count)));
+    return true;
   }
 
   @Override
-  public @Nullable Bytes readUncached(long main, int sub) {
-    @Nullable Bytes[] into = new Bytes[1];
-    fetch(Arrays.asList(new Miss(main, sub, 0)), Long.MAX_VALUE, into, (_, _) -> {});
+  public void read(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
+    if (tryRead(mains, subs, count, into)) {
+      return;
+    }
+    List<Miss> misses = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      if (into[i] == null) {
+        misses.add(new Miss(mains[i], subs[i], i));
+      }
+    }
+    fetch(misses, into);
+    boolean mayEvict = isWorthEvicting(misses.size(), count);
+    for (Miss miss : misses) {
+      Bytes record = into[miss.position()];
+      if (record != null) {
+        cache.read(miss.main(), miss.sub(), record, mayEvict);
+      }
+    }
+  }
+
+  @Override
+  public @Nullable Bytes readReplaced(long main, int sub, boolean mayBlock) {
+    Bytes young = statePublisher.state().recent().find(main, sub);
+    @Nullable Bytes[] into = {young != null ? young : cache.find(main, sub, false)};
+    if (into[0] == null && mayBlock) {
+      fetch(Arrays.asList(new Miss(main, sub, 0)), into);
+    }
     return into[0];
   }
 
   @Override
   public void replaced(long main, int sub) {
-    secondary.replaced(main, sub);
-  }
-
-  /** Returns the action that caches the {@code misses} of a read of {@code count} records. */
-  private BiConsumer<Miss, Bytes> caching(int misses, int count) {
-    boolean isFull = cache.isFull();
-    boolean mayEvict = isFull && isWorthEvicting(misses, count);
-    return (miss, record) -> {
-      if (!isFull || mayEvict) {
-        cache.insert(miss.main(), miss.sub(), record);
-      }
-      if (isFull) {
-        secondary.offer(miss.main(), miss.sub(), record, mayEvict);
-      }
-    };
+    cache.replaced(main, sub);
   }
 
   /** Reads the records listed in {@code misses} from the engine. */
-  private boolean fetch(
-      List<Miss> misses, long bytesMax, @Nullable Bytes[] into, BiConsumer<Miss, Bytes> caching) {
+  private void fetch(List<Miss> misses, @Nullable Bytes[] into) {
     // Sort the lookups, because engines are fastest when keys are read in order.
     Collections.sort(misses);
     List<Bytes> keys = new ArrayList<>(misses.size());
     misses.forEach(miss -> keys.add(RevisionKey.encode(miss.main(), miss.sub(), false)));
-    var found =
-        new StorageView.Found() {
-          long bytes;
-
-          @Override
-          public void value(int position, Bytes value) {
-            bytes += value.length();
-            if (bytes <= bytesMax) {
-              Miss miss = misses.get(position);
-              Bytes record = FORMAT.open(keys.get(position), value);
-              into[miss.position()] = record;
-              caching.accept(miss, record);
-            }
-          }
-        };
     try (StorageView view = engine.view()) {
-      view.get(Tables.REVISIONS, keys, found);
-      if (found.bytes > bytesMax) {
-        return false;
-      }
+      view.get(
+          Tables.REVISIONS,
+          keys,
+          (i, value) -> into[misses.get(i).position()] = FORMAT.open(keys.get(i), value));
       checkNoneMissing(misses, into);
-      return true;
     } catch (StorageException.Damaged damaged) {
       whenDamaged.accept(damaged);
       throw damaged;

@@ -7,7 +7,6 @@ import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateView;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Uses the key index to find the record that a key had before an event. */
@@ -34,12 +33,8 @@ final class IndexedPreviousRecords implements PreviousRecords {
     if (place == null || at < statePublisher.state().compactRevision()) {
       return Bytes.EMPTY;
     }
-    Bytes found = records.tryRead(place.modRevision(), place.sub());
-    if (found != null || !mayBlock) {
-      return found;
-    }
+    Bytes found = records.readReplaced(place.modRevision(), place.sub(), mayBlock);
     // Compaction may have removed the record meanwhile.
-    return Objects.requireNonNullElse(
-        records.readUncached(place.modRevision(), place.sub()), Bytes.EMPTY);
+    return found == null && mayBlock ? Bytes.EMPTY : found;
   }
 }

@@ -52,20 +52,27 @@ final class LongRangeTest {
   }
 
   @Test
-  void rangeWithinMemoryIsCollected() {
+  void longRangeHoldsTwoPartsAndNeedsNoTurn() {
     NarrowCall call = new NarrowCall(2 * ALL_BYTES);
 
-    RangeAnswer answer = world.done(ask(call, ALL));
+    LongRangeResult answer = longAnswer(call, ALL);
 
-    assertThat(answer).isInstanceOf(RangeResult.class);
-    assertThat(((RangeResult) answer).kvs()).hasSize(KEYS);
-    assertThat(call.taken).isBetween(ALL_BYTES - ReadExecutor.FREE_BYTES, ALL_BYTES + KEYS * 100L);
+    assertThat(keys(parts(answer))).containsExactlyElementsOf(expectedKeys(KEYS));
+    assertThat(call.most).isEqualTo(2 * LongRangeResult.PART_BYTES);
     assertThat(call.turnAwaited).isFalse();
   }
 
   @Test
+  void rangeOfOnePartOrOfAnUnboundedCallComesWhole() {
+    assertThat(world.done(ask(new NarrowCall(ALL_BYTES), limited(20))))
+        .isInstanceOf(RangeResult.class);
+    assertThat(world.done(world.kernel().kv().rangeOfAnyLength(Caller.LOCAL, ALL)))
+        .isInstanceOf(RangeResult.class);
+  }
+
+  @Test
   void rangeBeyondMemoryIsMeasuredAndSentInParts() {
-    NarrowCall call = NarrowCall.withoutLine(ALL_BYTES / 2);
+    NarrowCall call = NarrowCall.withoutLine(LongRangeResult.PART_BYTES);
 
     LongRangeResult answer = longAnswer(call, ALL);
     long takenInBetween = call.taken;
@@ -73,7 +80,7 @@ final class LongRangeTest {
 
     assertThat(takenInBetween).isZero();
     assertThat(call.taken).isZero();
-    assertThat(call.most).isGreaterThan(ALL_BYTES / 3);
+    assertThat(call.most).isZero();
     assertThat(keys(parts)).containsExactlyElementsOf(expectedKeys(KEYS));
     assertThat(parts).allMatch(part -> bytes(part) < LongRangeResult.PART_BYTES + 2 * VALUE_BYTES);
     assertThat(parts).hasSizeBetween(5, 7);

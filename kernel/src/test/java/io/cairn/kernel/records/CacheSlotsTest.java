@@ -3,14 +3,19 @@ package io.cairn.kernel.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.lang.foreign.Arena;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 final class CacheSlotsTest {
   private static final int SLOTS = 512;
 
-  private final CacheSlots slots = new CacheSlots(Arena.ofAuto(), SLOTS);
+  private final CacheSlots slots = new CacheSlots(SLOTS);
+
+  @AfterEach
+  void close() {
+    slots.close();
+  }
 
   /** Otherwise a search could loop forever in a table that has free slots. */
   @Test
@@ -38,12 +43,13 @@ final class CacheSlotsTest {
 
   @Test
   void clearingEmptiesATableOfSeveralPieces() {
-    CacheSlots large = new CacheSlots(Arena.ofAuto(), 1 << 19);
-    IntStream.range(0, 100_000).forEach(main -> large.add(CacheSlots.hash(main, 0), 1, 0));
+    try (CacheSlots large = new CacheSlots(1 << 19)) {
+      IntStream.range(0, 100_000).forEach(main -> large.add(CacheSlots.hash(main, 0), 1, 0));
 
-    large.clear();
+      large.clear();
 
-    assertThat(IntStream.range(0, large.count()).filter(i -> large.get(i) != 0)).isEmpty();
+      assertThat(IntStream.range(0, large.count()).filter(i -> large.get(i) != 0)).isEmpty();
+    }
   }
 
   private int home(int main) {

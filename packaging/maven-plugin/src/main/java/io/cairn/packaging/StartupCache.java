@@ -18,14 +18,6 @@ final class StartupCache {
   /** If the training run prints a line with this prefix, the line is shown in the build log. */
   private static final String WARNING = "training: ";
 
-  /**
-   * Lowers the JIT compiler thresholds for the training run. With the server's normal thresholds,
-   * the recorded profiles would be incomplete.
-   */
-  private static final String PROFILING =
-      "-XX:Tier0InvokeNotifyFreqLog=7 -XX:Tier2InvokeNotifyFreqLog=11"
-          + " -XX:Tier2BackedgeNotifyFreqLog=14";
-
   private StartupCache() {}
 
   /**
@@ -42,7 +34,7 @@ final class StartupCache {
           Programs.launcher(home, "cairn", arguments).directory(scratch.toFile());
       Map<String, String> environment = training.environment();
       environment.put("CAIRN_MAIN_CLASS", "io.cairn.training.Training");
-      environment.put("CAIRN_JAVA_OPTIONS", "-XX:AOTCacheOutput=" + FILE + " " + PROFILING);
+      environment.put("CAIRN_JAVA_OPTIONS", "-XX:AOTCacheOutput=" + FILE);
       List<String> output = programs.run("the training run", training);
       if (!Files.exists(scratch.resolve(FILE))) {
         throw new IOException("the training run wrote no cache:\n" + String.join("\n", output));

@@ -35,12 +35,15 @@ final class ProcessMetrics implements MetricSource {
   private static final int START_TICKS = 19;
   private static final int VIRTUAL_BYTES = 20;
 
+  private final ResidentMemory resident = new ResidentMemory();
+
   @Override
   public void collect(MetricSink sink) {
     collectJvm(sink);
     if (Files.isDirectory(PROCESS)) {
       try {
         collectProcess(sink);
+        resident.collect(PROCESS.resolve("smaps"), sink);
       } catch (IOException e) {
         throw new IllegalStateException("cannot read " + PROCESS, e);
       }

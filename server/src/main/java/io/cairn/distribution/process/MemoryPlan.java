@@ -7,12 +7,12 @@ import io.cairn.kernel.options.KernelOptions;
 /**
  * Divides the memory budget. Half of the budget is heap, and the launcher sizes the heap
  * accordingly. If the JVM has a larger heap, the excess is not used. This class divides the heap,
- * and gives the storage engine up to a quarter of the budget outside the heap.
+ * and gives the storage engine and the cache up to three eighths of the budget outside the heap.
  *
  * <p>Without a configured budget, the largest heap is only a ceiling. The limits on clients follow
  * it. Caches and buffers fill under any load, so they keep the sizes of a small heap.
  *
- * @param kernel the kernel's shares of the heap
+ * @param kernel the kernel's shares
  * @param unflushedBytes the limit on published state that has not been flushed to the engine
  * @param engineBytes the engine's caches and buffers
  * @param waitingBytes the limit on the total size of proposals that are waiting to be logged or
@@ -22,7 +22,7 @@ import io.cairn.kernel.options.KernelOptions;
  * @param waitingProposals the limit on the number of waiting proposals, which matters for small
  *     proposals: each client call takes {@link #CALL_BYTES}
  * @param clientBytes the memory that all client connections may hold, on the heap and in network
- *     buffers. The value cache shrinks to provide this memory
+ *     buffers.
  * @param dataBytesMax the largest quota that memory permits; {@link Long#MAX_VALUE} if the data is
  *     on disk
  */
@@ -53,10 +53,12 @@ public record MemoryPlan(
 
   private static final int WAITING_PROPOSALS_MAX = 20_000;
 
-  /** The minimum memory with which an engine works well. */
-  private static final long ENGINE_BYTES_MIN = 16L << 20;
+  /** The sizes without a configured budget, which are also the smallest. */
+  private static final long ENGINE_BYTES_MIN = 32L << 20;
 
-  /** The heap that the launcher commits at the start, if no budget is configured. */
+  private static final long CACHE_BYTES_MIN = 8L << 20;
+
+  /** The heap by which buffers are sized if no budget is configured. */
   private static final long STEADY_HEAP_BYTES = 192L << 20;
 
   /** The heap that pays for the buffers of one event loop and one read lane. */
@@ -67,7 +69,7 @@ public record MemoryPlan(
     return budgetBytes == 0 ? largestHeapBytes : Math.min(largestHeapBytes, budgetBytes / 2);
   }
 
-  /** Returns the heap from which caches and buffers take their shares. */
+  /** Returns the heap from which buffers take their shares. */
   public static long steadyHeapBytes(long largestHeapBytes, long budgetBytes) {
     return Math.min(largestHeapBytes, budgetBytes == 0 ? STEADY_HEAP_BYTES : budgetBytes / 2);
   }
@@ -95,17 +97,12 @@ public record MemoryPlan(
   public static MemoryPlan of(long largestHeapBytes, long budgetBytes) {
     long heapBytes = heapBytes(largestHeapBytes, budgetBytes);
     long steadyBytes = steadyHeapBytes(largestHeapBytes, budgetBytes);
-    long budget = budgetBytes == 0 ? steadyBytes * 2 : budgetBytes;
-    long engineBytesMax = budget / 4;
-    long engineBytes =
-        Math.clamp(
-            budget - steadyBytes - PROCESS_BYTES,
-            Math.min(ENGINE_BYTES_MIN, engineBytesMax),
-            engineBytesMax);
+    long outside = Math.min(budgetBytes - steadyBytes - PROCESS_BYTES, budgetBytes / 8 * 3);
+    long engineBytes = Math.max(ENGINE_BYTES_MIN, outside / 3);
     return new MemoryPlan(
         new KernelOptions.Memory(
             Math.min(RECENT_BYTES_MAX, steadyBytes / 24),
-            steadyBytes / 4,
+            Math.max(CACHE_BYTES_MIN, outside - engineBytes),
             heapBytes / 4,
             Long.MAX_VALUE),
         Math.min(UNFLUSHED_BYTES_MAX, steadyBytes / 6),
@@ -127,7 +124,7 @@ public record MemoryPlan(
     return new MemoryPlan(
         new KernelOptions.Memory(
             plan.kernel.recentBytes(),
-            plan.kernel.cacheBytes() / 4,
+            CACHE_BYTES_MIN,
             plan.kernel.leaseBytes() / 4,
             Long.MAX_VALUE),
         plan.unflushedBytes / 2,
@@ -139,10 +136,10 @@ public record MemoryPlan(
   }
 
   /**
-   * Returns how much memory a member without a configured budget may borrow for its secondary
-   * cache. The result includes the {@code borrowedBytes} that the member already holds. Two limits
-   * apply: the member may borrow at most a quarter of the system's memory, and at least a quarter
-   * must remain available.
+   * Returns how much memory a member without a configured budget may borrow for its cache. The
+   * result includes the {@code borrowedBytes} that the member already holds. Two limits apply: the
+   * member may borrow at most a quarter of the system's memory, and at least a quarter must remain
+   * available.
    */
   public static long spareBytes(SystemMemory system, long borrowedBytes) {
     long quarter = system.totalBytes() / 4;

@@ -26,10 +26,12 @@ final class MemoryPlanTest {
   }
 
   @Test
-  void withoutBudgetHeapDeterminesMemory() {
-    MemoryPlan plan = MemoryPlan.of(192 * MIB, 0);
+  void onlyAConfiguredBudgetEnlargesTheCacheAndTheEngine() {
+    assertThat(MemoryPlan.of(1024 * MIB, 0).kernel().cacheBytes()).isEqualTo(8 * MIB);
+    MemoryPlan plan = MemoryPlan.of(1024 * MIB, 2048 * MIB);
 
-    assertThat(plan).isEqualTo(MemoryPlan.of(192 * MIB, 384 * MIB));
+    assertThat(plan.kernel().cacheBytes()).isEqualTo(512 * MIB);
+    assertThat(plan.engineBytes()).isEqualTo(256 * MIB);
   }
 
   @Test

@@ -15,8 +15,8 @@ public interface KvService {
   CompletionStage<RangeResult> range(Caller caller, RangeRequest request);
 
   /**
-   * Reads a range of any length. If there is not enough memory for the whole response, the result
-   * is delivered in parts. The default implementation never splits the result.
+   * Reads a range of any length. Unless the memory of the call is unbounded, a long result may be
+   * delivered in parts. The default implementation never splits the result.
    */
   default CompletionStage<? extends RangeAnswer> rangeOfAnyLength(
       Caller caller, RangeRequest request) {

@@ -282,30 +282,29 @@ final class LauncherTest {
     return path.toAbsolutePath().normalize().toString();
   }
 
-  /** The JVM rounds the heap up to whole pages, and a huge page on arm64 can be 512 MB. */
   @ParameterizedTest
   @CsvSource({
-    "[always] madvise never, 2097152, true",
-    "always madvise [never], 2097152, false",
-    "always [madvise] never, 33554432, false",
-    "[always] madvise never, 536870912, false"
+    "0::/, memory.max, 400, 1200",
+    "0::/a.slice/b.service, a.slice/memory.max, 2048, 2048",
+    "0::/a.slice/b.service, a.slice/b.service/memory.high, 1024, 1536",
+    "4:memory:/hidden, memory/memory.limit_in_bytes, 2048, 2048"
   })
-  void hugePagesAreUsedOnlyIfTheyAreSmall(String mode, String bytes, boolean areUsed)
+  void heapFollowsEachKindOfLimit(String group, String file, long limit, long eightHeaps)
       throws Exception {
-    Files.writeString(scratch.resolve("enabled"), mode + "\n");
-    Files.writeString(scratch.resolve("hpage_pmd_size"), bytes + "\n");
+    Files.createDirectories(scratch.resolve(file).getParent());
+    Files.writeString(scratch.resolve(file), (limit << 20) + "\n");
+    Files.writeString(scratch.resolve("groups"), group + "\n");
     Path copy =
         Files.writeString(
             scratch.resolve("cairn"),
             Files.readString(LAUNCHER)
-                .replace("/sys/kernel/mm/transparent_hugepage", ".")
+                .replace("/sys/fs/cgroup", ".")
+                .replace("/proc/self/cgroup", "groups")
                 .replace("\"$java\"", "/bin/echo"));
 
     var ended = ServerProcess.run(scratch, Map.of(), List.of("/bin/sh", copy.toString()));
 
-    assertThat(ended.lines().getFirst()).contains("-Xms");
-    assertThat(ended.lines().getFirst().contains("-XX:+UseTransparentHugePages"))
-        .isEqualTo(areUsed);
+    assertThat(ended.lines().getFirst()).contains("-XX:MaxRAM=" + eightHeaps + "m ");
   }
 
   /** JNI has an encoding of its own for characters above U+FFFF. */

@@ -4,8 +4,6 @@ package io.cairn.races;
 import static io.cairn.races.Threads.together;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.kernel.admission.HeapShares;
-import io.cairn.kernel.records.ValueCache;
 import io.cairn.spi.memory.ClientMemory;
 import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.memory.MemoryCharge;
@@ -46,7 +44,6 @@ final class ClientMemoryRaces {
     assertThat(List.of(first, second)).allMatch(MemoryAccount::isEvicted);
   }
 
-  /** The value cache gives up as much of the heap as the listener last heard. */
   @RaceTest
   void listenerHearsTheFinalUseLast(Threads threads) {
     AtomicLong heard = new AtomicLong();
@@ -58,18 +55,6 @@ final class ClientMemoryRaces {
         () -> use(first.newCharge(), CAPACITY / 4), () -> second.newCharge().add(CAPACITY / 2));
 
     assertThat(heard).hasValue(CAPACITY / 2);
-  }
-
-  @RaceTest
-  void cacheYieldsToUsersAndClientsThatGrowTogether(Threads threads) {
-    try (ValueCache cache = new ValueCache(CAPACITY)) {
-      HeapShares shares = new HeapShares(memory, cache);
-      MemoryCharge charge = memory.open("a", 0, () -> {}).newCharge();
-
-      together(() -> shares.stateChanged(0, CAPACITY / 2), () -> charge.add(CAPACITY / 2));
-
-      assertThat(cache.isFull()).isTrue();
-    }
   }
 
   private static void use(MemoryCharge charge, long bytes) {

@@ -4,7 +4,6 @@ package io.cairn.kernel.records;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 
 import io.cairn.environment.SystemTime;
-import io.cairn.environment.ThreadLanes;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValueFormat;
@@ -16,37 +15,11 @@ import org.openjdk.jcstress.annotations.Actor;
 import org.openjdk.jcstress.annotations.JCStressTest;
 import org.openjdk.jcstress.annotations.Outcome;
 import org.openjdk.jcstress.annotations.State;
-import org.openjdk.jcstress.infra.results.ZZ_Result;
 import org.openjdk.jcstress.infra.results.Z_Result;
 
 /** A reader that takes no lock finds a whole record or none. Unlisted outcomes are failures. */
 public final class RecordsStress {
   private RecordsStress() {}
-
-  /** All samples share one small cache, so it keeps evicting records and rebuilding its table. */
-  @JCStressTest
-  @State
-  @Outcome(id = "true, true", expect = ACCEPTABLE)
-  public static class ValueCacheEvicts {
-    private static final ValueCache CACHE = new ValueCache(0);
-    private static final AtomicLong NEWEST = new AtomicLong();
-
-    @Actor
-    public void insert() {
-      long revision = NEWEST.incrementAndGet();
-      CACHE.insert(revision, 0, recordOf(revision));
-    }
-
-    @Actor
-    public void find(ZZ_Result result) {
-      long newest = NEWEST.get();
-      result.r1 = isWholeOrAbsent(CACHE.find(newest, 0), newest);
-      long older = newest - ThreadLocalRandom.current().nextInt(1024);
-      @Nullable Bytes[] found = new Bytes[1];
-      CACHE.findAll(new long[] {older}, new int[1], 1, found);
-      result.r2 = isWholeOrAbsent(found[0], older);
-    }
-  }
 
   /** The writer appends to the array that the reader holds, and then releases it. */
   @JCStressTest
@@ -77,24 +50,21 @@ public final class RecordsStress {
   @JCStressTest
   @State
   @Outcome(id = "true", expect = ACCEPTABLE)
-  public static class CacheShardSweeps {
-    private static final ThreadLanes LANES = new ThreadLanes(AssertionError::new);
-    private static final CacheShard SHARD =
-        new CacheShard(new SegmentSupply(LANES, LANES.lane("background"), new SystemTime()), 4096);
+  public static class CacheQueueSweeps {
+    private static final CacheQueue QUEUE = new CacheQueue(1 << 10, new SystemTime());
     private static final AtomicLong NEWEST = new AtomicLong();
 
     @Actor
     public void insert() {
       long revision = NEWEST.incrementAndGet();
-      var _ = SHARD.tidy(4 << 20, revision);
-      SHARD.insert(revision, 0, recordOf(revision), true);
-      SHARD.replaced(revision - ThreadLocalRandom.current().nextInt(8192), 0);
+      QUEUE.insert(
+          revision, 0, recordOf(revision), revision % 4096 == 0 ? 0 : 8 << 10, true, false);
     }
 
     @Actor
     public void find(Z_Result result) {
-      long revision = NEWEST.get() - ThreadLocalRandom.current().nextInt(8192);
-      result.r1 = isWholeOrAbsent(SHARD.find(revision, 0), revision);
+      long revision = NEWEST.get() - ThreadLocalRandom.current().nextInt(100);
+      result.r1 = isWholeOrAbsent(QUEUE.find(revision, 0, true), revision);
     }
   }
 

@@ -1,0 +1,293 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.records;
+
+import io.cairn.spi.environment.ThreadSafe;
+import io.cairn.spi.environment.TimeSource;
+import io.cairn.spi.store.Bytes;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A queue of segments, and a table of their records. Eviction is first in, first out, with a second
+ * chance: a sweep of the oldest segment moves the records that have been read to the end.
+ *
+ * <p>Entries that point into swept segments stay in the table, because removing them would cost
+ * more than all other work. New entries overwrite them, and a crowded table is rebuilt.
+ *
+ * <p><b>Threads.</b> Lookups take no lock, and may miss a record during a change. The other methods
+ * hold a lock while they copy a record, sweep a segment or rebuild the table.
+ */
+@ThreadSafe
+final class CacheQueue implements AutoCloseable {
+  private static final int SLOTS_MIN = 16;
+  private static final VarHandle RING = MethodHandles.arrayElementVarHandle(CacheSegment[].class);
+
+  private final int segmentBytes;
+  private final TimeSource time;
+
+  // These three are written under the lock, and read without it. The ring holds the segments by
+  // number.
+  private volatile @Nullable CacheSegment[] ring = new CacheSegment[1];
+  private volatile CacheSlots slots = new CacheSlots(SLOTS_MIN);
+  private volatile long bytes;
+
+  // Guarded by this.
+  private final ArrayDeque<CacheSegment> segments = new ArrayDeque<>();
+  private int nextNumber;
+  private int records;
+
+  CacheQueue(int segmentBytes, TimeSource time) {
+    this.segmentBytes = segmentBytes;
+    this.time = time;
+  }
+
+  /** The memory of the segments and the table; 0 if the queue is empty. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Returns a copy of a record, or null. {@code marks} gives the record a second chance. */
+  @Nullable Bytes find(long main, int sub, boolean marks) {
+    try {
+      return bytes == 0 ? null : copy(entryOf(main, sub), main, sub, marks);
+    } catch (IllegalStateException freedMeanwhile) {
+      return null;
+    }
+  }
+
+  /**
+   * Looks up the records that {@code into} lacks. A lookup usually misses the processor's cache in
+   * the table and at the record. With a short loop for each, the processor waits for several misses
+   * at once.
+   */
+  void findAll(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
+    if (bytes == 0) {
+      return;
+    }
+    CacheSlots table = slots;
+    long[] entries = new long[count];
+    try {
+      for (int i = 0; i < count; i++) {
+        entries[i] = into[i] == null ? table.firstCandidate(CacheSlots.hash(mains[i], subs[i])) : 0;
+      }
+      for (int i = 0; i < count; i++) {
+        if (entries[i] != 0 && holderOf(entries[i], mains[i], subs[i]) == null) {
+          entries[i] = entryOf(mains[i], subs[i]);
+        }
+      }
+      for (int i = 0; i < count; i++) {
+        if (entries[i] != 0) {
+          into[i] = copy(entries[i], mains[i], subs[i], true);
+        }
+      }
+    } catch (IllegalStateException freedMeanwhile) {
+      // The remaining records are misses.
+    }
+  }
+
+  /** Denies a record its second chance. */
+  void replaced(long main, int sub) {
+    try {
+      long entry = bytes == 0 ? 0 : entryOf(main, sub);
+      CacheSegment segment = segmentOf(entry);
+      if (segment != null) {
+        segment.markReplaced(CacheSlots.offset(entry));
+      }
+    } catch (IllegalStateException freedMeanwhile) {
+      // If the record is still cached, it grows old instead.
+    }
+  }
+
+  /**
+   * Adds a record that fits into a segment, if there is space for it within {@code limitBytes}.
+   *
+   * @param mayEvict whether one segment may be swept to make space
+   * @param marks whether the record survives its first sweep
+   */
+  synchronized void insert(
+      long main, int sub, Bytes record, long limitBytes, boolean mayEvict, boolean marks) {
+    int size = CacheSegment.HEADER + record.length();
+    if (entryOf(main, sub) != 0) {
+      return;
+    }
+    if (!newestFits(size)) {
+      if (bytes + segmentBytes <= limitBytes) {
+        add(new CacheSegment(nextNumber, time.nanos(), segmentBytes));
+      } else if (mayEvict && !segments.isEmpty()) {
+        sweep(true, true);
+      }
+    }
+    if (newestFits(size)) {
+      CacheSegment newest = segments.getLast();
+      int at = newest.append(main, sub, record);
+      enter(newest, at);
+      if (marks) {
+        newest.markRead(at);
+      }
+    }
+    while (bytes > limitBytes) {
+      sweep(false, false);
+    }
+  }
+
+  /**
+   * Frees the oldest segment if the queue exceeds {@code limitBytes}, or sweeps it if it was
+   * created before {@code nanos}. Returns whether it did either.
+   */
+  synchronized boolean trim(long limitBytes, long nanos) {
+    boolean isDue =
+        !segments.isEmpty() && (bytes > limitBytes || segments.getFirst().createdNanos - nanos < 0);
+    if (isDue) {
+      sweep(bytes <= limitBytes, false);
+    }
+    return isDue;
+  }
+
+  /** Whether a third of the records have been replaced. */
+  synchronized boolean isWasteful() {
+    return 3L * segments.stream().mapToInt(CacheSegment::replacedRecords).sum() > records;
+  }
+
+  @Override
+  public synchronized void close() {
+    bytes = 0;
+    segments.forEach(CacheSegment::free);
+    segments.clear();
+    slots.close();
+  }
+
+  private long entryOf(long main, int sub) {
+    CacheSlots table = slots;
+    long hash = CacheSlots.hash(main, sub);
+    for (int i = table.home(hash); ; i = table.next(i)) {
+      long entry = table.get(i);
+      if (entry == 0 || (CacheSlots.mayBe(entry, hash) && holderOf(entry, main, sub) != null)) {
+        return entry;
+      }
+    }
+  }
+
+  private @Nullable Bytes copy(long entry, long main, int sub, boolean marks) {
+    CacheSegment segment = holderOf(entry, main, sub);
+    if (segment == null) {
+      return null;
+    }
+    if (marks) {
+      segment.markRead(CacheSlots.offset(entry));
+    }
+    return segment.copy(CacheSlots.offset(entry));
+  }
+
+  private @Nullable CacheSegment holderOf(long entry, long main, int sub) {
+    CacheSegment segment = segmentOf(entry);
+    return segment != null && segment.holds(CacheSlots.offset(entry), main, sub) ? segment : null;
+  }
+
+  private @Nullable CacheSegment segmentOf(long entry) {
+    @Nullable CacheSegment[] all = ring;
+    int number = CacheSlots.segment(entry);
+    CacheSegment segment = (CacheSegment) RING.getAcquire(all, number & (all.length - 1));
+    return entry != 0 && segment != null && segment.number == number ? segment : null;
+  }
+
+  private boolean newestFits(int size) {
+    return !segments.isEmpty() && segments.getLast().fits(size);
+  }
+
+  /**
+   * Removes the oldest segment. Its wanted records move to the newest segment, and then to the
+   * start of its own memory.
+   *
+   * @param keepsMemory whether that memory stays in the queue even if no record needs it
+   */
+  private void sweep(boolean keepsWanted, boolean keepsMemory) {
+    CacheSegment swept = segments.removeFirst();
+    swept.retire();
+    RING.setRelease(ring, swept.number & (ring.length - 1), (CacheSegment) null);
+    records -= swept.records();
+    boolean isReused = false;
+    int end = keepsWanted && swept.hasBeenRead() ? swept.used() : 0;
+    for (int at = 0, size; at < end; at += size) {
+      size = swept.sizeAt(at);
+      if (swept.isWanted(at)) {
+        // In a segment of the same age, the record would be swept again before anyone could read
+        // it.
+        if (!isReused && (!newestFits(size) || isOlderHalf(segments.getLast(), swept))) {
+          add(new CacheSegment(nextNumber, time.nanos(), swept));
+          isReused = true;
+        }
+        enter(segments.getLast(), segments.getLast().append(swept, at, size));
+      }
+    }
+    if (!isReused && keepsMemory) {
+      add(new CacheSegment(nextNumber, time.nanos(), swept));
+    } else if (!isReused) {
+      swept.free();
+      if (records < slots.count() / 16) {
+        rebuildTable();
+      }
+      countBytes();
+    }
+  }
+
+  private boolean isOlderHalf(CacheSegment segment, CacheSegment oldest) {
+    return segment.createdNanos - oldest.createdNanos < time.nanos() - segment.createdNanos;
+  }
+
+  private void add(CacheSegment segment) {
+    if (segment.number % (CacheSlots.SEGMENT_MASK / 2) == 0) {
+      rebuildTable(); // No stale entry may last until its number is used again.
+    }
+    nextNumber = (segment.number + 1) & CacheSlots.SEGMENT_MASK;
+    if (segments.size() == ring.length) {
+      @Nullable CacheSegment[] larger = new CacheSegment[2 * ring.length];
+      segments.forEach(each -> larger[each.number & (larger.length - 1)] = each);
+      ring = larger;
+    }
+    segments.addLast(segment);
+    RING.setRelease(ring, segment.number & (ring.length - 1), segment);
+    countBytes();
+  }
+
+  private void enter(CacheSegment segment, int at) {
+    records++;
+    CacheSlots table = slots;
+    if (table.isCrowded()) {
+      rebuildTable();
+      return;
+    }
+    long hash = segment.hashAt(at);
+    int i = table.home(hash);
+    while (segmentOf(table.get(i)) != null) {
+      i = table.next(i);
+    }
+    table.set(i, hash, segment.number, at);
+  }
+
+  /** Enters all records into a table that is then at most half full. */
+  private void rebuildTable() {
+    CacheSlots old = slots;
+    int count = Math.max(SLOTS_MIN, 4 * Integer.highestOneBit(records));
+    boolean isKept = count == old.count() || 2 * count == old.count();
+    CacheSlots table = isKept ? old : new CacheSlots(count);
+    if (isKept) {
+      table.clear();
+    }
+    for (CacheSegment segment : segments) {
+      for (int at = 0; at < segment.used(); at += segment.sizeAt(at)) {
+        table.add(segment.hashAt(at), segment.number, at);
+      }
+    }
+    slots = table;
+    if (!isKept) {
+      old.close();
+    }
+    countBytes();
+  }
+
+  private void countBytes() {
+    bytes = segments.isEmpty() ? 0 : (long) segments.size() * segmentBytes + slots.bytes();
+  }
+}
