@@ -51,6 +51,12 @@ final class FileVolume implements Volume {
 
   @Override
   public void lock() {
+    if (Files.exists(dataDir.resolve("snap/db"))
+        && !Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
+      throw new StartRefusal(
+          "the directory '%s' was written by etcd. Leave etcd's files as they are, and give this member a --data-dir of its own"
+              .formatted(dataDir));
+    }
     lock = Optional.of(DirectoryLock.acquire(dataDir.resolve(MemberDirectory.MEMBER)));
   }
 

@@ -59,7 +59,7 @@ final class Listener {
       try {
         bound = early.listen(addresses, options);
       } catch (IOException e) {
-        throw StartException.cannotListen(origin, e);
+        throw StartException.cannotListen(originOf(e), e);
       }
       started.addOutward("client listeners", early::stop);
     }
@@ -76,7 +76,7 @@ final class Listener {
                     store, addresses.stream().map(ListenAddress::address).toList(), options);
       }
     } catch (IOException e) {
-      throw StartException.cannotListen(origin, e);
+      throw StartException.cannotListen(originOf(e), e);
     }
   }
 
@@ -97,5 +97,18 @@ final class Listener {
                   .orElseGet(
                       () -> address.getAddress().getHostAddress() + ":" + address.getPort())));
     }
+  }
+
+  /**
+   * The transport of the client URLs also binds the separate addresses of HTTP and of the metrics.
+   */
+  private String originOf(IOException failure) {
+    String message = String.valueOf(failure.getMessage());
+    boolean isOther =
+        origin.startsWith("--")
+            && message.startsWith("listen tcp")
+            && addresses.stream()
+                .noneMatch(each -> message.endsWith(":" + each.address().getPort()));
+    return isOther ? "--listen-metrics-urls or --listen-client-http-urls" : origin;
   }
 }

@@ -40,6 +40,9 @@ public final class Follower {
   private List<String> reported = List.of();
   private Set<Long> handedOver = Set.of();
 
+  /** When the last check began that found the source blocked. */
+  private long sourceSeenNanos;
+
   private Follower(
       Retries retries, Members source, Members target, Settings settings, PrintStream out) {
     this.retries = retries;
@@ -183,6 +186,7 @@ public final class Follower {
                           "drained",
                           field("revision", copy.position.revision()),
                           field("took-ms", host.since(beganNanos).toMillis()));
+                      sourceSeenNanos = host.nanos();
                       fence.requireRaised();
                       return inquiry.underFence(prepared);
                     });
@@ -213,15 +217,29 @@ public final class Follower {
             + " stays unknown, make sure that its member has stopped, and interrupt this command.");
     try (Tasks tasks = new Tasks(retries)) {
       tasks.repeat(() -> copy.renewer.step(handedOver::contains));
-      var _ = tasks.call(() -> pass(() -> inquiry.afterSwitch(switched)));
+      var _ = tasks.call(() -> pass(() -> watchSource(switched)));
       out.printf(
-          "The source has stopped serving, and was last seen at revision %d. %s%n",
-          switched.proven().revision(), renewLastTime());
+          "The source has stopped serving, and was last seen at revision %d, %d seconds ago. It is"
+              + " unknown whether its alarm was disarmed or its users were changed in that time."
+              + " %s%n",
+          switched.proven().revision(),
+          Math.ceilDiv(host.since(sourceSeenNanos).toMillis(), 1000),
+          renewLastTime());
     } catch (InterruptedException _) {
       out.println(
           "Stopped renewing leases. The switch is complete, but it is unknown whether the source"
               + " has stopped.");
     }
+  }
+
+  private Phase.Evidence watchSource(Phase.Evidence switched)
+      throws ToolException, InterruptedException {
+    long beganNanos = host.nanos();
+    Phase.Evidence seen = inquiry.afterSwitch(switched);
+    if (!seen.source().serving().isEmpty()) {
+      sourceSeenNanos = beganNanos;
+    }
+    return seen;
   }
 
   /**

@@ -34,7 +34,8 @@ record Pairing(Side source, Side target, Claim claim, Fence fence) {
         if (!isClaimed) {
           throw new ToolException(
               "a switch to this target has blocked the source. If it has printed 'Switched', it is"
-                  + " already complete: stop the source, and exchange --from and --to for the way"
+                  + " already complete: stop the source and move the clients at once, because"
+                  + " nothing renews the target's leases. Exchange --from and --to for the way"
                   + " back. Otherwise disarm the source's alarm, and switch again with "
                   + FollowCommand.TO_IS_COPY);
         }

@@ -138,6 +138,8 @@ final class StartMistakesTest {
 
     assertThat(lastWords(ended))
         .contains("'" + scratch + "' was written by etcd", "cairnutl snapshot restore");
+    assertThat(lastWords(ServerProcess.startInVain(scratch.resolve("member"))))
+        .contains("was written by etcd");
     assertThat(scratch.resolve("member/snap/db")).hasContent("etcd's");
   }
 
