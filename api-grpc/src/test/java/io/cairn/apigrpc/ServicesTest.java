@@ -172,6 +172,7 @@ final class ServicesTest {
       service.getMethods().forEach(m -> served.add(m.getMethodDescriptor().getFullMethodName()));
     }
 
+    assertThat(served.remove(EtcdServices.INSPECTION + "/Inspect")).isTrue();
     assertThat(served).containsExactlyInAnyOrderElementsOf(wanted);
   }
 

@@ -6,7 +6,7 @@ import {keyLink} from './list.js';
 import {bar, el, quiet, table, update} from './page.js';
 
 const REFRESH_MILLIS = 3000;
-const ROWS = 10;
+const ROWS = 6;
 
 /** Each order with the figure that it compares. */
 const ORDERS = {Bytes: 'bytes', Requests: 'requests', Time: 'nanos'};
@@ -35,21 +35,22 @@ export function loadPage(_, signal) {
 
 function render(load, order) {
   const {total, silent_members: silent, lagging_watchers: lagging} = load;
-  const ranking = (title, subject, rows, name, example) => rows.length === 0 ? [] : [
+  const ranking = (title, subject, rows, name) => rows.length === 0 ? [] : [
     el('h2', {}, title),
-    table([subject, 'Kind', 'Share', 'Requests', 'Failed', 'Bytes', 'Time', 'For example'], rows.map((row) => {
+    table([subject, 'Kind', 'Share', 'Requests', 'Failed', 'Bytes', 'Time'], rows.map((row) => {
       const {requests, failures, bytes, nanos} = row.cost;
       const share = row.cost[ORDERS[order]] / (total[ORDERS[order]] || 1);
-      return [name(row), row.kind, bar(share, percent(share)), number(requests), number(failures), size(bytes), latency(nanos / 1e9), example(row)];
+      return [name(row), row.kind, bar(share, percent(share)), number(requests), number(failures), size(bytes), latency(nanos / 1e9)];
     })),
   ];
   return [
     el('p', {}, el('strong', {}, counted(total.requests, 'request')),
         ` and ${size(total.bytes)} in ${duration(load.millis / 1000)} on ${load.members.join(', ')}`),
     silent.length ? el('p', {class: 'bad'}, `Not included: ${silent.join(', ')} (down, starting, or of an older release)`) : null,
-    ranking('Clients', 'Client', load.clients, client, (row) => key(row, '')),
-    ranking('Prefixes', 'Prefix', load.prefixes, (row) => key(row, 'all keys'), client),
-    ranking('Keys', 'Key', load.keys, key, client),
+    ranking('Clients', 'Client', load.clients, client),
+    ranking('Connections', 'Connection and prefix', load.connections, (row) => [client(row), ' ', key(row, '')]),
+    ranking('Prefixes', 'Prefix', load.prefixes, (row) => key(row, 'all keys')),
+    ranking('Keys', 'Key', load.keys, key),
     el('h2', {}, 'Watchers that lag'),
     lagging.length === 0 ? quiet('No watcher lags.') : table(['Client', 'Key', 'Member', 'Revisions', 'Time'], lagging.map((lag) =>
       [client(lag), key(lag), lag.member, number(lag.revisions), lag.age_millis < 0 ? 'unknown' : duration(lag.age_millis / 1000)])),

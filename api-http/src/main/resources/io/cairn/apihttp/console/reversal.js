@@ -1,6 +1,7 @@
 // Plans and writes the return of some ranges to a former revision, by the rules of `cairnutl undo`.
-import {call} from './api.js';
+import {call, inspect, stream} from './api.js';
 import {counted, hexId, size} from './format.js';
+import {inspected, wire} from './ranges.js';
 import {snapshot} from './store.js';
 
 /** The browser holds both states in memory. */
@@ -49,6 +50,30 @@ export async function write(steps, signal) {
     const {header, responses} = await call('kv/txn', {success: batch.map(guarded)}, {signal});
     batch.forEach((step, at) => Object.assign(step, responses[at].response_txn.succeeded ? {revision: header.revision} : {outcome: 'conflict'}));
   }
+}
+
+/** Gives the outcome `conflict` to the keys that were created and deleted again after `until`, which no guard can notice. */
+export async function skipDeletedLater(steps, ranges, until, signal) {
+  const restored = new Map(steps.filter(({outcome, revision}) => outcome === 'restore' && !revision).map((step) => [step.key, step]));
+  for (const range of ranges) {
+    const {deletions: [last]} = await inspect('History', {range: inspected(range), limit: 1}, signal);
+    const request = {create_request: {...wire(range), start_revision: Number(until) + 1, filters: ['NOPUT']}};
+    for await (const {events = [], canceled} of last?.last_revision > until ? stream('watch', [request], signal) : []) {
+      if (canceled) {
+        throw new Error('The history has been compacted. Make a new preview.');
+      }
+      events.forEach(({kv}) => Object.assign(restored.get(kv.key) ?? {}, {outcome: 'conflict'}));
+      if (events.at(-1)?.kv.mod_revision >= last.last_revision) {
+        break;
+      }
+    }
+  }
+}
+
+/** The steps that take back those that have been written. */
+export function reversed(steps) {
+  return steps.filter(({revision}) => revision).map(({key, former, seen, revision}) =>
+    ({key, former: seen, seen: former && {mod_revision: revision}, outcome: !seen ? 'remove' : former ? 'revert' : 'restore'}));
 }
 
 function guarded({key, former, seen}) {

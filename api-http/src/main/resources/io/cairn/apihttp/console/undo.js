@@ -1,11 +1,11 @@
 // The Undo page: the changes of a prefix, a preview of going back, and its result.
-import {inspect, user} from './api.js';
+import {call, inspect, user} from './api.js';
 import {fromBase64, read} from './bytes.js';
 import {counted, number, timeOf} from './format.js';
 import {keyLink, undoAddress} from './list.js';
 import {attempt, button, el, quiet, table} from './page.js';
 import {inspected, prefixRange, readable} from './ranges.js';
-import {ACTIONS, plan, write} from './reversal.js';
+import {ACTIONS, plan, reversed, skipDeletedLater, write} from './reversal.js';
 
 const BURSTS = 10;
 const KEYS_SHOWN = 20;
@@ -17,7 +17,7 @@ const OUTCOMES = {
   remove: ['New keys to remove', 'New keys removed'],
   conflict: ['Skipped, because they have changed since'],
   ended: ['Skipped, because their lease has ended'],
-  lock: ['Skipped, because they belong to a lock or an election'],
+  lock: ['Skipped, because they are named after their lease, like the keys of a lock'],
   kept: ['Changed or new keys that are kept'],
 };
 
@@ -31,15 +31,19 @@ export function undoPage(address, signal) {
   const chosen = () => ['restore', ...boxes.filter(({checked}) => checked).map(({name}) => name)];
   const list = async () => changes.replaceChildren(...await recent(await ranges(), (revision) => {
     point.value = revision;
-    return preview(revision, undefined, chosen());
+    return preview(revision);
   }, signal));
-  const preview = async (revision, until, actions) => {
+  const preview = async (revision) => {
     result.replaceChildren(quiet('Comparing …'));
-    const steps = await plan(await ranges(), revision, until, actions, signal).finally(() => result.replaceChildren());
+    const until = (await call('maintenance/status', {}, {signal})).header.revision;
+    offer(await plan(await ranges(), revision, until, chosen(), signal).finally(() => result.replaceChildren()), revision, until);
+  };
+  const offer = (steps, revision, until) => {
     const count = steps.filter(({outcome}) => ACTIONS.includes(outcome)).length;
     const apply = button(`Write ${counted(count, 'key')}`, async () => {
       apply.disabled = true;
       try {
+        await skipDeletedLater(steps, await ranges(), until, signal);
         await write(steps, signal);
       } catch (error) {
         apply.disabled = false;
@@ -47,7 +51,7 @@ export function undoPage(address, signal) {
       }
       const written = steps.map((step) => step.revision).filter(Boolean);
       result.replaceChildren(outcomes(`Went back to revision ${revision}`, steps, -1,
-          written.length ? button('Undo this', () => preview(String(BigInt(written[0]) - 1n), written.at(-1), ACTIONS)) : null));
+          written.length ? button('Undo this', () => offer(reversed(steps), until, written.at(-1))) : null));
       await list();
     }, {class: 'main'});
     result.replaceChildren(outcomes(`Preview: back to revision ${revision}`, steps, 0,
@@ -66,7 +70,7 @@ export function undoPage(address, signal) {
         if (prefix.value !== address) {
           throw new Error('List the changes of the new prefix first.');
         }
-        await preview(await revisionOf(point.value.trim(), signal), undefined, chosen());
+        await preview(await revisionOf(point.value.trim(), signal));
       }, el('label', {}, 'Back to', point), el('label', {}, boxes[0], 'Also revert changed keys'), el('label', {}, boxes[1], 'Also remove new keys'),
       el('button', {}, 'Preview')),
       result,

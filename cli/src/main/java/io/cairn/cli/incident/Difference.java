@@ -50,6 +50,14 @@ record Difference(Bytes key, @Nullable KeyValue former, @Nullable KeyValue seen)
     }
   }
 
+  /** The difference that an undo of this one leaves. The revision of its write is unknown. */
+  Difference reversed() {
+    return new Difference(
+        key,
+        seen,
+        former == null ? null : new KeyValue(key, 0, 0, 0, former.value(), former.lease()));
+  }
+
   /** What undoes the difference. */
   Outcome action() {
     return former == null ? Outcome.REMOVE : seen == null ? Outcome.RESTORE : Outcome.REVERT;
@@ -82,25 +90,28 @@ record Difference(Bytes key, @Nullable KeyValue former, @Nullable KeyValue seen)
             ? new DeleteRequest(KeyRange.single(key), false)
             : new PutRequest(key, former.value(), former.lease(), false, false, false);
     return new TxnRequest(
-        List.of(is(Compare.Target.MOD, seen == null ? 0 : seen.modRevision())),
+        seen == null || seen.modRevision() == 0
+            ? hasContent(seen)
+            : List.of(is(Compare.Target.MOD, seen.modRevision())),
         List.of(write),
         List.of());
   }
 
   /** The transaction that succeeds if the difference has been undone already. */
   TxnRequest check() {
-    return new TxnRequest(
-        former == null
-            ? List.of(is(Compare.Target.MOD, 0))
-            : List.of(
-                is(Compare.Target.LEASE, former.lease()),
-                new Compare(
-                    Compare.Result.EQUAL,
-                    Compare.Target.VALUE,
-                    KeyRange.single(key),
-                    new Compare.Operand.Value(former.value()))),
-        List.of(),
-        List.of());
+    return new TxnRequest(hasContent(former), List.of(), List.of());
+  }
+
+  private List<Compare> hasContent(@Nullable KeyValue kv) {
+    return kv == null
+        ? List.of(is(Compare.Target.MOD, 0))
+        : List.of(
+            is(Compare.Target.LEASE, kv.lease()),
+            new Compare(
+                Compare.Result.EQUAL,
+                Compare.Target.VALUE,
+                KeyRange.single(key),
+                new Compare.Operand.Value(kv.value())));
   }
 
   private Compare is(Compare.Target target, long value) {

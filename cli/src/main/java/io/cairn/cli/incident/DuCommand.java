@@ -58,7 +58,7 @@ public final class DuCommand implements Command {
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     Report report = Report.of(arguments, terminal);
-    Bytes prefix = Bytes.utf8(arguments.matchedPositionalValue(0, ""));
+    Bytes prefix = Inquiries.prefix(arguments);
     Bytes separator = Bytes.utf8(arguments.matchedOptionValue(SEPARATOR, "/"));
     if (separator.length() != 1) {
       throw new ToolException(SEPARATOR + " must be one ASCII character", ToolException.ARGUMENTS);

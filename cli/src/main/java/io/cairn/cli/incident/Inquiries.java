@@ -7,6 +7,8 @@ import io.cairn.cli.command.ToolException;
 import io.cairn.cli.inspection.InspectionJson;
 import io.cairn.cli.inspection.Question;
 import io.cairn.client.CairnClient;
+import io.cairn.environment.Printable;
+import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import picocli.CommandLine.ParseResult;
@@ -46,5 +48,14 @@ final class Inquiries {
       throw new ToolException(name + " must be between 1 and " + max, ToolException.ARGUMENTS);
     }
     return (int) given;
+  }
+
+  static Bytes prefix(ParseResult arguments) throws ToolException {
+    String given = arguments.matchedPositionalValue(0, "");
+    if (given.indexOf(0xfffd) >= 0) {
+      throw new ToolException(
+          "the prefix is not UTF-8; write such bytes as \\xNN", ToolException.ARGUMENTS);
+    }
+    return Printable.parse(given);
   }
 }

@@ -10,7 +10,7 @@ enum Outcome {
   KEPT_CHANGED("Changed keys, kept without --revert-changed"),
   KEPT_NEW("New keys, kept without --remove-new"),
   LEASE_ENDED("Skipped, because their lease has ended"),
-  LOCK("Skipped, because they belong to a lock or an election"),
+  LOCK("Skipped, because they are named after their lease, like the keys of a lock or an election"),
   CONFLICT("Skipped, because they changed after the revision of --until"),
   REFUSED("Refused by the cluster");
 

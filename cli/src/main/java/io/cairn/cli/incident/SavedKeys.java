@@ -51,6 +51,10 @@ final class SavedKeys implements Iterable<KeyValue>, AutoCloseable {
     var _ = index.writer().tombstone(key, end++, 0);
   }
 
+  boolean contains(Bytes key) {
+    return index.writer().get(key, IndexReader.LATEST) != null;
+  }
+
   /** Iterates in key order. */
   @Override
   public Iterator<KeyValue> iterator() {

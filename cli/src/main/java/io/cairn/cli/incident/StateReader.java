@@ -5,6 +5,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.Entry;
 import io.cairn.client.Keys;
 import io.cairn.client.Listing;
+import io.cairn.client.Watch;
 import io.cairn.kernel.records.RevisionKey;
 import io.cairn.restore.RestoreSource;
 import io.cairn.spi.store.Bytes;
@@ -57,6 +58,21 @@ record StateReader(Bytes prefix, Pattern pattern) {
               .formatted(Math.max(1, source.compactRevision()), newest));
     }
     return revision == 0 ? newest : revision;
+  }
+
+  /** Copies the keys that have been deleted after {@code revision}, without values. */
+  void deletedAfter(CairnClient client, long revision, SavedKeys target) {
+    try (Watch watch =
+        client.watch(
+            Keys.prefix(prefix.toByteArray()),
+            revision + 1,
+            change -> {
+              if (change.isDeletion()) {
+                target.put(new KeyValue(Bytes.of(change.keyBytes()), 0, 0, 0, Bytes.EMPTY, 0));
+              }
+            })) {
+      watch.sync();
+    }
   }
 
   private boolean selects(Bytes key) {

@@ -41,7 +41,7 @@ public final class TopCommand implements Command {
                         + " that lag."))
         .addOption(SharedOptions.text(SORT, "MEASURE", "bytes, requests or time; default bytes."))
         .addOption(SharedOptions.text(LAST, "DURATION", "The period, at most 5m; default 1m."))
-        .addOption(SharedOptions.text(LIMIT, "N", "The rows of each table; default 10."));
+        .addOption(SharedOptions.text(LIMIT, "N", "The rows of each table; default 5."));
   }
 
   @Override
@@ -57,7 +57,7 @@ public final class TopCommand implements Command {
                     SORT + " must be bytes, requests or time", ToolException.ARGUMENTS));
     Question question =
         new Question.Top(
-            seconds(arguments), order, Inquiries.count(arguments, LIMIT, 10, Load.ROWS_MAX));
+            seconds(arguments), order, Inquiries.count(arguments, LIMIT, 5, Load.ROWS_MAX));
     try (CairnClient client = new EtcdctlOptions(arguments).connect()) {
       Load load = Inquiries.ask(client, question, Load.class);
       if (report.isJson()) {
@@ -104,33 +104,25 @@ public final class TopCommand implements Command {
     Function<Load.Row, String> client = row -> client(row.user(), row.address());
     Function<Load.Row, String> key = row -> Printable.of(row.key());
     record Part(
-        String title,
-        List<Load.Row> rows,
-        String subject,
-        Function<Load.Row, String> name,
-        Function<Load.Row, String> example) {}
+        String title, List<Load.Row> rows, String subject, Function<Load.Row, String> name) {}
     for (Part part :
         List.of(
-            new Part("Clients", load.clients(), "CLIENT", client, key),
+            new Part("Clients", load.clients(), "CLIENT", client),
+            new Part(
+                "Connections",
+                load.connections(),
+                "CONNECTION AND PREFIX",
+                row -> client.apply(row) + "  " + key.apply(row)),
             new Part(
                 "Prefixes",
                 load.prefixes(),
                 "PREFIX",
-                row -> row.key().isEmpty() ? "(all keys)" : key.apply(row),
-                client),
-            new Part("Keys", load.keys(), "KEY", key, client))) {
+                row -> row.key().isEmpty() ? "(all keys)" : key.apply(row)),
+            new Part("Keys", load.keys(), "KEY", key))) {
       report.table(
           part.title() + " by " + order.name().toLowerCase(Locale.ROOT),
           5,
-          List.of(
-              "SHARE",
-              "REQUESTS",
-              "FAILED",
-              "BYTES",
-              "TIME",
-              "KIND",
-              part.subject(),
-              "FOR EXAMPLE"),
+          List.of("SHARE", "REQUESTS", "FAILED", "BYTES", "TIME", "KIND", part.subject()),
           part.rows(),
           row ->
               List.of(
@@ -140,8 +132,7 @@ public final class TopCommand implements Command {
                   size(row.cost().bytes()),
                   duration(TimeUnit.NANOSECONDS.toMillis(row.cost().nanos())),
                   Printable.of(row.kind()),
-                  part.name().apply(row),
-                  part.example().apply(row)));
+                  part.name().apply(row)));
     }
     report.table(
         "Watchers that lag",

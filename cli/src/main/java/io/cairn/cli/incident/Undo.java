@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,8 +51,7 @@ final class Undo {
   private final Map<Outcome, Tally> tallies = new EnumMap<>(Outcome.class);
   private final List<Difference> batch = new ArrayList<>();
   private long batchBytes;
-  private long firstRevision;
-  private long lastRevision;
+
   private @Nullable String firstRefusal;
 
   Undo(StoreService store, Set<Outcome> actions, boolean writes, long listedMax) {
@@ -61,8 +61,39 @@ final class Undo {
     this.listedMax = listedMax;
   }
 
-  void run(Iterable<KeyValue> former, Iterable<KeyValue> seen) throws ToolException {
-    Difference.forEach(former.iterator(), seen.iterator(), this::add);
+  /**
+   * Undoes the differences. No guard can tell that an absent key {@code wasDeletedLater} once more.
+   */
+  void run(Iterable<KeyValue> former, Iterable<KeyValue> seen, Predicate<Bytes> wasDeletedLater)
+      throws ToolException {
+    Difference.forEach(
+        former.iterator(),
+        seen.iterator(),
+        difference -> {
+          if (!actions.contains(difference.action())) {
+            count(
+                difference,
+                difference.action() == Outcome.REMOVE ? Outcome.KEPT_NEW : Outcome.KEPT_CHANGED);
+          } else if (difference.action() == Outcome.RESTORE
+              && wasDeletedLater.test(difference.key())) {
+            count(difference, Outcome.CONFLICT);
+          } else {
+            add(difference);
+          }
+        });
+    flush();
+  }
+
+  /** Takes back what {@link #run} has written, for the keys that still have that content. */
+  void reverse(Iterable<KeyValue> former, Iterable<KeyValue> seen) throws ToolException {
+    Difference.forEach(
+        former.iterator(),
+        seen.iterator(),
+        difference -> {
+          if (actions.contains(difference.action())) {
+            add(difference.reversed());
+          }
+        });
     flush();
   }
 
@@ -70,26 +101,11 @@ final class Undo {
     return tallies;
   }
 
-  /** The revision of the first write; 0 if there was none. */
-  long firstRevision() {
-    return firstRevision;
-  }
-
-  long lastRevision() {
-    return lastRevision;
-  }
-
   Optional<String> firstRefusal() {
     return Optional.ofNullable(firstRefusal);
   }
 
   private void add(Difference difference) throws ToolException {
-    if (!actions.contains(difference.action())) {
-      count(
-          difference,
-          difference.action() == Outcome.REMOVE ? Outcome.KEPT_NEW : Outcome.KEPT_CHANGED);
-      return;
-    }
     if (batch.size() == BATCH_KEYS || batchBytes + difference.bytes() > BATCH_BYTES) {
       flush();
     }
@@ -146,8 +162,7 @@ final class Undo {
     for (int i = 0; i < keys.size(); i++) {
       if (succeeded(written, i, keys)) {
         count(keys.get(i), keys.get(i).action());
-        lastRevision = written.header().revision();
-        firstRevision = firstRevision == 0 ? lastRevision : firstRevision;
+
       } else {
         unwritten.add(keys.get(i));
       }

@@ -17,7 +17,6 @@ import io.cairn.environment.FileFailure;
 import io.cairn.environment.Printable;
 import io.cairn.kernel.inspection.Changes;
 import io.cairn.kernel.inspection.RevisionClock;
-import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
 import java.io.IOException;
@@ -47,6 +46,7 @@ public final class UndoCommand implements Command {
   private static final String MATCH = "--match";
   private static final String REVERT_CHANGED = "--revert-changed";
   private static final String REMOVE_NEW = "--remove-new";
+  private static final String REVERSE = "--reverse";
   private static final String LIMIT = "--limit";
   private static final int LIMIT_DEFAULT = 10;
 
@@ -88,6 +88,7 @@ public final class UndoCommand implements Command {
             SharedOptions.toggle(REVERT_CHANGED, "Also give changed keys their former values."))
         .addOption(
             SharedOptions.toggle(REMOVE_NEW, "Also delete the keys that did not exist then."))
+        .addOption(SharedOptions.toggle(REVERSE, "Take back the undo that had the same options."))
         .addOption(SharedOptions.toggle(APPLY, "Write, instead of showing a preview."))
         .addOption(SharedOptions.text(LIMIT, "N", "The rows of each list; default 10."));
   }
@@ -95,8 +96,7 @@ public final class UndoCommand implements Command {
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     UndoReport report = new UndoReport(Report.of(arguments, terminal));
-    StateReader keys =
-        new StateReader(Bytes.utf8(arguments.matchedPositionalValue(0, "")), pattern(arguments));
+    StateReader keys = new StateReader(Inquiries.prefix(arguments), pattern(arguments));
     check(arguments);
     try (CairnClient client = new EtcdctlOptions(arguments).connect()) {
       if (hasAny(arguments, REV, AT, BACKUP, ARCHIVE)) {
@@ -125,7 +125,7 @@ public final class UndoCommand implements Command {
         "a backup has no times; leave out --at, or use --rev");
     refuse(
         !hasAny(arguments, REV, AT, BACKUP)
-            && hasAny(arguments, APPLY, MATCH, REVERT_CHANGED, REMOVE_NEW, ARCHIVE),
+            && hasAny(arguments, APPLY, MATCH, REVERSE, REVERT_CHANGED, REMOVE_NEW, ARCHIVE),
         "name the state to go back to with --rev, --at or --backup; with only a prefix, the command"
             + " lists the changes");
     refuse(
@@ -133,6 +133,9 @@ public final class UndoCommand implements Command {
         "--apply needs the --until that a preview names, so run the command without --apply first;"
             + " '--until now' does without a preview");
     long until = revision(arguments, UNTIL);
+    refuse(
+        hasAny(arguments, REVERSE) && until == 0,
+        "--reverse needs the --rev and --until that the undo has printed");
     refuse(
         !hasAny(arguments, BACKUP, ARCHIVE) && until != 0 && until < revision(arguments, REV),
         "--until must not be before --rev");
@@ -159,23 +162,42 @@ public final class UndoCommand implements Command {
     Path scratch =
         Path.of(System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
     try (SavedKeys former = new SavedKeys(scratch);
-        SavedKeys seen = new SavedKeys(scratch)) {
+        SavedKeys seen = new SavedKeys(scratch);
+        SavedKeys deleted = new SavedKeys(scratch)) {
       long revision = readFormer(client, keys, arguments, terminal, former);
+      boolean isReverse = arguments.matchedOptionValue(REVERSE, false);
       long until =
-          read(client, keys, revision(arguments, UNTIL), seen, "preview again without --until");
+          read(
+              client,
+              keys,
+              revision(arguments, UNTIL),
+              seen,
+              isReverse ? "the undo can no longer be reversed" : "preview again without --until");
+      var run = new UndoReport.Run(revision, until, writes, hasAny(arguments, AT), isReverse);
+      if (writes) {
+        terminal
+            .err()
+            .println("Writing. After an interruption, repeat the command " + run.repetition());
+      }
       try {
-        undo.run(former, seen);
+        if (isReverse) {
+          undo.reverse(former, seen);
+        } else {
+          if (revision(arguments, UNTIL) != 0) {
+            keys.deletedAfter(client, until, deleted);
+          }
+          undo.run(former, seen, deleted::contains);
+        }
+      } catch (CairnException e) {
+        throw new ToolException(e.getMessage(), e);
       } catch (ToolException e) {
         if (!writes) {
           throw e;
         }
-        report.result(undo, true, revision, until, false);
-        throw new ToolException(
-            "%s; the undo is incomplete. To continue it, repeat the command with --rev %d --until %d"
-                .formatted(e.getMessage(), revision, until),
-            e);
+        report.result(undo, run);
+        throw incomplete(e, run, hasAny(arguments, BACKUP, ARCHIVE));
       }
-      report.result(undo, writes, revision, until, hasAny(arguments, AT));
+      report.result(undo, run);
     } catch (IOException | UncheckedIOException e) {
       throw new ToolException(
           "cannot keep a copy of the keys in '%s': %s; set TMPDIR to a writable directory with free space"
@@ -191,6 +213,26 @@ public final class UndoCommand implements Command {
       throw new ToolException(
           "the cluster has refused some keys: " + Printable.of(undo.firstRefusal().get()));
     }
+  }
+
+  private static ToolException incomplete(
+      ToolException failure, UndoReport.Run run, boolean hasCopy) {
+    // The usual remedy for a full store would destroy the keys that are to return.
+    if (!hasCopy
+        && (failure.refusal() instanceof Reason.NoSpace
+            || failure.refusal() instanceof Reason.IndexFull)) {
+      return new ToolException(
+          "the store is full, and a compaction would discard the former keys. First run 'cairnutl"
+              + " snapshot save FILE'. Then free space, and preview again with: --backup FILE --rev"
+              + " "
+              + run.revision(),
+          failure);
+    }
+    return new ToolException(
+        failure.getMessage()
+            + "; the undo is incomplete. To continue it, repeat the command "
+            + run.repetition(),
+        failure);
   }
 
   /** Copies the state to go back to, and returns its revision. */
@@ -231,8 +273,8 @@ public final class UndoCommand implements Command {
       throw new ToolException(
           "no member knows the revision of "
               + time
-              + ", because members remember times only for some hours and not across a restart; use"
-              + " --rev, or add --archive-url");
+              + ", because a member remembers times only since its start, and only for some hours;"
+              + " use a later time or --rev, or add --archive-url");
     }
     return revision;
   }

@@ -21,14 +21,8 @@ record UndoReport(Report report) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  /** The result as JSON. The revisions of the writes are 0 if there were none. */
-  record Result(
-      boolean applied,
-      long revision,
-      long until,
-      long firstWrite,
-      long lastWrite,
-      Map<String, Undo.Tally> outcomes) {}
+  /** The result as JSON. */
+  record Result(boolean applied, long revision, long until, Map<String, Undo.Tally> outcomes) {}
 
   void list(Changes changes) {
     if (report.isJson()) {
@@ -71,20 +65,35 @@ record UndoReport(Report report) {
         });
   }
 
-  void result(Undo undo, boolean applied, long revision, long until, boolean isByTime) {
+  /** One run between two revisions. */
+  record Run(long revision, long until, boolean writes, boolean isByTime, boolean isReverse) {
+    /** The words that follow "repeat the command", so that it selects the same keys. */
+    String repetition() {
+      return "%swith: --rev %d --until %d"
+          .formatted(isByTime ? "without --at and " : "", revision, until);
+    }
+  }
+
+  void result(Undo undo, Run run) {
+    boolean applied = run.writes();
     Map<Outcome, Undo.Tally> tallies = undo.tallies();
     if (report.isJson()) {
       Map<String, Undo.Tally> named = new LinkedHashMap<>();
       tallies.forEach(
           (outcome, tally) -> named.put(outcome.name().toLowerCase(Locale.ROOT), tally));
-      report.json(
-          new Result(applied, revision, until, undo.firstRevision(), undo.lastRevision(), named));
+      report.json(new Result(applied, run.revision(), run.until(), named));
       return;
     }
     PrintStream out = report.out();
     out.printf(
-        "%s from revision %d back to revision %d%n",
-        applied ? "Undo" : "Preview of an undo", until, revision);
+        "%s%s from revision %d back to revision %d%n",
+        applied ? "" : "Preview: ",
+        run.isReverse() ? "Reversal of the undo" : "Undo",
+        run.until(),
+        run.revision());
+    if (run.revision() > run.until()) {
+      out.println("The source is ahead of this cluster, so it may come from another one.");
+    }
     tallies.forEach((outcome, tally) -> {
       out.printf("%n%s: %s%n", applied ? outcome.applied : outcome.planned, number(tally.count));
       tally.keys.forEach(key -> out.println("  " + Printable.of(key)));
@@ -97,18 +106,12 @@ record UndoReport(Report report) {
     if (Stream.of(Outcome.RESTORE, Outcome.REVERT, Outcome.REMOVE)
         .noneMatch(tallies::containsKey)) {
       out.println(applied ? "\nNo write was acknowledged." : "\nThere is nothing to write.");
-    } else if (applied) {
+    } else if (!applied) {
       out.printf(
-          "%nTo undo this run, use the same prefix and pattern with: --rev %d --until %d%s%s%n",
-          undo.firstRevision() - 1,
-          undo.lastRevision(),
-          tallies.containsKey(Outcome.REVERT) ? " --revert-changed" : "",
-          tallies.containsKey(Outcome.RESTORE) ? " --remove-new" : "");
-    } else {
-      out.printf(
-          "%nNothing was written. To write this, repeat the command%s with: --rev %d --until %d"
-              + " --apply%n",
-          isByTime ? " without --at and" : "", revision, until);
+          "%nNothing was written. To write this, repeat the command %s --apply%n",
+          run.repetition());
+    } else if (!run.isReverse()) {
+      out.printf("%nTo take this undo back, repeat the command %s --reverse%n", run.repetition());
     }
   }
 }

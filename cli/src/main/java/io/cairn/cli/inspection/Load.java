@@ -18,6 +18,7 @@ public record Load(
     List<String> silentMembers,
     Cost total,
     List<Row> clients,
+    List<Row> connections,
     List<Row> prefixes,
     List<Row> keys,
     List<Lag> laggingWatchers) {
@@ -45,8 +46,8 @@ public record Load(
   }
 
   /**
-   * The requests of one kind from a client, for a prefix, or for a key. In the row of a client,
-   * {@code key} and the port are examples. In the other rows, the client is an example.
+   * The requests of one kind from a host, from a connection for a prefix, for a prefix, or for a
+   * key. Fields in which the requests may differ are empty.
    *
    * @param user the user, or else the name in the client's certificate; empty if there is neither
    */

@@ -147,6 +147,13 @@ abstract sealed class Exchange
                   + " is a learner, which serves only reads; add a voter to the endpoints"));
       return;
     }
+    if (Reasons.find(status) instanceof Reason.NotBuiltIn absent
+        && rpc.equals(RemoteStore.INSPECT)) {
+      end(
+          new Failure(
+              Failure.Kind.FINAL, absent, closed.link().endpoint() + " cannot be inspected"));
+      return;
+    }
     Failure failure = closed.failure(status);
     if (failure.blamesMember()) {
       connection.router().suspect(closed.link());

@@ -34,7 +34,7 @@ public final class RemoteStore implements StoreService, AutoCloseable {
   /** Unlike an ordinary member list, this one does not look for a voter. */
   static final Rpc GREETING = Rpc.read("Cluster/MemberList");
 
-  private static final Rpc INSPECT = Rpc.read("cairn.Inspection/Inspect");
+  static final Rpc INSPECT = Rpc.read("cairn.Inspection/Inspect");
 
   private final Connection connection;
   private final Renewer renewer;

@@ -23,8 +23,8 @@ final class HeavyHitters {
   private static final int SLOTS = WAYS << SET_BITS;
 
   private static final class Slot {
-    @Nullable Served costliest;
-    long costliestWeight;
+    @Nullable Served first;
+
     long requests;
     long failures;
     long bytes;
@@ -43,7 +43,7 @@ final class HeavyHitters {
     for (int i = first; i < first + WAYS; i++) {
       if (subjects[i] == subject) {
         weights[i] += weight;
-        count(slots[i], request, weight);
+        count(slots[i], request);
         return;
       }
       if (weights[i] < weights[lightest]) {
@@ -55,15 +55,15 @@ final class HeavyHitters {
       weights[lightest] = -weights[lightest];
       subjects[lightest] = subject;
       clear(slots[lightest]);
-      count(slots[lightest], request, weight);
+      count(slots[lightest], request);
     }
   }
 
-  /** Empties the table. Returns the costliest request of each subject, with the cost of all. */
+  /** Empties the table. Returns one request of each subject, with the cost of all. */
   List<Served> drain() {
     List<Served> all = new ArrayList<>();
     for (Slot slot : slots) {
-      if (slot.costliest instanceof Served(Summary request, String user, String address, var _)) {
+      if (slot.first instanceof Served(Summary request, String user, String address, var _)) {
         all.add(
             new Served(
                 request,
@@ -77,10 +77,9 @@ final class HeavyHitters {
     return all;
   }
 
-  private static void count(Slot slot, Served request, long weight) {
-    if (weight > slot.costliestWeight) {
-      slot.costliest = request;
-      slot.costliestWeight = weight;
+  private static void count(Slot slot, Served request) {
+    if (slot.first == null) {
+      slot.first = request;
     }
     slot.requests += request.cost().requests();
     slot.failures += request.cost().failures();
@@ -89,8 +88,8 @@ final class HeavyHitters {
   }
 
   private static void clear(Slot slot) {
-    slot.costliest = null;
-    slot.costliestWeight = 0;
+    slot.first = null;
+
     slot.requests = 0;
     slot.failures = 0;
     slot.bytes = 0;

@@ -191,6 +191,7 @@ final class Inspector {
         List.of(),
         rows.total(),
         rows.clients(),
+        rows.connections(),
         rows.prefixes(),
         rows.keys(),
         lags);
@@ -201,8 +202,13 @@ final class Inspector {
     Ranking rows =
         Ranking.merge(
             loads.stream()
-                .map(
-                    load -> new Ranking(load.total(), load.clients(), load.prefixes(), load.keys()))
+                .map(load ->
+                    new Ranking(
+                        load.total(),
+                        load.clients(),
+                        load.connections(),
+                        load.prefixes(),
+                        load.keys()))
                 .toList(),
             limit,
             top.order());
@@ -212,6 +218,7 @@ final class Inspector {
         silent.stream().sorted().toList(),
         rows.total(),
         rows.clients(),
+        rows.connections(),
         rows.prefixes(),
         rows.keys(),
         loads.stream()

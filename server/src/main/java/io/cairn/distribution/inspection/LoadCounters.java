@@ -16,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -61,17 +60,20 @@ final class LoadCounters {
     Summary request = served.request();
     // The seed is unknown to clients, so they cannot choose keys with equal hashes.
     long seed = createdNanos + request.kind().label.hashCode();
+    int hostLength = hostLength(served.address());
     long client =
-        hash(
-            hash(seed, served.user(), served.user().length()),
-            served.address(),
-            Ranking.hostLength(served.address()));
+        hash(hash(seed, served.user(), 0, served.user().length()), served.address(), 0, hostLength);
     Bytes key = request.range().key();
     int prefixLength = request.prefixLength();
     long prefix = hash(seed, key, 0, prefixLength);
     stripes
         .get((int) (Thread.currentThread().threadId() % STRIPES))
-        .add(served, client, prefix, hash(prefix, key, prefixLength, key.length()));
+        .add(
+            served,
+            client,
+            hash(client + prefix, served.address(), hostLength, served.address().length()),
+            prefix,
+            hash(prefix, key, prefixLength, key.length()));
     if (!isCounting.get() && isCounting.compareAndSet(false, true)) {
       lane.execute(this::beginInterval);
     }
@@ -120,16 +122,21 @@ final class LoadCounters {
     return Ranking.merge(parts.toList(), Load.ROWS_MAX, Load.Order.values());
   }
 
-  private static long hash(long seed, String text, int length) {
+  private static long hash(long seed, String text, int from, int to) {
     long hash = seed;
     long word = 0;
-    for (int at = 0; at < length; at++) {
+    for (int at = from; at < to; at++) {
       word = word << Character.SIZE | text.charAt(at);
       if (at % 4 == 3) {
         hash = mix(hash, word);
       }
     }
-    return mix(mix(hash, word), length);
+    return mix(mix(hash, word), to);
+  }
+
+  /** A client is known by its host, because a script has a new port for each request. */
+  private static int hostLength(String address) {
+    return Math.max(0, address.lastIndexOf(':'));
   }
 
   private static long hash(long seed, Bytes key, int from, int to) {
@@ -151,6 +158,7 @@ final class LoadCounters {
 
   private static final class Stripe {
     private final HeavyHitters clients = new HeavyHitters();
+    private final HeavyHitters connections = new HeavyHitters();
     private final HeavyHitters prefixes = new HeavyHitters();
     private final HeavyHitters keys = new HeavyHitters();
     private long requests;
@@ -158,12 +166,13 @@ final class LoadCounters {
     private long bytes;
     private long nanos;
 
-    synchronized void add(Served served, long client, long prefix, long key) {
+    synchronized void add(Served served, long client, long connection, long prefix, long key) {
       requests += served.cost().requests();
       failures += served.cost().failures();
       bytes += served.cost().bytes();
       nanos += served.cost().nanos();
       clients.add(client, served);
+      connections.add(connection, served);
       KeyRange range = served.request().range();
       if (!range.key().isEmpty()) {
         prefixes.add(prefix, served);
@@ -179,25 +188,22 @@ final class LoadCounters {
       failures = 0;
       bytes = 0;
       nanos = 0;
-      Function<Summary, Bytes> prefix =
-          request -> request.range().key().slice(0, request.prefixLength());
       return new Ranking(
           total,
-          rows(clients, prefix),
-          rows(prefixes, prefix),
-          rows(keys, request -> request.range().key()));
-    }
-
-    private static List<Load.Row> rows(HeavyHitters table, Function<Summary, Bytes> name) {
-      return table.drain().stream()
-          .map(each ->
-              new Load.Row(
-                  each.request().kind().label,
-                  each.user(),
-                  each.address(),
-                  name.apply(each.request()),
-                  each.cost()))
-          .toList();
+          clients.drain().stream()
+              .map(each ->
+                  each.row(
+                      each.user(),
+                      each.address().substring(0, hostLength(each.address())),
+                      Bytes.EMPTY))
+              .toList(),
+          connections.drain().stream()
+              .map(each -> each.row(each.user(), each.address(), each.prefix()))
+              .toList(),
+          prefixes.drain().stream().map(each -> each.row("", "", each.prefix())).toList(),
+          keys.drain().stream()
+              .map(each -> each.row("", "", each.request().range().key()))
+              .toList());
     }
   }
 }

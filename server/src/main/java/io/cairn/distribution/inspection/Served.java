@@ -2,6 +2,7 @@
 package io.cairn.distribution.inspection;
 
 import io.cairn.cli.inspection.Load;
+import io.cairn.spi.store.Bytes;
 
 /** A request that has ended, with its client and its cost. */
 record Served(Summary request, String user, String address, Load.Cost cost) {
@@ -11,5 +12,13 @@ record Served(Summary request, String user, String address, Load.Cost cost) {
    */
   long weight() {
     return 1 + (cost.bytes() >> 10) + (cost.nanos() >> 20);
+  }
+
+  Bytes prefix() {
+    return request.range().key().slice(0, request.prefixLength());
+  }
+
+  Load.Row row(String rowUser, String rowAddress, Bytes key) {
+    return new Load.Row(request.kind().label, rowUser, rowAddress, key, cost);
   }
 }

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 public final class Printable {
   private static final Pattern UNSEEN = Pattern.compile("[\\p{C}\\p{Zl}\\p{Zp}]");
   private static final Pattern NOT_ASCII = Pattern.compile("[^ -~]");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\(?:x(\\p{XDigit}{2})|\\\\)");
   private static final HexFormat ESCAPES = HexFormat.of().withPrefix("\\x");
 
   private Printable() {}
@@ -29,6 +30,19 @@ public final class Printable {
 
   public static String of(String text) {
     return escape(text, UNSEEN, UTF_8);
+  }
+
+  /** The inverse of {@link #of(Bytes)}. */
+  public static Bytes parse(String text) {
+    return Bytes.of(
+        ESCAPE
+            .matcher(new String(text.getBytes(UTF_8), ISO_8859_1))
+            .replaceAll(found ->
+                Matcher.quoteReplacement(
+                    found.group(1) == null
+                        ? "\\"
+                        : Character.toString(HexFormat.fromHexDigits(found.group(1)))))
+            .getBytes(ISO_8859_1));
   }
 
   /** Escapes the invisible characters that JSON permits in strings. */

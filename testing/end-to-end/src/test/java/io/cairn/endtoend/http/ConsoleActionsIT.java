@@ -100,7 +100,7 @@ final class ConsoleActionsIT {
 
   @Test
   void deletedFolderIsPreviewedAndReturnsWithoutOverwriting() throws Exception {
-    for (String key : new String[] {"lost/a", "lost/b", "lost/<i>c"}) {
+    for (String key : new String[] {"lost/a", "lost/b", "lost/<i>c", "lost/d"}) {
       server.putLocally(key, "old");
     }
     var _ =
@@ -111,12 +111,14 @@ final class ConsoleActionsIT {
 
     browser.click("button", "Undo changes");
     browser.click("button", "Go back to before");
-    browser.awaitText("Deleted keys to restore: 3");
+    browser.awaitText("Deleted keys to restore: 4");
+    server.putLocally("lost/d", "later");
+    var _ = server.send(server.request("/kv/lost/d").DELETE());
     server.putLocally("lost/b", "later");
-    browser.click("button", "Write 3 keys");
+    browser.click("button", "Write 4 keys");
 
     browser.awaitText("Deleted keys restored: 2");
-    assertThat(browser.text()).contains("lost/<i>c", "changed since: 1");
+    assertThat(browser.text()).contains("lost/<i>c", "changed since: 2");
     assertThat(server.get("/kv/lost/a").body()).isEqualTo("old");
     browser.click("button", "Undo this");
     browser.click("button", "Write 2 keys");

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.http;
 
+import io.cairn.spi.store.Alarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.client.CairnClient;
@@ -71,18 +72,21 @@ final class IncidentIT {
     String apply = "undo /a/ " + advice(run("undo /a/ --rev " + before));
     store.put("/a/7", "later");
     store.delete("/a/changed");
+    store.put("/a/9", "later");
+    store.delete("/a/9");
     String result = run(apply);
 
-    assertThat(result).contains("restored: 249", "--until: 1\n  /a/7\n");
+    assertThat(result).contains("restored: 248", "--until: 2\n", "/a/7\n", "/a/9\n");
     assertThat(keys("/a/"))
-        .hasSize(251)
+        .hasSize(250)
         .containsEntry("/a/7", "later")
         .containsEntry("/a/8", "old")
         .doesNotContainKey("/a/changed");
-    assertThat(run(apply)).contains("Already as they were: 249");
+    assertThat(run(apply)).contains("Already as they were: 248");
     store.put("/a/newer", "x");
+    store.put("/a/8", "later");
     run("undo /a/ --apply " + advice(result));
-    assertThat(keys("/a/")).containsOnlyKeys("/a/7", "/a/new", "/a/newer");
+    assertThat(keys("/a/")).containsOnlyKeys("/a/7", "/a/8", "/a/new", "/a/newer");
   }
 
   @Test
@@ -131,7 +135,7 @@ final class IncidentIT {
     for (String command : List.of("top", "du", "undo /")) {
       assertThat(as("shop", command, 1)).contains("PermissionDenied");
     }
-    assertThat(as("shop", "undo /shop/ --until now --apply --rev " + before, 1))
+    assertThat(as("shop", "undo /shop/\\x1b --until now --apply --rev " + before, 1))
         .contains("Refused by the cluster: 1\n  /shop/\\x1b[2J\\xc2\\x9b");
     assertThat(keys("/shop/")).isEmpty();
   }
@@ -148,7 +152,8 @@ final class IncidentIT {
 
     assertThat(run("top --limit 1"))
         .containsPattern(" 20 +0 +2.3 MiB .* put +root@127.0.0.1:\\d+ +/d/\n")
-        .containsPattern("put +/d/hot ");
+        .containsPattern("put +/d/hot")
+        .contains(" root@127.0.0.1\n");
     assertThat(Files.readString(directory.resolve("log")))
         .containsPattern("request stats.*127.0.0.1:.*\"user\":\"root\".*KV/Put.*/d/hot")
         .doesNotContain("confidential");
@@ -172,8 +177,38 @@ final class IncidentIT {
   }
 
   @Test
+  void adviceForAFullStoreKeepsTheDeletedKeys() throws Exception {
+    long before = store.put("/f/key", "x");
+    store.delete("/f/key");
+    setQuotaAlarm(Alarm.Action.ACTIVATE);
+    String refusal;
+    try {
+      refusal = as("root", "undo /f/ --until now --apply --rev " + before, 1);
+      assertThat(run("du /f/")).contains("/f/key (deleted)");
+      run("snapshot save FILE");
+      store.compact(before + 1);
+    } finally {
+      setQuotaAlarm(Alarm.Action.DEACTIVATE);
+    }
+
+    run("undo /f/ --until now --apply " + advice(refusal));
+
+    assertThat(keys("/f/")).containsOnlyKeys("/f/key");
+  }
+
+  @Test
   void timeBeforeTheStartIsRefused() throws Exception {
     assertThat(as("root", "undo / --at 2020-01-01T00:00Z", 1)).contains("no member knows", "--rev");
+  }
+
+  private void setQuotaAlarm(Alarm.Action action) {
+    var _ =
+        server
+            .store()
+            .maintenance()
+            .alarm(Caller.LOCAL, action, new Alarm(1, Alarm.Kind.NOSPACE))
+            .toCompletableFuture()
+            .join();
   }
 
   private Map<String, String> keys(String prefix) {
