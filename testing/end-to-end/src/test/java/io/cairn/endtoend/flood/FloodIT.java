@@ -80,7 +80,7 @@ final class FloodIT {
         .onClose(server::close);
   }
 
-  /** Creates what the floods refer to, and fills the value cache. */
+  /** Creates what the floods refer to, and fills the record cache. */
   private static void prepare(GrpcClient client) {
     put(client, Flood.MEDIUM_KEY.toStringUtf8(), 60_000);
     for (long id = 1; id <= Flood.WAITING_LEASE; id++) {
