@@ -2,6 +2,7 @@
 package io.cairn.kernel.kv;
 
 import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.environment.Scale;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.LongRangeResult;
 import io.cairn.spi.store.RangeResult;
@@ -31,7 +32,9 @@ final class SortedRangePages implements RangeStream {
   public CompletionStage<Part> next() {
     List<Bytes> kvs = range.kvs();
     int end = given;
-    for (long bytes = 0; end < kvs.size() && bytes < LongRangeResult.PART_BYTES; end++) {
+    for (long bytes = 0;
+        end < kvs.size() && bytes < Scale.bytes(LongRangeResult.PART_BYTES);
+        end++) {
       bytes += kvs.get(end).length();
     }
     List<Bytes> part = kvs.subList(given, end);

@@ -3,6 +3,7 @@ package io.cairn.kernel.records;
 
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.cairn.spi.environment.Scale;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
@@ -60,6 +61,10 @@ final class CacheSlots implements AutoCloseable {
   }
 
   static long hash(long main, int sub) {
+    return mix(Scale.hashed(main), Scale.hashed(sub));
+  }
+
+  private static long mix(long main, long sub) {
     long h = (main >>> LINE_BITS) * 0x9e37_79b9_7f4a_7c15L + sub * 0xc2b2_ae3d_27d4_eb4fL;
     h = (h ^ (h >>> 32)) * 0xd6e8_feb8_6659_fd93L;
     h ^= h >>> 32;

@@ -82,6 +82,8 @@ final class AuditedEngine implements ForwardingEngine {
       if (!receiving) {
         recall();
         member.rebuild().received();
+      } else {
+        member.rebuild().receivesPart();
       }
       return;
     }

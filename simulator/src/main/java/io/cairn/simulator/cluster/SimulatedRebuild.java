@@ -40,6 +40,7 @@ final class SimulatedRebuild {
   private boolean hasFoundDamage;
 
   private boolean areFaultsOver;
+  private int interruptionsLeft = 2;
 
   /** The damage that the engine may still have. */
   private @Nullable Damage damage;
@@ -195,16 +196,37 @@ final class SimulatedRebuild {
     if (!member.isUp() && !areFaultsOver && rng.below(2) == 0) {
       cluster.reached().count("power cuts at the end of a rebuild");
       member.crashWithin(rng.below(OPERATIONS_MAX));
-      cluster
-          .queue()
-          .after(
-              SCRUB_NANOS / 2,
-              member + " gets power",
-              () -> {
-                if (!areFaultsOver && !member.isRemoved()) {
-                  member.start();
-                }
-              });
+      restartLater(member);
     }
+  }
+
+  /** Called for each part of a snapshot. Transfers are too short for planned faults to hit them. */
+  void receivesPart() {
+    if (interruptionsLeft > 0 && rng.below(4) == 0) {
+      interruptionsLeft--;
+      cluster.queue().after(0, "a transfer is interrupted", this::interrupt);
+    }
+  }
+
+  private void interrupt() {
+    SimulatedMember victim = rng.below(2) == 0 ? member : cluster.leader();
+    if (victim != null && victim.isUp() && cluster.outside().hasFaults()) {
+      cluster.reached().count("snapshots interrupted");
+      victim.crash(false);
+      restartLater(victim);
+    }
+  }
+
+  private void restartLater(SimulatedMember down) {
+    cluster
+        .queue()
+        .after(
+            SCRUB_NANOS / 2,
+            down + " gets power",
+            () -> {
+              if (!down.rebuild().areFaultsOver && !down.isRemoved()) {
+                down.start();
+              }
+            });
   }
 }

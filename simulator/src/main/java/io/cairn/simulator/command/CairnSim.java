@@ -37,6 +37,7 @@ public final class CairnSim {
 
       ci [seconds [base]]            fresh seeds for that time, 60 s by default; a base repeats a batch
       soak minutes [base]            fresh seeds for a longer time
+      seeds count [base]             that many fresh seeds, however long they take
       replay seed|schedule [--trace] runs one plan and prints what happened
       minimize seed|schedule file    writes a smaller schedule with the same failure
       check history                  checks a recorded history
@@ -47,7 +48,7 @@ public final class CairnSim {
       hunt from to [from to]...      runs the seeds of each range until one fails
       hash seed...                   the hashes of runs, for comparing builds and machines
 
-      Options for ci, soak, replay, minimize, hunt and hash:
+      Options for ci, soak, seeds, replay, minimize, hunt and hash:
       --operator       runs of the simulated operator; without it, a third of a batch
       --jar PATH       a jar with a storage backend or a consensus engine; may be repeated
       --backend NAME   a backend in the jars; if repeated, members use the backends in turn
@@ -98,8 +99,9 @@ public final class CairnSim {
     }
     String command = args.isEmpty() ? "" : args.getFirst();
     return switch (command) {
-      case "ci" -> batch(args.size() > 1 ? number(args, 1) : 60, base(args, 2));
-      case "soak" -> batch(60 * number(args, 1), base(args, 2));
+      case "ci" -> batch(args.size() > 1 ? number(args, 1) : 60, Long.MAX_VALUE, base(args, 2));
+      case "soak" -> batch(60 * number(args, 1), Long.MAX_VALUE, base(args, 2));
+      case "seeds" -> batch(Integer.MAX_VALUE, number(args, 1), base(args, 2));
       case "replay" -> replay(plan(word(args, 1)), args.contains("--trace"));
       case "watchers" ->
           replay(
@@ -148,7 +150,10 @@ public final class CairnSim {
   }
 
   private Plan planOf(long seed) {
-    return operates ? OperatorRun.plan(seed) : Swarm.plan(seed);
+    if (operates) {
+      return OperatorRun.plan(seed);
+    }
+    return parts.areOfCairn() ? Swarm.planWithParts(seed) : Swarm.plan(seed);
   }
 
   private Plan plan(String seedOrFile) throws IOException {
@@ -168,14 +173,14 @@ public final class CairnSim {
     }
   }
 
-  private int batch(long seconds, long base) throws IOException {
+  private int batch(long seconds, long runs, long base) throws IOException {
     out.println("base seed " + base);
     SplittableRandom seeds = new SplittableRandom(base);
     Batch batch = new Batch();
     long end = System.nanoTime() + seconds * 1_000_000_000L;
     long process = processNanos();
     long sayAt = System.nanoTime() + PROGRESS_NANOS;
-    while (System.nanoTime() < end && batch.failures().size() < 10) {
+    while (System.nanoTime() < end && batch.runs() < runs && batch.failures().size() < 10) {
       if (System.nanoTime() > sayAt) {
         sayAt += PROGRESS_NANOS;
         out.println(batch.summary());

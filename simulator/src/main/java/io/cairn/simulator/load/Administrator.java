@@ -129,12 +129,16 @@ public final class Administrator {
 
   private AuthRequest change() {
     String user = Users.of(1 + rng.below(users));
-    return switch (rng.below(16)) {
+    return switch (rng.below(24)) {
       case 0, 1, 2, 3, 4 -> grant(role());
       case 5, 6, 7 -> new AuthRequest.RoleRevokePermission(role(), range());
       case 8, 9, 10 -> new AuthRequest.UserGrantRole(user, role());
       case 11, 12, 13 -> new AuthRequest.UserRevokeRole(user, role());
       case 14 -> new AuthRequest.UserChangePassword(user, Credentials.passwordOf(user));
+      case 15 -> new AuthRequest.RoleDelete(role());
+      case 16, 17, 18 -> new AuthRequest.RoleAdd(role());
+      case 19 -> new AuthRequest.UserDelete(user);
+      case 20, 21, 22 -> new AuthRequest.UserAdd(user, Credentials.passwordOf(user), false);
       default -> new AuthRequest.Disable();
     };
   }
@@ -150,7 +154,8 @@ public final class Administrator {
           case 1 -> Permission.Kind.WRITE;
           default -> Permission.Kind.READWRITE;
         };
-    return new AuthRequest.RoleGrantPermission(role, new Permission(kind, range()));
+    return new AuthRequest.RoleGrantPermission(
+        role, new Permission(kind, rng.below(3) == 0 ? RandomKeys.range(rng) : range()));
   }
 
   /**

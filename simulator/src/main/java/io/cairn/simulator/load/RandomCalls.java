@@ -21,13 +21,12 @@ import java.util.List;
 /** Generates random calls. Fields vary independently, and no value is written twice. */
 @OnLane("simulation")
 public final class RandomCalls {
-  /**
-   * The number of keys that are set aside for wide range requests. A wide range over the ordinary
-   * keys would force the linearizability checker to check all of those keys as one group.
-   */
-  private static final int WIDE_KEYS = 200;
 
-  private static final int LEASES = 6;
+  /** The ids have different signs and encoded lengths. */
+  private static final List<Long> LEASE_IDS =
+      List.of(1L, 2L, 1L << 32 | 1, -4L, 128L, Long.MAX_VALUE);
+
+  private static final int LEASES = LEASE_IDS.size();
 
   /**
    * The number of frequently used leases. The other leases are renewed or revoked only every few
@@ -90,7 +89,7 @@ public final class RandomCalls {
       case RANGE -> new Call.Range(range(newestRevision, false));
       case PUT -> new Call.Put(put());
       case DELETE -> new Call.Delete(delete());
-      case TXN -> new Call.Txn(txn(newestRevision, 0));
+      case TXN -> new Call.Txn(txn(newestRevision, 0, new ArrayList<>()));
       case COMPACT ->
           oneIn(4)
               ? new Call.Compact(
@@ -106,11 +105,11 @@ public final class RandomCalls {
   }
 
   private Bytes key() {
-    return oneIn(8) ? wideKey() : Bytes.utf8("k" + (char) ('a' + rng.below(mix.keys())));
+    return RandomKeys.key(rng, mix.keys());
   }
 
   private Bytes wideKey() {
-    return Bytes.utf8("w%03d".formatted(rng.below(WIDE_KEYS)));
+    return RandomKeys.wideKey(rng);
   }
 
   private Bytes value() {
@@ -122,18 +121,20 @@ public final class RandomCalls {
   }
 
   private long leaseId() {
-    return 1L + rng.below(LEASES);
+    return LEASE_IDS.get(rng.below(LEASES));
   }
 
   private long busyLeaseId() {
-    return rng.below(QUIET_MICROS) < mix.thinkMicros() ? leaseId() : 1L + rng.below(BUSY_LEASES);
+    return rng.below(QUIET_MICROS) < mix.thinkMicros()
+        ? leaseId()
+        : LEASE_IDS.get(rng.below(BUSY_LEASES));
   }
 
   private KeyRange keyRange() {
     return switch (rng.below(12)) {
       case 0 -> KeyRange.prefix(Bytes.utf8("k"));
-      case 1 -> new KeyRange(Bytes.utf8("w"), wideKey());
-      case 2 -> oneIn(3) ? KeyRange.ALL : KeyRange.from(key());
+      case 1 -> new KeyRange(oneIn(2) ? Bytes.utf8("w") : wideKey(), wideKey());
+      case 2 -> RandomKeys.range(rng);
       case 3 -> new KeyRange(key(), key());
       default -> KeyRange.single(key());
     };
@@ -153,7 +154,7 @@ public final class RandomCalls {
 
   private RangeRequest range(long newestRevision, boolean inTxn) {
     boolean plain = !oneIn(3);
-    long revision = oneIn(plain ? 12 : 4) ? Math.max(1, newestRevision - rng.below(40)) : 0;
+    long revision = oneIn(plain ? 12 : 4) ? revision(newestRevision) : 0;
     SortOrder order =
         plain
             ? SortOrder.NONE
@@ -171,7 +172,7 @@ public final class RandomCalls {
                 [rng.below(5)];
     return new RangeRequest(
         keyRange(),
-        plain ? 0 : rng.below(5),
+        plain ? 0 : rng.below(oneIn(4) ? 100 : 5),
         revision,
         order,
         target,
@@ -185,16 +186,29 @@ public final class RandomCalls {
   }
 
   private long filter(boolean plain, long newestRevision) {
-    return plain || !oneIn(6) ? 0 : Math.max(1, newestRevision - rng.below(40));
+    return plain || !oneIn(6) ? 0 : revision(newestRevision);
   }
 
-  private TxnRequest txn(long newestRevision, int depth) {
+  /** Returns a recent revision, or sometimes a very old or a future one. */
+  private long revision(long newest) {
+    return Math.max(1, newest + 2 - rng.below(oneIn(4) ? (int) newest + 1 : 40));
+  }
+
+  private TxnRequest txn(long newestRevision, int depth, List<Operation> writes) {
     List<Compare> compares = new ArrayList<>();
     for (int i = rng.below(3); i > 0; i--) {
       compares.add(compare(newestRevision));
     }
-    return new TxnRequest(
-        compares, operations(newestRevision, depth), operations(newestRevision, depth));
+    // The branches exclude each other, so they may write the same keys.
+    List<Operation> otherWrites = new ArrayList<>(writes);
+    var txn =
+        new TxnRequest(
+            compares,
+            operations(newestRevision, depth, writes),
+            operations(newestRevision, depth, otherWrites));
+    otherWrites.removeAll(writes);
+    writes.addAll(otherWrites);
+    return txn;
   }
 
   private Compare compare(long newestRevision) {
@@ -209,7 +223,7 @@ public final class RandomCalls {
         target == Compare.Target.VERSION
             ? rng.below(4)
             : target == Compare.Target.LEASE
-                ? rng.below(LEASES)
+                ? (oneIn(4) ? 0 : leaseId())
                 : Math.max(0, newestRevision - rng.below(20));
     return new Compare(result, target, range, new Compare.Operand.Numeric(target, number));
   }
@@ -218,34 +232,31 @@ public final class RandomCalls {
    * Generates random operations for a transaction. No key is put twice, or both put and deleted,
    * because the store would refuse the transaction.
    */
-  private List<Operation> operations(long newestRevision, int depth) {
+  private List<Operation> operations(long newestRevision, int depth, List<Operation> writes) {
     List<Operation> operations = new ArrayList<>();
-    List<Bytes> written = new ArrayList<>();
-    boolean deletes = oneIn(4);
-    for (int i = rng.below(4); i > 0; i--) {
+    for (int i = rng.below(depth == 0 && oneIn(10) ? 12 : 4); i > 0; i--) {
       int what = rng.below(10);
-      if (what < 5) {
-        PutRequest put = put();
-        if (!deletes && !written.contains(put.key())) {
-          written.add(put.key());
-          operations.add(put);
+      if (what < 6) {
+        Operation write = what < 5 ? put() : delete();
+        if (writes.stream().noneMatch(other -> hits(write, other) || hits(other, write))) {
+          writes.add(write);
+          operations.add(write);
         }
-      } else if (what < 8) {
-        operations.add(range(newestRevision, true));
-      } else if (what < 9 && depth < 2 && written.isEmpty() && !deletes) {
-        operations.add(readOnly(newestRevision));
-      } else if (deletes) {
-        operations.add(delete());
+      } else {
+        operations.add(
+            what == 9 && depth < 2
+                ? txn(newestRevision, depth + 1, writes)
+                : range(newestRevision, true));
       }
     }
     return operations;
   }
 
-  private TxnRequest readOnly(long newestRevision) {
-    return new TxnRequest(
-        List.of(compare(newestRevision)),
-        List.of(range(newestRevision, true)),
-        List.of(range(newestRevision, true)));
+  private static boolean hits(Operation write, Operation other) {
+    return other instanceof PutRequest put
+        && (write instanceof DeleteRequest delete
+            ? delete.range().contains(put.key())
+            : ((PutRequest) write).key().equals(put.key()));
   }
 
   private Call lease() {
@@ -254,7 +265,7 @@ public final class RandomCalls {
       case 2 -> new Call.Revoke(busyLeaseId());
       case 3, 4 -> {
         // Choose a key that is rarely overwritten, so that it stays attached to its lease.
-        long quiet = 1L + BUSY_LEASES + rng.below(LEASES - BUSY_LEASES);
+        long quiet = LEASE_IDS.get(BUSY_LEASES + rng.below(LEASES - BUSY_LEASES));
         yield new Call.Put(new PutRequest(wideKey(), value(), quiet, false, false, false));
       }
       default -> new Call.KeepAlive(busyLeaseId());

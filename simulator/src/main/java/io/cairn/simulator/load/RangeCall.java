@@ -14,7 +14,6 @@ import io.cairn.spi.store.KvService;
 import io.cairn.spi.store.LongRangeResult;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeRequest.SortOrder;
-import io.cairn.spi.store.RangeRequest.SortTarget;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.RangeStream;
 import io.cairn.spi.store.Reason;
@@ -81,10 +80,8 @@ final class RangeCall {
 
   private CompletionStage<RangeResult> read() {
     KvService kv = member.kernel().kv();
-    boolean isPlain =
-        request.order() == SortOrder.NONE
-            && request.target() == SortTarget.KEY
-            && !request.isFiltered();
+    boolean isPlain = request.order() == SortOrder.NONE && !request.isFiltered();
+
     if (isPlain && !request.range().isSingle() && rng.below(3) == 0) {
       return kv.rangeStream(caller, request)
           .thenCompose(stream -> join(stream).whenComplete((_, _) -> stream.close()));

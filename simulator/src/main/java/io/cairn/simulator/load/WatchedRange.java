@@ -36,12 +36,9 @@ final class WatchedRange {
   /** Picks a random range to watch. If {@code narrow} is true, the range is a single key. */
   WatchedRange(Rng rng, boolean narrow) {
     this.range =
-        switch (narrow ? 1 : rng.below(5)) {
-          case 0 -> KeyRange.ALL;
-          case 1 -> KeyRange.single(Bytes.utf8("k" + (char) ('a' + rng.below(narrow ? 12 : 4))));
-          case 2 -> new KeyRange(Bytes.utf8("ka"), Bytes.utf8("kd"));
-          default -> KeyRange.prefix(Bytes.utf8("k"));
-        };
+        narrow
+            ? KeyRange.single(Bytes.utf8("k" + (char) ('a' + rng.below(RandomKeys.BUSY_MAX))))
+            : RandomKeys.range(rng);
     this.flags = new Watching.Flags(rng.below(6) == 0, rng.below(6) == 0, rng.below(2) == 0);
     this.progressNotify = rng.below(2) == 0;
     this.fragment = rng.below(2) == 0;

@@ -40,6 +40,10 @@ public final class WatchingClient {
   private static final int ACTS_PER_RUN = 12;
 
   private static final int WATCHERS_MAX = 4;
+
+  /** Enough watchers for a deep tree of ranges. */
+  private static final int CROWD = 16;
+
   private static final int RESTART_MAX = 4000;
   private static final int SLOWNESS = 200;
   private static final int STOPS_ONE_IN = 20;
@@ -118,7 +122,9 @@ public final class WatchingClient {
     this.number = number;
     this.habits = habits;
     this.readyBytes = 1 << rng.below(19);
-    for (int i = 1 + rng.below(WATCHERS_MAX); i > 0; i--) {
+    for (int i = 1 + rng.below(!habits.narrow() && rng.below(6) == 0 ? CROWD : WATCHERS_MAX);
+        i > 0;
+        i--) {
       wanted.add(new WatchedRange(rng, habits.narrow()));
     }
   }

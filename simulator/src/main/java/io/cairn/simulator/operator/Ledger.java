@@ -1,16 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.simulator.operator;
 
-import io.cairn.kernel.Kernel;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.PutRequest;
-import io.cairn.spi.store.RangeRequest;
-import io.cairn.spi.store.RangeResult;
+import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.WatchMessage;
 import io.cairn.spi.store.WatchRequest;
 import io.cairn.spi.store.WatchStream;
@@ -18,11 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
 
 /**
  * A client that writes each key once, and remembers what the cluster owes it (V1 to V3). The state
- * at a revision is therefore the set of writes up to that revision.
+ * at a revision is therefore the set of writes up to that revision, with their {@link SideEffects}.
  */
 @OnLane("simulation")
 final class Ledger {
@@ -52,11 +48,17 @@ final class Ledger {
 
   void keepWriting() {
     if (!isSuspended) {
-      Bytes key = Bytes.utf8("k" + ++keys);
+      long number = ++keys;
+      Bytes key = Bytes.utf8("k" + number);
+      var write =
+          new TxnRequest(
+              List.of(), List.of(PutRequest.of(key, VALUE), SideEffects.change(number)), List.of());
       called.put(key, site.wallMillis());
       var _ =
           site.pick(site.machines)
-              .call(store -> store.kv().put(Caller.LOCAL, PutRequest.of(key, VALUE)))
+              .call(store ->
+                  SideEffects.prepare(store, number)
+                      .thenCompose(_ -> store.kv().txn(Caller.LOCAL, write)))
               .thenAccept(result -> learn(key, result.header().revision()));
     }
     site.queue.after(site.dice.below(300) * Site.MILLI, "client writes", this::keepWriting);
@@ -82,15 +84,15 @@ final class Ledger {
   void greet(Machine machine) {
     if (!isSuspended) {
       long known = newestRevision();
-      var _ = machine.call(Ledger::readAll).thenAccept(result -> check(machine, result, known));
+      var _ = machine.call(SideEffects::read).thenAccept(result -> check(machine, result, known));
     }
   }
 
   /** Checks that a member serves all acknowledged writes, and nothing foreign. */
   Contents audit(Machine machine) {
     long known = newestRevision();
-    RangeResult result = site.request(List.of(machine), Ledger::readAll);
-    return new Contents(result.header().revision(), check(machine, result, known));
+    SideEffects.Served result = site.request(List.of(machine), SideEffects::read);
+    return new Contents(result.keys().header().revision(), check(machine, result, known));
   }
 
   /** Expects exactly the writes of {@code contents} up to {@code revision}. */
@@ -108,11 +110,11 @@ final class Ledger {
    * @param restartsClients whether the manual demands that, because revisions are used again
    */
   void continueAt(Machine machine, long keptRevision, boolean restartsClients) {
-    RangeResult result = site.request(List.of(machine), Ledger::readAll);
+    SideEffects.Served result = site.request(List.of(machine), SideEffects::read);
     owed.keySet().retainAll(check(machine, result, keptRevision).keySet());
     called.clear();
     if (restartsClients) {
-      revisions.tailMap(result.header().revision(), false).clear();
+      revisions.tailMap(result.keys().header().revision(), false).clear();
     } else if (!revisions.isEmpty()) {
       requireCancelledWatcher(machine, revisions.lastKey());
     }
@@ -139,14 +141,14 @@ final class Ledger {
     return owed.values().stream().mapToLong(Write::revision).max().orElse(0);
   }
 
-  private static CompletionStage<RangeResult> readAll(Kernel store) {
-    return store.kv().range(Caller.LOCAL, RangeRequest.of(KeyRange.ALL));
-  }
-
-  private Map<Bytes, Write> check(Machine machine, RangeResult result, long owedRevision) {
+  private Map<Bytes, Write> check(Machine machine, SideEffects.Served result, long owedRevision) {
     Map<Bytes, Write> served = new TreeMap<>();
-    for (Bytes record : result.kvs()) {
+    Map<Long, Long> numbers = new TreeMap<>();
+    for (Bytes record : result.keys().kvs()) {
       KeyValue kv = KeyValueFormat.decode(record);
+      if (kv.key().startsWith(SideEffects.SHARED)) {
+        continue;
+      }
       learn(kv.key(), kv.modRevision());
       Write write = owed.get(kv.key());
       if (write == null) {
@@ -155,6 +157,7 @@ final class Ledger {
         site.fail("V1", machine + " serves the altered record " + kv);
       } else {
         served.put(kv.key(), write);
+        numbers.put(write.revision(), Long.valueOf(kv.key().toUtf8().substring(1)));
       }
     }
     owed.forEach((key, write) -> {
@@ -163,6 +166,8 @@ final class Ledger {
             "V1", "%s lacks the key %s of revision %d".formatted(machine, key, write.revision()));
       }
     });
+    SideEffects.findDifference(result, List.copyOf(numbers.values()))
+        .ifPresent(difference -> site.fail("V1", machine + " " + difference));
     return served;
   }
 

@@ -103,6 +103,12 @@ public sealed interface Fault {
    */
   record AutoRejoin() implements Fault {}
 
+  /** The log is in PostgreSQL, unless the run has been given its parts. The time is ignored. */
+  record Postgres() implements Fault {}
+
+  /** The leader writes an archive, which is restored at the end. The time is ignored. */
+  record Archive() implements Fault {}
+
   /** Sets the free space on a member's disk. A negative value means unlimited space. */
   record Room(long member, long bytes) implements Fault {}
 
@@ -191,7 +197,7 @@ public sealed interface Fault {
       case Disk disk -> disk.syncErrors() + disk.writeErrors() > 0 ? Kind.BAD_DISK : Kind.SLOW_DISK;
       case Rot _, Spoil _, Wipe _, Copy _, RollBack _ -> Kind.ROT;
       case Room _ -> Kind.FULL_DISK;
-      case AutoRejoin _ -> Kind.ROT;
+      case AutoRejoin _, Postgres _, Archive _ -> Kind.ROT;
       case Transfer _ -> Kind.TRANSFER;
       case Change _, Operate _ -> Kind.CHANGE;
       case Defragment _ -> Kind.DEFRAGMENT;
@@ -226,6 +232,8 @@ public sealed interface Fault {
       case Copy f -> "copy " + f.member();
       case RollBack f -> "roll-back " + f.member();
       case AutoRejoin _ -> "auto-rejoin";
+      case Postgres _ -> "postgres";
+      case Archive _ -> "archive";
       case Room f -> "room " + f.member() + " " + f.bytes();
       case Transfer f -> "transfer " + f.to();
       case Change f -> "change " + f.what() + " " + f.member();
@@ -263,6 +271,8 @@ public sealed interface Fault {
       case "rot" -> new Rot(at(words, 1), (int) at(words, 2));
       case "spoil" -> new Spoil(at(words, 1), (int) at(words, 2));
       case "auto-rejoin" -> new AutoRejoin();
+      case "postgres" -> new Postgres();
+      case "archive" -> new Archive();
       case "room" -> new Room(at(words, 1), at(words, 2));
       case "transfer" -> new Transfer(at(words, 1));
       case "defragment" -> new Defragment(at(words, 1));

@@ -196,7 +196,8 @@ final class Nemesis {
           coverageCounters.count("directories rolled back" + (again ? " again" : ""));
         }
       }
-      case Fault.AutoRejoin _ -> {} // The option is set before the members start.
+      // These options are set before the members start.
+      case Fault.AutoRejoin _, Fault.Postgres _, Fault.Archive _ -> {}
       case Fault.Operate _ ->
           throw new IllegalArgumentException("incidents run only with the default parts");
       case Fault.Transfer(long to) -> {

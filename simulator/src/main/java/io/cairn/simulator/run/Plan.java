@@ -9,6 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,7 +88,16 @@ public record Plan(
 
   /** Whether this is a plan for the simulated operator. */
   public boolean hasIncidents() {
-    return faults.stream().anyMatch(timed -> timed.fault() instanceof Fault.Operate);
+    return has(Fault.Operate.class);
+  }
+
+  boolean has(Class<? extends Fault> type) {
+    return faults.stream().map(Fault.Timed::fault).anyMatch(type::isInstance);
+  }
+
+  Plan withOption(Fault option) {
+    return withFaults(
+        Stream.concat(Stream.of(new Fault.Timed(0, option)), faults.stream()).toList());
   }
 
   /** Whether the only faults are leadership transfers. */

@@ -19,6 +19,7 @@ import io.cairn.simulator.load.Mix;
 import io.cairn.simulator.load.Recorder;
 import io.cairn.simulator.load.WatchingClient;
 import io.cairn.simulator.parts.Parts;
+import io.cairn.simulator.postgres.SimulatedPostgres;
 import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
@@ -62,6 +63,7 @@ public final class Simulation {
   private final Rng rng;
   private final Recorder recorder = new Recorder();
   private final Nemesis nemesis;
+  private final LeaseQueries leaseQueries = new LeaseQueries();
   private final Repairs repairs;
   private final List<LoadClient> clients = new ArrayList<>();
   private final List<WatchingClient> watchers = new ArrayList<>();
@@ -94,6 +96,9 @@ public final class Simulation {
     if (plan.hasIncidents()) {
       return plan.scale().call(() -> OperatorRun.run(plan));
     }
+    if (plan.has(Fault.Postgres.class)) {
+      return run(plan, Parts.ofCairn().withConsensus(new SimulatedPostgres()));
+    }
     Simulation simulation = new Simulation(plan, Parts.ofCairn());
     simulation.cores();
     return plan.scale().call(simulation::run);
@@ -112,9 +117,7 @@ public final class Simulation {
    * archive.
    */
   public static Outcome runWithArchive(Plan plan) {
-    Simulation simulation = new Simulation(plan, Parts.ofCairn());
-    simulation.cluster.enableArchive();
-    return plan.scale().call(simulation::run);
+    return run(plan.withOption(new Fault.Archive()), Parts.ofCairn());
   }
 
   private Outcome run() {
@@ -211,10 +214,13 @@ public final class Simulation {
 
   // Phase (a): inject faults.
   private void faults() {
-    if (plan.faults().stream().anyMatch(timed -> timed.fault() instanceof Fault.AutoRejoin)) {
+    if (plan.has(Fault.Archive.class)) {
+      cluster.enableArchive();
+    }
+    if (plan.has(Fault.AutoRejoin.class)) {
       cluster.rejoins().enable();
     }
-    if (plan.faults().stream().anyMatch(timed -> timed.fault() instanceof Fault.Spoil)) {
+    if (plan.has(Fault.Spoil.class)) {
       cluster.enableScrubs();
     }
     cluster.start();
@@ -249,6 +255,7 @@ public final class Simulation {
       administrator.start();
     }
     nemesis.schedule(plan.faults());
+    leaseQueries.schedule(cluster, rng.split("lease queries"), plan.millis() * MILLI);
     long end = queue.now() + plan.millis() * MILLI;
     while (queue.now() < end
         && cluster.members().values().stream().anyMatch(SimulatedMember::isNew)) {
@@ -415,6 +422,7 @@ public final class Simulation {
       throw new InvariantFailure(
           "I8", "the store is at " + revision + ", the model at " + replayed.model().revision());
     }
+    leaseQueries.check(replayed.model(), cluster.reached());
     WatchingClient.Events events =
         (range, flags, from, to) -> WatchCheck.anyEvent(replayed.model(), range, flags, from, to);
     watchers.forEach(WatchingClient::settle);

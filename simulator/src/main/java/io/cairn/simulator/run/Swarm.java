@@ -83,6 +83,49 @@ public final class Swarm {
         : plan;
   }
 
+  /** Like {@link #plan(long)}, but also draws the consensus engine and the archive. */
+  public static Plan planWithParts(long seed) {
+    Plan plan = plan(seed);
+    // The database and the object store have faults of their own.
+    if (Plan.leaveMembersHealthy(plan.faults())) {
+      return plan;
+    }
+    Rng dice = new SplitMixRng(seed).split("parts");
+    if (plan.millis() == SHORT_MILLIS && plan.members() >= 3 && dice.below(6) == 0) {
+      plan = withSuccessions(plan, dice);
+    }
+    if (!plan.has(Fault.AutoRejoin.class) && dice.below(3) == 0) {
+      plan = plan.withOption(new Fault.Postgres());
+    }
+    return plan.millis() == SHORT_MILLIS && dice.below(4) == 0
+        ? plan.withOption(new Fault.Archive())
+        : plan;
+  }
+
+  /** Returns a plan in which checkpoints, tokens and watchers outlive one leader after another. */
+  private static Plan withSuccessions(Plan plan, Rng dice) {
+    List<Fault.Timed> faults = new ArrayList<>();
+    for (long at = 1_500; at < 3 * SHORT_MILLIS; at += 300 + dice.below(3_000)) {
+      faults.add(
+          new Fault.Timed(
+              at,
+              dice.below(4) == 0
+                  ? new Fault.Pause(Fault.LEADER, 3 * plan.knobs().electionMillis())
+                  : new Fault.Transfer(1L + dice.below(plan.members()))));
+    }
+    Mix all =
+        new Mix(
+            EnumSet.allOf(Mix.Kind.class),
+            plan.mix().keys(),
+            30_000 * plan.clients(),
+            Mix.LEASE_SECONDS);
+    return plan.withFaults(faults)
+        .withMillis(3 * SHORT_MILLIS)
+        .withLoad(plan.clients(), plan.watchers(), all)
+        .withScale(
+            new Scale(plan.scale().countMax(), plan.scale().bytesDivisor(), TIME_DIVISOR_MAX));
+  }
+
   /**
    * Returns a copy of the plan in which members lose their logs and rejoin, often two at a time.
    */

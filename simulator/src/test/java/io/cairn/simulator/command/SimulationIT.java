@@ -12,9 +12,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs a batch of seeds and some planted bugs. {@code -Dcairn.simulation.seconds=n} sets the
- * duration of the batch. {@code -Dcairn.simulation.base=seed} sets its base seed, which defaults to
- * the seed of the test run.
+ * Runs a batch of seeds and some planted bugs. {@code -Dcairn.simulation.seeds=n} sets the size of
+ * the batch. {@code -Dcairn.simulation.base=seed} sets its base seed, which defaults to the seed of
+ * the test run.
  */
 final class SimulationIT {
   private final ByteArrayOutputStream shown = new ByteArrayOutputStream();
@@ -29,13 +29,13 @@ final class SimulationIT {
 
   @Test
   void seedsKeepAllPromises() throws IOException, InterruptedException {
-    String seconds = System.getProperty("cairn.simulation.seconds", "10");
+    String seeds = System.getProperty("cairn.simulation.seeds", "60");
     String base = System.getProperty("cairn.simulation.base", Long.toString(Seeds.baseOfThisRun()));
 
-    int code = new CairnSim(out()).run(List.of("ci", seconds, base));
+    int code = new CairnSim(out()).run(List.of("seeds", seeds, base));
 
     assertThat(code).as(text()).isZero();
-    assertThat(text()).contains("base seed").contains("simulated hours");
+    assertThat(text()).contains("base seed").contains(seeds + " seeds,");
   }
 
   @Test

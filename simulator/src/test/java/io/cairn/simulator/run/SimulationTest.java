@@ -130,7 +130,7 @@ final class SimulationTest {
   @Test
   void aPlanSurvivesBeingWrittenAndRead() {
     for (long seed = 1; seed <= 50; seed++) {
-      Plan plan = Swarm.plan(seed);
+      Plan plan = Swarm.planWithParts(seed);
 
       assertThat(Plan.parse(plan.format())).isEqualTo(plan);
     }
@@ -143,7 +143,7 @@ final class SimulationTest {
     List<String> seeds = List.of("3", "5", "9");
     List<String> here = new ArrayList<>();
     for (String seed : seeds) {
-      long hash = Simulation.run(Swarm.plan(Long.parseLong(seed))).hash();
+      long hash = Simulation.run(Swarm.planWithParts(Long.parseLong(seed))).hash();
       here.add(seed + " " + Long.toHexString(hash));
     }
 

@@ -66,6 +66,14 @@ public record Scale(int countMax, int bytesDivisor, int timeDivisor) {
     return isUsed ? Math.ceilDiv(usual, CURRENT.get().bytesDivisor) : usual;
   }
 
+  /**
+   * Returns the number to hash in place of {@code key}. While counts are reduced, neighbours get
+   * the same number, so that their hashes collide.
+   */
+  public static long hashed(long key) {
+    return isUsed && CURRENT.get().countMax < FULL.countMax ? key & ~3 : key;
+  }
+
   /** Scales a time interval. {@code usual} is the interval in production, in nanoseconds. */
   public static long nanos(long usual) {
     return isUsed ? Math.ceilDiv(usual, CURRENT.get().timeDivisor) : usual;
