@@ -26,6 +26,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.netty.channel.Channel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -144,6 +145,11 @@ public final class GatewayServices {
             return RequestMetadata.remoteAddress(connection);
           }
         });
+  }
+
+  /** The identity in the verified certificate of a connection, or null. */
+  public static @Nullable TlsIdentity identityOf(Channel connection) {
+    return TlsGate.identityOf(connection);
   }
 
   /** The status that etcd's clients get for {@code refusal}. */

@@ -3,11 +3,13 @@ package io.cairn.interceptorratelimit;
 
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.plugin.Settings;
-import java.net.Inet6Address;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /**
  * The configured limits. A rate is in operations per second, and 0 means no limit.
@@ -22,6 +24,7 @@ record Limits(long rate, Map<String, Long> overrides, long burst, long waitNanos
   private static final String OVERRIDES = "rate-limit-overrides";
   private static final String BURST = "rate-limit-burst";
   private static final String WAIT = "rate-limit-wait";
+  private static final int IPV6_GROUPS = 8;
 
   /** The bound keeps all arithmetic in nanoseconds from overflowing. */
   private static final long COUNT_MAX = 1_000_000_000;
@@ -70,12 +73,22 @@ record Limits(long rate, Map<String, Long> overrides, long burst, long waitNanos
           "--%s needs an address without a port or a prefix length, not '%s'"
               .formatted(OVERRIDES, typed));
     }
-    try {
-      String host = Inet6Address.ofLiteral(typed).getHostAddress();
-      return host.contains(":") ? "[" + host + "]" : host;
-    } catch (IllegalArgumentException notAnAddress) {
+    String host = typed.replaceAll("^\\[(.*)]$", "$1");
+    List<String> groups =
+        new ArrayList<>(
+            List.of(host.replaceAll("^::", "0::").replaceAll("::$", "::0").split(":", -1)));
+    int gap = groups.indexOf("");
+    if (gap > 0 && groups.size() <= IPV6_GROUPS && host.contains("::")) {
+      groups.remove(gap);
+      groups.addAll(gap, Collections.nCopies(IPV6_GROUPS - groups.size(), "0"));
+    }
+    if (groups.size() != IPV6_GROUPS
+        || !groups.stream().allMatch(each -> each.matches("\\p{XDigit}{1,4}"))) {
       return typed;
     }
+    return groups.stream()
+        .map(each -> Integer.toHexString(Integer.parseInt(each, 16)))
+        .collect(Collectors.joining(":", "[", "]"));
   }
 
   private static long count(String option, String text) {

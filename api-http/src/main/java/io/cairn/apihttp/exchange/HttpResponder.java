@@ -9,7 +9,6 @@ import io.cairn.apigrpc.call.CallEnvironment;
 import io.cairn.apigrpc.call.RequestMetadata;
 import io.cairn.apigrpc.call.ResponseClient;
 import io.cairn.apigrpc.memory.ResponseMemoryLimiter;
-import io.cairn.grpctls.TlsGate;
 import io.cairn.http2.ConnectionMemory;
 import io.cairn.http2.Http2Handler;
 import io.cairn.spi.environment.EventLog;
@@ -117,7 +116,7 @@ public final class HttpResponder implements ResponseClient {
    * request. A browser presents its certificate for any page.
    */
   public void acceptCertificate() {
-    certificate = OriginPolicy.isForeign(request) ? null : TlsGate.identityOf(channel);
+    certificate = OriginPolicy.isForeign(request) ? null : GatewayServices.identityOf(channel);
   }
 
   private Caller certified(Caller caller) {
