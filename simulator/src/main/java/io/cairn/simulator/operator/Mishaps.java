@@ -122,6 +122,10 @@ final class Mishaps {
   }
 
   void diverge() {
+    if (site.sharesLog() && site.oneIn(2)) {
+      lengthenLog(site.leader());
+      site.pass(5L * site.knobs.electionMillis()); // The log is trimmed.
+    }
     Machine machine = site.victim();
     machine.isSuspect = true;
     var _ = site.request(List.of(machine), store -> store.flusher().flush().thenApply(_ -> true));
@@ -129,11 +133,7 @@ final class Mishaps {
     site.hasDiverged = true;
     alterRecord(machine.volume.openedEngine());
     if (site.sharesLog()) {
-      // A long log makes the leader store a snapshot.
-      DeleteRequest padding = new DeleteRequest(KeyRange.single(Bytes.of(new byte[3_000])), false);
-      for (int i = 0; i < 10; i++) {
-        var _ = machine.call(store -> store.kv().delete(Caller.LOCAL, padding));
-      }
+      lengthenLog(machine);
     }
     if (!machine.repairs()) {
       site.await("an alarm", () -> !remedies.alarms(Alarm.Action.GET, 0).isEmpty());
@@ -147,6 +147,14 @@ final class Mishaps {
         site.others(machine).stream().filter(_ -> !site.oneIn(4)).forEach(each -> each.crash(true));
       }
       site.riskStorm();
+    }
+  }
+
+  /** A long log makes the leader store a snapshot. */
+  private static void lengthenLog(Machine machine) {
+    DeleteRequest padding = new DeleteRequest(KeyRange.single(Bytes.of(new byte[3_000])), false);
+    for (int i = 0; i < 10; i++) {
+      var _ = machine.call(store -> store.kv().delete(Caller.LOCAL, padding));
     }
   }
 

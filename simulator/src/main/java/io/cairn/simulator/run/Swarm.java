@@ -110,7 +110,7 @@ public final class Swarm {
           new Fault.Timed(
               at,
               dice.below(4) == 0
-                  ? new Fault.Pause(Fault.LEADER, 3 * plan.knobs().electionMillis())
+                  ? new Fault.Pause(Fault.LEADER, 3L * plan.knobs().electionMillis())
                   : new Fault.Transfer(1L + dice.below(plan.members()))));
     }
     Mix all =

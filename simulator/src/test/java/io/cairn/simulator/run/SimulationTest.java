@@ -105,7 +105,7 @@ final class SimulationTest {
 
     Outcome outcome =
         Simulation.run(
-            new Plan(1, 3, 2, 0, 0, false, 20_000, knobs, new Scale(2, 256, 300), mix, absences));
+            new Plan(2, 3, 2, 0, 0, false, 20_000, knobs, new Scale(2, 256, 300), mix, absences));
 
     assertThat(outcome.violations()).isEmpty();
     assertThat(outcome.reached())
