@@ -49,4 +49,16 @@ final class PemFixture implements TlsFixture {
   public String commonName() {
     return CertificateFolder.COMMON_NAME;
   }
+
+  @Override
+  public boolean renew(TlsProvider provider, Renewal renewal) throws IOException {
+    CertificateFolder files = new CertificateFolder(folder.resolve("own"));
+    switch (renewal) {
+      case CERTIFICATE -> files.write(OWN, OWN);
+      case TRUST -> files.trust(OWN, FOREIGN);
+      case INVALID -> Files.writeString(files.certificate(), "none");
+    }
+    provider.refresh();
+    return true;
+  }
 }

@@ -22,7 +22,8 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
     K4_DEMANDS_NO_CERTIFICATE,
     K4_TAKES_ANY_HOST,
     K5_DELEGATES_NOTHING,
-    K6_INVENTS_NAMES
+    K6_INVENTS_NAMES,
+    K7_NEVER_RELOADS
   }
 
   @Override
@@ -36,7 +37,9 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
 
       @Override
       public void refresh() {
-        provider.refresh();
+        if (flaw != Flaw.K7_NEVER_RELOADS) {
+          provider.refresh();
+        }
       }
     };
   }
@@ -49,6 +52,11 @@ record WrongTls(TlsFixture right, Flaw flaw) implements TlsFixture {
   @Override
   public TlsProvider broken() {
     return flaw == Flaw.K1_OPENS_WHAT_IT_CANNOT_READ ? provider() : right.broken();
+  }
+
+  @Override
+  public boolean renew(TlsProvider provider, Renewal renewal) throws IOException {
+    return right.renew(provider, renewal);
   }
 
   @Override

@@ -178,10 +178,12 @@ public abstract class ConsensusConformance extends SoleMemberRules {
       requireOwnLog();
       Cluster cluster = clusterOf(1);
       Member member = cluster.alone();
-      member.disk().failSyncs(true);
-      member.propose();
+      cluster.world().passMillis(100);
+      member.disk().failNextSync();
+      Command lost = member.propose();
       cluster.world().runUntil(() -> !member.isRunning(), 1_000);
-      member.disk().failSyncs(false);
+      assertThat(lost.isApplied()).as(lost.toString()).isFalse();
+      assertThat(member.isRunning()).as("the member keeps running").isFalse();
 
       member.cutPower();
       member.start();

@@ -117,6 +117,8 @@ abstract class SoleMemberRules extends ProposalRules {
     @Test
     @TestsRule(ConsensusRules.C7)
     void readRightAfterAStartSeesEarlierWrites() {
+      settle();
+      member.machine().barrier();
       Command command = member.propose();
       settle();
       restart();

@@ -4,12 +4,14 @@ package io.cairn.conformancetests.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.conformancetests.report.Remark;
 import io.cairn.conformancetests.report.RuleExplainer;
 import io.cairn.conformancetests.report.TestsRule;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsProvider;
 import io.cairn.spi.tls.TlsProvider.Role;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
@@ -18,6 +20,7 @@ import javax.net.ssl.SSLParameters;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -220,6 +223,40 @@ public abstract class TlsConformance {
       TlsEngines engines = fixture().provider().open(Role.CLIENT_LISTENER);
 
       assertThat(engines.identify(engines.engine(ADDRESS, PORT).getSession())).isEmpty();
+    }
+  }
+
+  @Nested
+  @TestsRule(TlsRules.K7)
+  @DisplayName("K7 renewed certificates apply to new connections; invalid ones are ignored")
+  class Renewals {
+    @ParameterizedTest
+    @EnumSource
+    void newConnectionsUseTheLatestValidFiles(TlsFixture.Renewal renewal, TestReporter reporter)
+        throws Exception {
+      TlsFixture fixture = fixture();
+      SSLEngine before = dial(fixture.provider(), "localhost");
+      SSLEngine after =
+          dial(
+              renewal == TlsFixture.Renewal.TRUST ? fixture.stranger() : fixture.provider(),
+              "localhost");
+      TlsProvider provider = fixture.provider();
+      TlsEngines listener = provider.open(Role.CLIENT_LISTENER);
+      var _ = new EnginePair(before, listener.engine(ADDRESS, PORT)).exchange("hello");
+
+      if (!fixture.renew(provider, renewal)) {
+        Remark.NOT_APPLICABLE.publish(reporter, "the fixture cannot make the renewal " + renewal);
+        return;
+      }
+
+      assertThat(new EnginePair(after, listener.engine(ADDRESS, PORT)).exchange("hello"))
+          .isEqualTo("hello");
+      assertThat(
+              Arrays.equals(
+                  before.getSession().getPeerCertificates(),
+                  after.getSession().getPeerCertificates()))
+          .as("the listener presents the same certificate")
+          .isEqualTo(renewal != TlsFixture.Renewal.CERTIFICATE);
     }
   }
 }

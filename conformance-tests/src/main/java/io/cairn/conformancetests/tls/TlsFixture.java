@@ -2,6 +2,7 @@
 package io.cairn.conformancetests.tls;
 
 import io.cairn.spi.tls.TlsProvider;
+import java.io.IOException;
 
 /** Creates the providers to test. */
 public interface TlsFixture {
@@ -22,4 +23,24 @@ public interface TlsFixture {
 
   /** The common name in the certificate of {@link #provider}. */
   String commonName();
+
+  /** A change to the configuration of a running provider. */
+  enum Renewal {
+    /** A new certificate and key from the same CA. */
+    CERTIFICATE,
+    /** The CA of {@link #stranger} becomes trusted, and nothing else changes. */
+    TRUST,
+    /** A certificate that cannot be read. */
+    INVALID
+  }
+
+  /**
+   * Changes the configuration of {@code provider}, the latest result of {@link #provider}, and
+   * waits until it has checked for changes.
+   *
+   * @return false if the fixture cannot make this change, which leaves it untested
+   */
+  default boolean renew(TlsProvider provider, Renewal renewal) throws IOException {
+    return false;
+  }
 }

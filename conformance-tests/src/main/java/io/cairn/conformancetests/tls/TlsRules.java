@@ -13,6 +13,7 @@ final class TlsRules {
   static final String K4 = "K4";
   static final String K5 = "K5";
   static final String K6 = "K6";
+  static final String K7 = "K7";
 
   static final Catalogue CATALOGUE =
       new Catalogue(
@@ -32,10 +33,8 @@ final class TlsRules {
               Rule.must(K5, "slow steps of a handshake run as delegated tasks"),
               Rule.must(K6, "identities come from verified certificates"),
               Rule.must(
-                      "K7",
-                      "renewed certificates apply to new connections; invalid ones are ignored")
-                  .withUntested(
-                      "the whole rule, because providers are configured in different ways")));
+                      K7, "renewed certificates apply to new connections; invalid ones are ignored")
+                  .withUntested("connections that exist during a renewal")));
 
   private TlsRules() {}
 }

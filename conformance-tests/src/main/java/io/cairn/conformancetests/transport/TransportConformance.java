@@ -298,6 +298,9 @@ public abstract class TransportConformance extends TransportSuite {
       Thread draining = Thread.ofPlatform().start(() -> transport.drain(timeout.toMillis()));
       StoreClient.Watching watching = client.watch();
       watching.awaitEnd(timeout); // Once the watch has ended, the drain has begun.
+      assertThat(draining.join(Duration.ofMillis(200)))
+          .as("drain returns while a call is in flight")
+          .isFalse();
       response.complete(new PutResult(StubStore.HEADER, null));
 
       assertThat(call.get(timeout.toSeconds(), TimeUnit.SECONDS).getHeader().getRevision())

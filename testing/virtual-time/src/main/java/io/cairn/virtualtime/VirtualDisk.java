@@ -58,6 +58,7 @@ public final class VirtualDisk extends FileTree<VirtualDisk.Content> {
   private final List<TreeMap<String, Content>> unsyncedNames = new ArrayList<>();
   private long operationsLeft = Long.MAX_VALUE;
   private boolean failing;
+  private boolean failsNextSync;
   private int opensToFail;
   private long syncs;
   private int openFiles;
@@ -72,6 +73,11 @@ public final class VirtualDisk extends FileTree<VirtualDisk.Content> {
   /** Sets whether syncs fail with an exception. */
   public synchronized void failSyncs(boolean fail) {
     failing = fail;
+  }
+
+  /** Fails the next sync only. Linux reports a lost write once, and a retry then succeeds. */
+  public synchronized void failNextSync() {
+    failsNextSync = true;
   }
 
   /** Fails the next {@code count} attempts to open a file, as if file descriptors had run out. */
@@ -127,6 +133,7 @@ public final class VirtualDisk extends FileTree<VirtualDisk.Content> {
     operationsLeft = Long.MAX_VALUE;
     failing = false;
     opensToFail = 0;
+    failsNextSync = false;
   }
 
   /** The current content of a file. */
@@ -212,7 +219,8 @@ public final class VirtualDisk extends FileTree<VirtualDisk.Content> {
   }
 
   private void requireSyncs() throws IOException {
-    if (failing) {
+    if (failing || failsNextSync) {
+      failsNextSync = false;
       throw new IOException("sync failed (injected by the test)");
     }
   }
