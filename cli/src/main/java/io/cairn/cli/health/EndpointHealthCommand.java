@@ -4,6 +4,7 @@ package io.cairn.cli.health;
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.EtcdctlOptions;
 import io.cairn.cli.command.Responses;
+import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.client.CairnClient;
@@ -25,6 +26,7 @@ public final class EndpointHealthCommand implements Command {
     CommandSpec health =
         new EndpointHealthCommand()
             .describedAs("Fails unless each endpoint reaches a majority and has no alarm.");
+    health.addOption(SharedOptions.flag("--cluster", "Checks all members of the cluster."));
     CommandSpec group = CommandSpec.create().addOption(help.get());
     group.usageMessage().description("Checks the health of running members.");
     return group.addSubcommand("health", EtcdctlOptions.addTo(health).addOption(help.get()));
@@ -34,7 +36,8 @@ public final class EndpointHealthCommand implements Command {
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     EtcdctlOptions options = new EtcdctlOptions(arguments);
     boolean areAllHealthy = true;
-    for (String url : options.urls()) {
+    for (String url :
+        arguments.matchedOptionValue("--cluster", false) ? memberUrls(options) : options.urls()) {
       try (CairnClient client = options.connect(url)) {
         check(client);
         terminal.out().println(url + " is healthy");
@@ -45,6 +48,14 @@ public final class EndpointHealthCommand implements Command {
     }
     if (!areAllHealthy) {
       throw new ToolException("unhealthy cluster");
+    }
+  }
+
+  private static List<String> memberUrls(EtcdctlOptions options) throws ToolException {
+    try (CairnClient client = options.connect()) {
+      return Responses.await(client.store().cluster().list(Caller.LOCAL, true)).members().stream()
+          .flatMap(member -> member.clientUrls().stream())
+          .toList();
     }
   }
 

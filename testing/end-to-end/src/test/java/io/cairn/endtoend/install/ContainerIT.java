@@ -83,19 +83,32 @@ final class ContainerIT {
             List.of(
                 "ALLOW_NONE_AUTHENTICATION=no",
                 "ETCD_LISTEN_CLIENT_URLS=" + url,
+                "ETCD_ADVERTISE_CLIENT_URLS=" + url,
                 "ETCD_LISTEN_PEER_URLS=http://127.0.0.1:0"));
     assertThat(run(image.service(volume, "/bitnami/etcd", variables)).lines())
         .singleElement()
         .asString()
         .contains("ETCD_ROOT_PASSWORD");
-    variables.add("ETCD_ROOT_PASSWORD=first");
+    variables.set(0, "ETCD_ROOT_PASSWORD=");
+    assertThat(run(image.service(volume, "/bitnami/etcd", variables)).lines())
+        .singleElement()
+        .asString()
+        .contains("is empty");
+    variables.set(0, "ETCD_ROOT_PASSWORD=first");
     List<String> health =
         image.command(
-            volume, "etcdctl", "--endpoints", url, "--user=root:first", "endpoint", "health");
+            volume,
+            "etcdctl",
+            "--endpoints",
+            url,
+            "--user=root:first",
+            "endpoint",
+            "health",
+            "--cluster");
 
     try (ServerProcess server =
         ServerProcess.prepare(
-            image.service(volume, "/bitnami/etcd", variables),
+            image.service(volume, "/bitnami/etcd", variables, "etcd"),
             port,
             folder.resolve("bitnami.log"))) {
       server.launch();
