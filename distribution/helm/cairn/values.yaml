@@ -103,10 +103,11 @@ restore:
   time: ""
   # For an archive that several clusters have written: a name from 'cairnutl archive list', or newest.
   timeline: ""
-  # For a file: an existing PersistentVolumeClaim, and the file's path in it. The first pod writes a receipt next to the file.
+  # For a file: an existing PersistentVolumeClaim, and the file's relative path in it. The first pod writes a receipt next to the file.
   claim: ""
   path: ""
   # By default the revision rises by a billion and the history is dropped, so that watchers start again. 0 keeps both.
+  # For a file that is older than an earlier restore, give a further billion.
   bumpRevision: ""
   # Change this to run the same restore once more.
   id: ""
@@ -151,7 +152,7 @@ spread:
 
 affinity: {}
 podAnnotations: {}
-# Further options of the members, such as --quota-backend-bytes=4294967296.
+# Further options of the members, such as --quota-backend-bytes=4294967296. They override the chart's own, including those for TLS.
 extraArgs: []
 
 # For all objects. The labels are also given to the pods.

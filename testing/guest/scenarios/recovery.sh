@@ -77,7 +77,7 @@ scenario_restore() {
   prints '"Count" : 0' etcdctl get unwanted --write-out fields
 
   lose_all_volumes
-  await_refusal 'this restore has run before'
+  await_refusal 'has already run with this restore option'
 }
 
 former_etcdctl() {

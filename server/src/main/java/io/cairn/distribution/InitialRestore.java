@@ -47,6 +47,10 @@ import java.util.stream.Stream;
 final class InitialRestore implements FirstState {
   private static final String STAGING = "restoring";
 
+  private interface ReceiptsAction {
+    void run(ObjectStore receipts) throws IOException;
+  }
+
   private final ServerConfig config;
   private final FirstStateOptions options;
   private final InitialCluster cluster;
@@ -64,7 +68,7 @@ final class InitialRestore implements FirstState {
   /**
    * Returns nothing without the options, and for all members but the one whose name sorts first.
    */
-  static Optional<FirstState> of(
+  static Optional<InitialRestore> of(
       ServerConfig config, MemberParts parts, Optional<ObjectStore> archive) {
     if (config.get(FirstStateOptions.GIVEN).isEmpty()) {
       return Optional.empty();
@@ -93,7 +97,7 @@ final class InitialRestore implements FirstState {
         requireEmptyArchive();
         return false;
       }
-      restoreOnce();
+      useReceipts(this::restoreOnce);
       return true;
     } catch (IOException e) {
       throw new StartRefusal("cannot begin a new cluster: " + FileFailure.describe(e), e);
@@ -111,41 +115,93 @@ final class InitialRestore implements FirstState {
     }
   }
 
-  private void restoreOnce() throws IOException {
-    if (options.source().equals(FirstStateOptions.ARCHIVE)) {
-      restoreOnce(List.of("archive", "restore"), archive.orElseThrow());
+  /**
+   * Leaves the receipt of a restore that has not run, because the cluster had data. Otherwise it
+   * would run after a later loss of all volumes. The source may be slow, so the start does not
+   * wait.
+   */
+  void expire() {
+    if (options.source().isEmpty()) {
+      return;
+    }
+    parts
+        .scheduler()
+        .lane("restore-receipt")
+        .execute(() -> {
+          try {
+            useReceipts(this::leaveMissingReceipt);
+          } catch (IOException e) {
+            parts
+                .log()
+                .warn(
+                    "cannot check the receipt of --initial-restore; remove that option, or it may"
+                        + " run after a loss of all volumes",
+                    field("error", FileFailure.describe(e)));
+          }
+        });
+  }
+
+  private void leaveMissingReceipt(ObjectStore receipts) throws IOException {
+    if (receipts.get(receipt()).isEmpty()) {
+      receipts.put(receipt(), Bytes.utf8(request()));
+      parts
+          .log()
+          .warn(
+              "--initial-restore has not run, because the cluster has data; to restore, start with"
+                  + " empty volumes and another --initial-restore-id (in the chart, restore.id)",
+              field("receipt", receipt()));
+    }
+  }
+
+  private void useReceipts(ReceiptsAction action) throws IOException {
+    if (isFromArchive()) {
+      action.run(archive.orElseThrow());
     } else {
-      Path file = Path.of(options.source()).toAbsolutePath();
-      try (ObjectStore directory = new DirectoryStore(file.resolveSibling(""))) {
-        restoreOnce(List.of("snapshot", "restore", file.toString()), directory);
+      try (ObjectStore directory = new DirectoryStore(file().resolveSibling(""))) {
+        action.run(directory);
       }
     }
   }
 
-  private void restoreOnce(List<String> command, ObjectStore receipts) throws IOException {
-    // Receipts are found by this text, so it must stay the same in all releases.
-    String request =
-        "member %s\nsource %s\noptions %s\nid %s\n"
-            .formatted(
-                peerUrls(),
-                options.source(),
-                String.join(" ", new TreeSet<>(options.arguments())),
-                options.id());
-    String receipt = "restored-" + UUID.nameUUIDFromBytes(request.getBytes(UTF_8));
+  private boolean isFromArchive() {
+    return options.source().equals(FirstStateOptions.ARCHIVE);
+  }
+
+  private Path file() {
+    return Path.of(options.source()).toAbsolutePath();
+  }
+
+  /** Receipts are found by this text, so it must stay the same in all releases. */
+  private String request() {
+    return "member %s\nsource %s\noptions %s\nid %s\n"
+        .formatted(
+            peerUrls(),
+            options.source(),
+            String.join(" ", new TreeSet<>(options.arguments())),
+            options.id());
+  }
+
+  private String receipt() {
+    return "restored-" + UUID.nameUUIDFromBytes(request().getBytes(UTF_8));
+  }
+
+  private void restoreOnce(ObjectStore receipts) throws IOException {
+    String receipt = receipt();
     if (receipts.get(receipt).isPresent()) {
       throw new StartRefusal(
-          ("no member has data, and this restore has run before (receipt '%s'), so it would discard"
-               + " all later writes; mount the members' volumes, or select a newer state. To repeat"
-               + " it, change --initial-restore-id (in the chart, restore.id)")
+          ("no member has data, but a cluster has already run with this restore option (receipt"
+               + " '%s'), so the restore would discard its writes; mount the members' volumes, or"
+               + " select a newer state. To restore anyway, change --initial-restore-id (in the"
+               + " chart, restore.id)")
               .formatted(receipt));
     }
     Path staging = config.dataDir().resolve(STAGING);
     delete(staging); // An earlier attempt may have been interrupted.
     // With its own token, a repeated restore is a stranger to the volumes of the former one.
-    runTool(command, staging, cluster.token() + "-" + receipt);
+    runTool(staging, cluster.token() + "-" + receipt);
     // The receipt comes first. A crash before the move then needs a new id, but no store ever
     // serves without its receipt.
-    receipts.put(receipt, Bytes.utf8(request));
+    receipts.put(receipt, Bytes.utf8(request()));
     Path member = config.dataDir().resolve(MemberDirectory.MEMBER);
     delete(member); // It holds only the lock.
     Files.move(staging.resolve(MemberDirectory.MEMBER), member, StandardCopyOption.ATOMIC_MOVE);
@@ -159,8 +215,12 @@ final class InitialRestore implements FirstState {
             field("receipt", receipt));
   }
 
-  private void runTool(List<String> command, Path dataDir, String token) {
-    List<String> arguments = new ArrayList<>(command);
+  private void runTool(Path dataDir, String token) {
+    List<String> arguments =
+        new ArrayList<>(
+            isFromArchive()
+                ? List.of("archive", "restore")
+                : List.of("snapshot", "restore", file().toString()));
     arguments.addAll(options.arguments());
     Collections.addAll(
         arguments,

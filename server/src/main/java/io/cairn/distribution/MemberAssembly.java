@@ -324,7 +324,7 @@ final class MemberAssembly {
   private final class Host implements MemberHost {
     private final MemoryPlan plan;
     private final Optional<ArchiveOptions> archive;
-    private final Optional<FirstState> firstState;
+    private final Optional<InitialRestore> firstState;
     private final Consumer<Kernel> whenConnected;
     private final PluginRegistry registry = parts.get(PluginRegistry.class);
 
@@ -347,7 +347,7 @@ final class MemberAssembly {
 
     @Override
     public Optional<FirstState> firstState() {
-      return firstState;
+      return firstState.map(FirstState.class::cast);
     }
 
     @Override
@@ -382,6 +382,7 @@ final class MemberAssembly {
 
     @Override
     public void connected(Kernel kernel) {
+      firstState.ifPresent(InitialRestore::expire);
       whenConnected.accept(kernel);
     }
 

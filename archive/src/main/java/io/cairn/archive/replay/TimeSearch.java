@@ -90,7 +90,8 @@ final class TimeSearch {
     }
     if (matches.isEmpty()) {
       throw new ArchiveException(
-          "the archive does not cover the time " + Instant.ofEpochMilli(millis) + ": " + refusal);
+          "the timeline %s does not cover the time %s: %s"
+              .formatted(timeline.name(), Instant.ofEpochMilli(millis), refusal));
     }
     return matches.getFirst().point();
   }
@@ -202,7 +203,7 @@ final class TimeSearch {
       return;
     }
     if (before == null) {
-      refusal = "it begins with " + next;
+      refusal = "it begins with " + next + "; 'cairnutl archive list' shows any older timeline";
     } else if (before.point().revision() == next.point().revision()) {
       between(before, OptionalLong.empty(), next);
     } else if (before.millis() <= millis) {

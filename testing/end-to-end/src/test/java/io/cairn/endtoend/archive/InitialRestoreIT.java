@@ -74,6 +74,26 @@ final class InitialRestoreIT {
   }
 
   @Test
+  void restoreThatMetDataNeverRunsLater() throws Exception {
+    Path backups = Files.createDirectory(directory.resolve("backups"));
+    String restore = "--initial-restore=" + backups.resolve("backup.db");
+    start("a").close();
+
+    try (EmbeddedServer _ = start("a", restore)) {
+      Eventually.holds(
+          "the receipt",
+          Duration.ofMinutes(1),
+          () -> {
+            try (var receipts = Files.newDirectoryStream(backups, "restored-*")) {
+              return receipts.iterator().hasNext();
+            }
+          });
+    }
+
+    assertThatThrownBy(() -> start("b", restore)).hasMessageContaining("--initial-restore-id");
+  }
+
+  @Test
   void archiveThatCannotBeReadDoesNotCountAsEmpty() {
     assertThatThrownBy(() ->
             start(
