@@ -24,7 +24,7 @@ const ERRORS = {
   'etcdserver: no leader': ['leaderless', NO_LEADER],
   'etcdserver: leader changed': ['leaderless', NO_LEADER],
   'etcdserver: request timed out': ['timedOut',
-    'The request timed out, and the Cluster page may show why. A change may still have been applied, so check before you repeat it.'],
+    'The request timed out, and the Cluster page may show why. If it was a change, it may still have been applied, so check before you repeat it.'],
   'etcdserver: mvcc: required revision has been compacted': ['compacted', 'This revision has been compacted.'],
   'etcdserver: requested lease not found': [null, 'The lease has ended.'],
   'etcdserver: mvcc: database space exceeded': [null, 'The storage quota is full. The Cluster page shows what to do.'],

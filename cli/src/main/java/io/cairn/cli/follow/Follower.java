@@ -219,7 +219,7 @@ public final class Follower {
       tasks.repeat(() -> copy.renewer.step(handedOver::contains));
       var _ = tasks.call(() -> pass(() -> watchSource(switched)));
       out.printf(
-          "The source has stopped serving, and was last seen at revision %d, %d seconds ago. It is"
+          "The source has stopped serving, and was last seen at revision %d, %d s ago. It is"
               + " unknown whether its alarm was disarmed or its users were changed in that time."
               + " %s%n",
           switched.proven().revision(),

@@ -99,7 +99,7 @@ final class Users {
           .forEach(user ->
               findings.add(
                   new Finding.Risk(
-                      "the password of user %s is not known to be the same: it was set after the backup"
+                      "the password of user %s is not known to be the same: it was set after the copy was made"
                           .formatted(JsonString.quote(user)),
                       "Hashes are salted, so equal passwords look different too. Set the password"
                           + " on the target, try a login, and accept the difference; or restore the"

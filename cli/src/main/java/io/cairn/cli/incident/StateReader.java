@@ -2,6 +2,7 @@
 package io.cairn.cli.incident;
 
 import io.cairn.client.CairnClient;
+import io.cairn.client.Change;
 import io.cairn.client.Entry;
 import io.cairn.client.Keys;
 import io.cairn.client.Listing;
@@ -12,6 +13,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import java.io.IOException;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Copies the selected keys of a former state from the history, a backup or the archive. */
@@ -60,15 +62,22 @@ record StateReader(Bytes prefix, Pattern pattern) {
     return revision == 0 ? newest : revision;
   }
 
-  /** Copies the keys that have been deleted after {@code revision}, without values. */
-  void deletedAfter(CairnClient client, long revision, SavedKeys target) {
+  /**
+   * Copies the keys that have changed after {@code revision} and whose last change {@code matches},
+   * without values.
+   */
+  void changedAfter(
+      CairnClient client, long revision, Predicate<Change> matches, SavedKeys target) {
     try (Watch watch =
         client.watch(
             Keys.prefix(prefix.toByteArray()),
             revision + 1,
             change -> {
-              if (change.isDeletion()) {
-                target.put(new KeyValue(Bytes.of(change.keyBytes()), 0, 0, 0, Bytes.EMPTY, 0));
+              Bytes key = Bytes.of(change.keyBytes());
+              if (matches.test(change)) {
+                target.put(new KeyValue(key, 0, 0, 0, Bytes.EMPTY, 0));
+              } else {
+                target.remove(key);
               }
             })) {
       watch.sync();

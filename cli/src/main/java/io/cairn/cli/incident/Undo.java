@@ -50,6 +50,7 @@ final class Undo {
   private final long listedMax;
   private final Map<Outcome, Tally> tallies = new EnumMap<>(Outcome.class);
   private final List<Difference> batch = new ArrayList<>();
+  private final Revisions revisions = new Revisions();
   private long batchBytes;
 
   private @Nullable String firstRefusal;
@@ -84,17 +85,26 @@ final class Undo {
     flush();
   }
 
-  /** Takes back what {@link #run} has written, for the keys that still have that content. */
-  void reverse(Iterable<KeyValue> former, Iterable<KeyValue> seen) throws ToolException {
+  /** Takes back what {@link #run} has written, for the keys that it {@code wroteLast}. */
+  void reverse(Iterable<KeyValue> former, Iterable<KeyValue> seen, Predicate<Bytes> wroteLast)
+      throws ToolException {
     Difference.forEach(
         former.iterator(),
         seen.iterator(),
         difference -> {
           if (actions.contains(difference.action())) {
-            add(difference.reversed());
+            if (wroteLast.test(difference.key())) {
+              add(difference.reversed());
+            } else {
+              count(difference, Outcome.FOREIGN);
+            }
           }
         });
     flush();
+  }
+
+  Revisions revisions() {
+    return revisions;
   }
 
   Map<Outcome, Tally> tallies() {
@@ -166,6 +176,9 @@ final class Undo {
       } else {
         unwritten.add(keys.get(i));
       }
+    }
+    if (unwritten.size() < keys.size()) {
+      revisions.add(written.header().revision());
     }
     if (!unwritten.isEmpty()) {
       TxnResult checked = send(unwritten, Difference::check);

@@ -13,6 +13,7 @@ import io.cairn.cli.inspection.Question;
 import io.cairn.cli.snapshot.BackupFile;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
+import io.cairn.client.Change;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.Printable;
 import io.cairn.kernel.inspection.Changes;
@@ -88,7 +89,11 @@ public final class UndoCommand implements Command {
             SharedOptions.toggle(REVERT_CHANGED, "Also give changed keys their former values."))
         .addOption(
             SharedOptions.toggle(REMOVE_NEW, "Also delete the keys that did not exist then."))
-        .addOption(SharedOptions.toggle(REVERSE, "Take back the undo that had the same options."))
+        .addOption(
+            SharedOptions.text(
+                REVERSE,
+                "REVISIONS",
+                "Take back the undo that had the same options and wrote these revisions."))
         .addOption(SharedOptions.toggle(APPLY, "Write, instead of showing a preview."))
         .addOption(SharedOptions.text(LIMIT, "N", "The rows of each list; default 10."));
   }
@@ -163,9 +168,9 @@ public final class UndoCommand implements Command {
         Path.of(System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
     try (SavedKeys former = new SavedKeys(scratch);
         SavedKeys seen = new SavedKeys(scratch);
-        SavedKeys deleted = new SavedKeys(scratch)) {
+        SavedKeys changed = new SavedKeys(scratch)) {
       long revision = readFormer(client, keys, arguments, terminal, former);
-      boolean isReverse = arguments.matchedOptionValue(REVERSE, false);
+      boolean isReverse = hasAny(arguments, REVERSE);
       long until =
           read(
               client,
@@ -181,12 +186,14 @@ public final class UndoCommand implements Command {
       }
       try {
         if (isReverse) {
-          undo.reverse(former, seen);
+          Revisions written = Revisions.parse(arguments.matchedOptionValue(REVERSE, ""));
+          keys.changedAfter(client, until, change -> written.contains(change.revision()), changed);
+          undo.reverse(former, seen, changed::contains);
         } else {
           if (revision(arguments, UNTIL) != 0) {
-            keys.deletedAfter(client, until, deleted);
+            keys.changedAfter(client, until, Change::isDeletion, changed);
           }
-          undo.run(former, seen, deleted::contains);
+          undo.run(former, seen, changed::contains);
         }
       } catch (CairnException e) {
         throw new ToolException(e.getMessage(), e);
@@ -194,10 +201,10 @@ public final class UndoCommand implements Command {
         if (!writes) {
           throw e;
         }
-        report.result(undo, run);
+        report.result(undo, run, false);
         throw incomplete(e, run, hasAny(arguments, BACKUP, ARCHIVE));
       }
-      report.result(undo, run);
+      report.result(undo, run, true);
     } catch (IOException | UncheckedIOException e) {
       throw new ToolException(
           "cannot keep a copy of the keys in '%s': %s; set TMPDIR to a writable directory with free space"
@@ -223,8 +230,8 @@ public final class UndoCommand implements Command {
             || failure.refusal() instanceof Reason.IndexFull)) {
       return new ToolException(
           "the store is full, and a compaction would discard the former keys. First run 'cairnutl"
-              + " snapshot save FILE'. Then free space, and preview again with: --backup FILE --rev"
-              + " "
+              + " snapshot save FILE' with one member in --endpoints. When that has succeeded, free"
+              + " space, and preview again with: --backup FILE --rev "
               + run.revision(),
           failure);
     }

@@ -22,7 +22,12 @@ record UndoReport(Report report) {
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /** The result as JSON. */
-  record Result(boolean applied, long revision, long until, Map<String, Undo.Tally> outcomes) {}
+  record Result(
+      boolean applied,
+      long revision,
+      long until,
+      String written,
+      Map<String, Undo.Tally> outcomes) {}
 
   void list(Changes changes) {
     if (report.isJson()) {
@@ -37,8 +42,8 @@ record UndoReport(Report report) {
     if (changes.deletions().isEmpty()) {
       out.println(
           "\n"
-              + "It has no deletion with this prefix. For earlier ones, add --backup or"
-              + " --archive-url.");
+              + "It has no deletion with this prefix. For earlier ones, add --backup with a file"
+              + " from before the deletion, or --archive-url.");
     }
     if (!changes.deletions().isEmpty() || !changes.puts().isEmpty()) {
       out.println(
@@ -74,14 +79,15 @@ record UndoReport(Report report) {
     }
   }
 
-  void result(Undo undo, Run run) {
+  void result(Undo undo, Run run, boolean isComplete) {
     boolean applied = run.writes();
     Map<Outcome, Undo.Tally> tallies = undo.tallies();
     if (report.isJson()) {
       Map<String, Undo.Tally> named = new LinkedHashMap<>();
       tallies.forEach(
           (outcome, tally) -> named.put(outcome.name().toLowerCase(Locale.ROOT), tally));
-      report.json(new Result(applied, run.revision(), run.until(), named));
+      report.json(
+          new Result(applied, run.revision(), run.until(), undo.revisions().toString(), named));
       return;
     }
     PrintStream out = report.out();
@@ -105,13 +111,18 @@ record UndoReport(Report report) {
     });
     if (Stream.of(Outcome.RESTORE, Outcome.REVERT, Outcome.REMOVE)
         .noneMatch(tallies::containsKey)) {
-      out.println(applied ? "\nNo write was acknowledged." : "\nThere is nothing to write.");
+      out.println(isComplete ? "\nThere is nothing to write." : "\nNo write was acknowledged.");
+      if (tallies.containsKey(Outcome.CONFLICT) && !run.isReverse()) {
+        out.println("To undo the later changes too, preview again without --until.");
+      }
     } else if (!applied) {
       out.printf(
           "%nNothing was written. To write this, repeat the command %s --apply%n",
           run.repetition());
     } else if (!run.isReverse()) {
-      out.printf("%nTo take this undo back, repeat the command %s --reverse%n", run.repetition());
+      out.printf(
+          "%nTo take this undo back, repeat the command %s --reverse %s%n",
+          run.repetition(), undo.revisions());
     }
   }
 }

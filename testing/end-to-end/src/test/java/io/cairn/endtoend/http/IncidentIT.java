@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.http;
 
-import io.cairn.spi.store.Alarm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.client.CairnClient;
@@ -10,6 +9,7 @@ import io.cairn.client.Lease;
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
+import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.WatchMessage;
@@ -74,9 +74,10 @@ final class IncidentIT {
     store.delete("/a/changed");
     store.put("/a/9", "later");
     store.delete("/a/9");
+    store.put("/a/6", "old");
     String result = run(apply);
 
-    assertThat(result).contains("restored: 248", "--until: 2\n", "/a/7\n", "/a/9\n");
+    assertThat(result).contains("restored: 247", "--until: 2\n", "/a/7\n", "/a/9\n");
     assertThat(keys("/a/"))
         .hasSize(250)
         .containsEntry("/a/7", "later")
@@ -85,8 +86,9 @@ final class IncidentIT {
     assertThat(run(apply)).contains("Already as they were: 248");
     store.put("/a/newer", "x");
     store.put("/a/8", "later");
+    store.put("/a/5", "old");
     run("undo /a/ --apply " + advice(result));
-    assertThat(keys("/a/")).containsOnlyKeys("/a/7", "/a/8", "/a/new", "/a/newer");
+    assertThat(keys("/a/")).containsOnlyKeys("/a/5", "/a/6", "/a/7", "/a/8", "/a/new", "/a/newer");
   }
 
   @Test
