@@ -34,8 +34,8 @@ final class PreviousRelease {
   }
 
   /**
-   * Returns the release's launcher. If the checkout lacks the commit, the test is skipped; with
-   * {@code -Dcairn.previous.required=true} it fails.
+   * Returns the release's launcher. If the checkout lacks the commit, the test fails, unless the
+   * variable {@code CAIRN_WITHOUT_HISTORY} is {@code true}.
    */
   Path launcher() throws Exception {
     String home = System.getProperty("cairn.previous." + name);
@@ -54,8 +54,13 @@ final class PreviousRelease {
     ClusterMember.deleteTree(tree);
     Files.createDirectories(tree);
     if (!Files.exists(ROOT.resolve(".git")) || run(ROOT, "git", "cat-file", "-e", commit) != 0) {
-      String reason = "the checkout lacks the previous release, " + commit + "; fetch the history";
-      assertThat(Boolean.getBoolean("cairn.previous.required")).withFailMessage(reason).isFalse();
+      String reason = "the checkout lacks the previous release, " + commit;
+      assertThat(System.getenv("CAIRN_WITHOUT_HISTORY"))
+          .withFailMessage(
+              "%s; run 'git fetch --unshallow', or set CAIRN_WITHOUT_HISTORY=true to skip the"
+                  + " upgrade test",
+              reason)
+          .isEqualTo("true");
       Assumptions.abort(reason);
     }
     require(ROOT, "git", "archive", "--output=" + tree.resolve("source.tar"), commit);
