@@ -153,9 +153,13 @@ public final class Simulation {
     watchers.forEach(WatchingClient::stop);
     History history = history();
     if (violations.isEmpty()) {
-      violations.addAll(
-          Review.run(
-              history, call -> call > earlyCalls && call <= mustComplete, cluster.reached()));
+      try {
+        violations.addAll(
+            Review.run(
+                history, call -> call > earlyCalls && call <= mustComplete, cluster.reached()));
+      } catch (IllegalArgumentException e) {
+        violations.add(new Violation("A", "a response cannot be decoded: " + e.getMessage()));
+      }
     }
     for (SimulatedMember member : cluster.members().values()) {
       member.crash(false);
