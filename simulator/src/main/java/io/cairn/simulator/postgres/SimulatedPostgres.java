@@ -8,7 +8,9 @@ import io.cairn.consensuspostgres.engine.JournalConsensus;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.consensus.ConsensusOptions;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -46,10 +48,15 @@ public final class SimulatedPostgres implements ConsensusFixture {
   @Override
   public ConsensusFixture forCluster(SharedSurroundings shared) {
     SimulatedDatabase database = new SimulatedDatabase(shared, bugs);
+    Map<Long, Long> firstStarts = new HashMap<>();
     return (options, around) -> {
       database.create(options.clusterId(), 0, 1, 1);
+      // After an unfinished first start, a real member takes a new id. Here it keeps its id, so its
+      // boot counter must go on.
+      long repeated =
+          firstStarts.merge(options.memberId(), options.boot() == 1 ? 1L : 0L, Long::sum) - 1;
       return new JournalConsensus(
-          options,
+          withBoot(options, options.boot() + Math.max(0, repeated)),
           SEGMENT_BYTES_MIN,
           database.connect(options.memberId(), around.scheduler().lane("postgres")),
           new JournalConsensus.Environment(
@@ -61,5 +68,24 @@ public final class SimulatedPostgres implements ConsensusFixture {
               around.exit(),
               around.network()));
     };
+  }
+
+  private static ConsensusOptions withBoot(ConsensusOptions options, long boot) {
+    return new ConsensusOptions(
+        options.clusterId(),
+        options.memberId(),
+        options.incarnation(),
+        boot,
+        options.bootstrap(),
+        options.heartbeatMillis(),
+        options.electionMillis(),
+        options.preVote(),
+        options.requestTimeoutMillis(),
+        options.waitingBytesMax(),
+        options.waitingProposalsMax(),
+        options.leaderLeaseReads(),
+        options.snapshotBytesPerSecondMax(),
+        options.forceNewCluster(),
+        options.initialElectionTickAdvance());
   }
 }
