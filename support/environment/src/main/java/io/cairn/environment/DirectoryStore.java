@@ -209,7 +209,7 @@ public final class DirectoryStore implements ObjectStore {
         if (passed || !wanted.test(name) || file.startsWith(".") || file.equals("lost+found")) {
           continue;
         }
-        if (Files.isDirectory(entry)) {
+        if (FileDisk.isDirectory(entry)) {
           found.add(name + "/");
         } else if (name.compareTo(after) > 0 && name.compareTo(done) > 0) {
           found.add(name);

@@ -7,13 +7,17 @@ import io.cairn.spi.environment.ThreadSafe;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -67,8 +71,8 @@ public final class FileDisk implements Disk {
   }
 
   @Override
-  public boolean exists(String path) {
-    return Files.exists(resolve(path));
+  public boolean exists(String path) throws IOException {
+    return findAttributes(resolve(path)).isPresent();
   }
 
   @Override
@@ -89,7 +93,7 @@ public final class FileDisk implements Disk {
   @Override
   public List<String> list(String directory) throws IOException {
     Path path = resolve(directory);
-    if (!Files.isDirectory(path)) {
+    if (!isDirectory(path)) {
       return List.of();
     }
     try (Stream<Path> entries = Files.list(path)) {
@@ -182,6 +186,26 @@ public final class FileDisk implements Disk {
     @Override
     public void close() throws IOException {
       channel.close();
+    }
+  }
+
+  static boolean isDirectory(Path path) throws IOException {
+    return findAttributes(path).filter(BasicFileAttributes::isDirectory).isPresent();
+  }
+
+  /** Unlike {@link Files#exists}, this does not take an I/O error for a missing file. */
+  private static Optional<BasicFileAttributes> findAttributes(Path path) throws IOException {
+    try {
+      return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    } catch (FileSystemException e) {
+      // "Not a directory" has no class of its own.
+      Path parent = path.getParent();
+      if (parent == null || isDirectory(parent)) {
+        throw e;
+      }
+      return Optional.empty();
     }
   }
 }
