@@ -241,6 +241,9 @@ public final class RandomCalls {
         if (writes.stream().noneMatch(other -> hits(write, other) || hits(other, write))) {
           writes.add(write);
           operations.add(write);
+          if (oneIn(4)) {
+            operations.add(readOf(write, oneIn(2) ? 0 : newestRevision));
+          }
         }
       } else {
         operations.add(
@@ -250,6 +253,16 @@ public final class RandomCalls {
       }
     }
     return operations;
+  }
+
+  /** Reads what the same transaction has written, or the state just before it. */
+  private RangeRequest readOf(Operation write, long revision) {
+    KeyRange keys =
+        write instanceof DeleteRequest delete && oneIn(2)
+            ? delete.range()
+            : KeyRange.prefix(Bytes.utf8("k"));
+    return new RangeRequest(
+        keys, 0, revision, SortOrder.NONE, SortTarget.KEY, false, true, oneIn(4), 0, 0, 0, 0);
   }
 
   private static boolean hits(Operation write, Operation other) {
