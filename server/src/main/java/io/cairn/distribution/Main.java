@@ -9,6 +9,7 @@ import io.cairn.distribution.config.Help;
 import io.cairn.distribution.config.ServerConfig;
 import io.cairn.distribution.plugins.PluginException;
 import io.cairn.distribution.plugins.Plugins;
+import io.cairn.distribution.process.HeapTrimmer;
 import io.cairn.distribution.process.JournalOutput;
 import io.cairn.distribution.process.JsseSettings;
 import io.cairn.distribution.process.LibraryLog;
@@ -117,6 +118,7 @@ public final class Main {
     }
     logNotices(configuration, log);
     StartupCacheCheck.warnIfUnused(log);
+    HeapTrimmer.start();
     log.info("Running: ", field("args", configuration.withoutSecrets(arguments)));
     return serve(config, log, assembler.assembly());
   }
