@@ -45,14 +45,14 @@ public final class SimulatedServer implements MemberHost {
   private static final int CACHE_BYTES = 1 << 20;
 
   /**
-   * The minimum size of the value cache in bytes. This is enough for the cache's table and a few
+   * The minimum size of the record cache in bytes. This is enough for the cache's table and a few
    * records.
    */
   private static final int CACHE_BYTES_MIN = 6 << 10;
 
   /**
-   * The secondary cache gets a random memory limit of at most this many bytes. With the simulator's
-   * scaled-down sizes, a cache shard can then have anything from zero to many segments.
+   * The borrowed cache gets a random memory limit of at most this many bytes. With the simulator's
+   * scaled-down sizes, it can then have anything from zero to many segments.
    */
   private static final int SPARE_BYTES_MAX = 1 << 20;
 
@@ -207,14 +207,14 @@ public final class SimulatedServer implements MemberHost {
   }
 
   /**
-   * Returns the memory limit of the secondary cache. The limit changes each time the member reads
+   * Returns the memory limit of the borrowed cache. The limit changes each time the member reads
    * it.
    */
   private SpareMemory spareMemory(Rng dice) {
     return borrowedBytes -> {
       long limit = dice.below(SPARE_BYTES_MAX);
       if (borrowedBytes > 0) {
-        reached.count(limit < borrowedBytes ? "secondary cache reduced" : "secondary cache in use");
+        reached.count(limit < borrowedBytes ? "borrowed cache reduced" : "borrowed cache in use");
       }
       return limit;
     };

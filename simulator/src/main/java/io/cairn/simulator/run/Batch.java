@@ -95,7 +95,7 @@ public final class Batch {
           "runs with healthy members",
           "search ok",
           "second restores",
-          "secondary cache in use",
+          "borrowed cache in use",
           "small tables compared",
           "states installed",
           "snapshots interrupted",

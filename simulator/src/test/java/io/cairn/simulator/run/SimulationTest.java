@@ -112,7 +112,7 @@ final class SimulationTest {
         .containsKeys(
             "range streams continued",
             "ranges read twice",
-            "secondary cache in use",
+            "borrowed cache in use",
             "snapshots installed with a checkpointed lease");
   }
 
