@@ -76,7 +76,7 @@ final class Replication {
     } else {
       append(leader, EntryKind.CONFIGURATION, change.payload(), change.origin());
       leader.lastChange = state.log.last();
-      if (change.leaves()) {
+      if (change.leaves() || state.configuration.voterCount() == 2) {
         leader.quietUntil = state.log.last();
       }
     }

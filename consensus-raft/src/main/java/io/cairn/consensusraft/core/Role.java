@@ -77,8 +77,8 @@ sealed interface Role {
     long lastChange;
 
     /**
-     * The index of a membership change that may remove the leader from the voters. The leader
-     * refuses commands until the change is applied. Otherwise the removed leader could end up with
+     * The index of a membership change that may remove the leader, or one of two voters. The leader
+     * refuses commands until the change is applied. Otherwise the removed member could end up with
      * the longest log, and would then refuse to vote for any other member. That could block the
      * election, because candidates still using the old configuration may need its vote.
      */

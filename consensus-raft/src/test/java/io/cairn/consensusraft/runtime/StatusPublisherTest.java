@@ -21,9 +21,12 @@ import org.junit.jupiter.api.Test;
 final class StatusPublisherTest {
   private static final Configuration ONE = votersOf(1);
 
-  private final RaftCore core =
-      RaftCore.start(freshMember(1, votersOf(1, 2)), Settings.of(3), new VirtualTime(1).newRng());
-  private final StatusPublisher status = new StatusPublisher(core);
+  private RaftCore core = start(votersOf(1, 2));
+  private StatusPublisher status = new StatusPublisher(core);
+
+  private static RaftCore start(Configuration members) {
+    return RaftCore.start(freshMember(1, members), Settings.of(3), new VirtualTime(1).newRng());
+  }
 
   /** Steps the core as the raft lane does, with a disk that is never slow. */
   private void step(Input... inputs) {
@@ -55,13 +58,16 @@ final class StatusPublisherTest {
 
   @Test
   void memberLeftAloneReadsWhatTheRemovedOneMayHaveAnswered() {
+    core = start(ONE.with(new Configuration.Member(2, true, 0)));
+    status = new StatusPublisher(core);
+    step(new Input.Tick());
     lead();
     step(new Input.ProposeChange(0, Bytes.utf8("remove 2"), "change", false));
     step(new Input.Propose(0, List.of(Bytes.utf8("put")), List.of("put")));
     // Member 2 may learn that both entries are committed, apply the put and respond to its client
     // before it stops.
     receive(new Message.AppendAccepted(fromTwo(), 3));
-    assertThat(status.readable()).isEqualTo(Consensus.NO_INDEX);
+    assertThat(status.readable()).isEqualTo(3);
 
     step(new Input.ConfigurationApplied(2, ONE));
 
@@ -73,6 +79,7 @@ final class StatusPublisherTest {
     lead();
     step(new Input.ProposeChange(0, Bytes.utf8("remove 2"), "change", false));
     receive(new Message.AppendAccepted(fromTwo(), 2));
+    assertThat(status.readable()).isEqualTo(Consensus.NO_INDEX);
     step(new Input.ConfigurationApplied(2, ONE));
 
     step(new Input.Propose(0, List.of(Bytes.utf8("put")), List.of("put")));
