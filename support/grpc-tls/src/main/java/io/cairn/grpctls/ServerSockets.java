@@ -106,7 +106,9 @@ public final class ServerSockets {
   /** Closes the listening sockets. Each connection closes when its responses have been sent. */
   public ChannelGroupFuture drain() {
     var _ = sockets.close().awaitUninterruptibly();
-    return connections.close();
+    // grpc-java completes a request to close at once, so wait for the end of each connection.
+    var _ = connections.close();
+    return connections.newCloseFuture();
   }
 
   /**
