@@ -52,8 +52,8 @@ final class LargeRevisionWatchTest {
 
       world.consensus().hold(true);
       put(world, Bytes.utf8("before"), 1);
-      world.kernel().kv().txn(Caller.LOCAL, new TxnRequest(List.of(), kept, List.of()));
-      world.kernel().kv().delete(Caller.LOCAL, new DeleteRequest(KeyRange.ALL, false));
+      var _ = world.kernel().kv().txn(Caller.LOCAL, new TxnRequest(List.of(), kept, List.of()));
+      var _ = world.kernel().kv().delete(Caller.LOCAL, new DeleteRequest(KeyRange.ALL, false));
       put(world, Bytes.utf8("key20"), 1);
       world.consensus().hold(false);
 

@@ -200,11 +200,12 @@ public final class SimulatedCluster {
           0,
           () -> {
             long revision = leader.kernel().published().state().revision();
-            leader
-                .kernel()
-                .kv()
-                .compact(Caller.LOCAL, new CompactRequest(revision, false))
-                .whenComplete((_, _) -> coverageCounters.count("compactions by an operator"));
+            var _ =
+                leader
+                    .kernel()
+                    .kv()
+                    .compact(Caller.LOCAL, new CompactRequest(revision, false))
+                    .whenComplete((_, _) -> coverageCounters.count("compactions by an operator"));
           });
     }
   }
