@@ -247,8 +247,8 @@ final class WatchConnection {
   private void checkMemory() {
     Knobs knobs = cluster.knobs();
     long most = knobs.recentBytes() + BATCH_BYTES + LONG_VALUES_MAX * knobs.longestValueBytes();
-    if (member.kernel().watch() instanceof WatchFacade watches
-        && watches.stats().heldBytes() > most) {
+    WatchFacade watches = member.kernel().watch();
+    if (watches.stats().heldBytes() > most) {
       cluster.found(new InvariantFailure("M1", member + " holds " + watches.stats()));
     }
   }
