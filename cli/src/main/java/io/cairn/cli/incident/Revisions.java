@@ -23,7 +23,7 @@ final class Revisions {
   static Revisions parse(String text) throws ToolException {
     Revisions all = new Revisions();
     long before = 0;
-    for (String part : text.split(",", -1)) {
+    for (String part : text.replaceFirst(",$", "").split(",", -1)) {
       Matcher range = RANGE.matcher(part);
       long first = range.matches() ? Long.parseLong(range.group(1)) : 0;
       long last = first == 0 || range.group(2) == null ? first : Long.parseLong(range.group(2));

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +49,7 @@ final class Undo {
   private final Set<Outcome> actions;
   private final boolean writes;
   private final long listedMax;
+  private final LongConsumer whenWritten;
   private final Map<Outcome, Tally> tallies = new EnumMap<>(Outcome.class);
   private final List<Difference> batch = new ArrayList<>();
   private final Revisions revisions = new Revisions();
@@ -55,11 +57,17 @@ final class Undo {
 
   private @Nullable String firstRefusal;
 
-  Undo(StoreService store, Set<Outcome> actions, boolean writes, long listedMax) {
+  Undo(
+      StoreService store,
+      Set<Outcome> actions,
+      boolean writes,
+      long listedMax,
+      LongConsumer whenWritten) {
     this.store = store;
     this.actions = actions;
     this.writes = writes;
     this.listedMax = listedMax;
+    this.whenWritten = whenWritten;
   }
 
   /**
@@ -179,6 +187,7 @@ final class Undo {
     }
     if (unwritten.size() < keys.size()) {
       revisions.add(written.header().revision());
+      whenWritten.accept(written.header().revision());
     }
     if (!unwritten.isEmpty()) {
       TxnResult checked = send(unwritten, Difference::check);

@@ -163,7 +163,15 @@ public final class UndoCommand implements Command {
     boolean writes = arguments.matchedOptionValue(APPLY, false);
     Undo undo =
         new Undo(
-            client.store(), actions, writes, SharedOptions.number(arguments, LIMIT, LIMIT_DEFAULT));
+            client.store(),
+            actions,
+            writes,
+            SharedOptions.number(arguments, LIMIT, LIMIT_DEFAULT),
+            // A run that is killed must have left its revisions, for --reverse.
+            revision -> {
+              terminal.err().print(revision + ",");
+              terminal.err().flush();
+            });
     Path scratch =
         Path.of(System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
     try (SavedKeys former = new SavedKeys(scratch);
@@ -178,11 +186,19 @@ public final class UndoCommand implements Command {
               revision(arguments, UNTIL),
               seen,
               isReverse ? "the undo can no longer be reversed" : "preview again without --until");
-      var run = new UndoReport.Run(revision, until, writes, hasAny(arguments, AT), isReverse);
+      var run =
+          new UndoReport.Run(
+              revision,
+              until,
+              writes,
+              hasAny(arguments, AT),
+              arguments.matchedOptionValue(REVERSE, ""));
       if (writes) {
         terminal
             .err()
-            .println("Writing. After an interruption, repeat the command " + run.repetition());
+            .printf(
+                "Writing. After an interruption, repeat the command %s%nRevisions written: ",
+                run.repetition());
       }
       try {
         if (isReverse) {
@@ -201,8 +217,12 @@ public final class UndoCommand implements Command {
         if (!writes) {
           throw e;
         }
+        terminal.err().println();
         report.result(undo, run, false);
         throw incomplete(e, run, hasAny(arguments, BACKUP, ARCHIVE));
+      }
+      if (writes) {
+        terminal.err().println();
       }
       report.result(undo, run, true);
     } catch (IOException | UncheckedIOException e) {
@@ -265,7 +285,10 @@ public final class UndoCommand implements Command {
         keys,
         named != 0 ? named : revisionAt(client, TimeArgument.of(arguments, AT)),
         target,
-        "read it from a backup with --backup, or from the archive with --archive-url");
+        "read it from a backup with --backup, or from the archive with --archive-url"
+            + (hasAny(arguments, REVERSE)
+                ? ". That helps only while the history has the revision of --until"
+                : ""));
   }
 
   private static long revisionAt(CairnClient client, Instant time) throws ToolException {

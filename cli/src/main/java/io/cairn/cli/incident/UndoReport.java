@@ -71,11 +71,19 @@ record UndoReport(Report report) {
   }
 
   /** One run between two revisions. */
-  record Run(long revision, long until, boolean writes, boolean isByTime, boolean isReverse) {
+  record Run(long revision, long until, boolean writes, boolean isByTime, String reversed) {
+    boolean isReverse() {
+      return !reversed.isEmpty();
+    }
+
     /** The words that follow "repeat the command", so that it selects the same keys. */
     String repetition() {
-      return "%swith: --rev %d --until %d"
-          .formatted(isByTime ? "without --at and " : "", revision, until);
+      return "%swith its other options and: --rev %d --until %d%s"
+          .formatted(
+              isByTime ? "without --at, but " : "",
+              revision,
+              until,
+              isReverse() ? " --reverse " + reversed : "");
     }
   }
 
@@ -120,8 +128,13 @@ record UndoReport(Report report) {
           "%nNothing was written. To write this, repeat the command %s --apply%n",
           run.repetition());
     } else if (!run.isReverse()) {
+      if (tallies.containsKey(Outcome.ALREADY_DONE)) {
+        out.printf(
+            "%nIf this run has continued another one, put that run's revisions first in"
+                + " --reverse.");
+      }
       out.printf(
-          "%nTo take this undo back, repeat the command %s --reverse %s%n",
+          "%nTo take this run back, repeat the command %s --reverse %s%n",
           run.repetition(), undo.revisions());
     }
   }

@@ -87,7 +87,8 @@ final class IncidentIT {
     store.put("/a/newer", "x");
     store.put("/a/8", "later");
     store.put("/a/5", "old");
-    run("undo /a/ --apply " + advice(result));
+    assertThat(result).containsPattern("Revisions written: (\\d+,){7,}\n");
+    run("undo /a/ " + advice(run("undo /a/ " + advice(result))));
     assertThat(keys("/a/")).containsOnlyKeys("/a/5", "/a/6", "/a/7", "/a/8", "/a/new", "/a/newer");
   }
 
