@@ -77,15 +77,8 @@ public abstract class InterceptorConformance {
 
   @Test
   @TestsRule(InterceptorRules.I1)
-  final void examplesAreDecidedAsTheFixtureSays() throws InterruptedException {
-    assertExamples();
-  }
-
-  private void assertExamples() throws InterruptedException {
+  final void allowedExampleIsAllowed() throws InterruptedException {
     assertThat(allows(subject.allowed())).as("whether %s is allowed", subject.allowed()).isTrue();
-    for (Operation forbidden : subject.forbidden()) {
-      assertRefused(forbidden);
-    }
   }
 
   @Test
@@ -140,6 +133,7 @@ public abstract class InterceptorConformance {
     }
     Operation allowed = subject.allowed();
     for (Operation forbidden : subject.forbidden()) {
+      assertRefused(forbidden);
       assertRefused(txn(forbidden));
       List<Operation> many = new ArrayList<>(Collections.nCopies(127, allowed));
       many.add(forbidden);
@@ -211,10 +205,11 @@ public abstract class InterceptorConformance {
   @TestsRule(InterceptorRules.I4)
   final void concurrentChecksDoNotDisturbEachOther()
       throws InterruptedException, ExecutionException {
+    List<Boolean> single = decideExamples();
     Callable<Boolean> checks =
         () -> {
           for (int i = 0; i < 100; i++) {
-            assertExamples();
+            assertThat(decideExamples()).as("which examples are allowed").isEqualTo(single);
           }
           return true;
         };
@@ -222,6 +217,14 @@ public abstract class InterceptorConformance {
     for (Future<Boolean> thread : threads.invokeAll(Collections.nCopies(THREADS, checks))) {
       thread.get();
     }
+  }
+
+  private List<Boolean> decideExamples() throws InterruptedException {
+    List<Boolean> decisions = new ArrayList<>(List.of(allows(subject.allowed())));
+    for (Operation forbidden : subject.forbidden()) {
+      decisions.add(allows(forbidden));
+    }
+    return decisions;
   }
 
   private Request examples() {
