@@ -50,12 +50,12 @@ record Difference(Bytes key, @Nullable KeyValue former, @Nullable KeyValue seen)
     }
   }
 
-  /** The difference that an undo of this one leaves. The revision of its write is unknown. */
-  Difference reversed() {
+  /** The difference that an undo of this one has left, with a write at {@code revision}. */
+  Difference reversed(long revision) {
     return new Difference(
         key,
         seen,
-        former == null ? null : new KeyValue(key, 0, 0, 0, former.value(), former.lease()));
+        former == null ? null : new KeyValue(key, 0, revision, 0, former.value(), former.lease()));
   }
 
   /** What undoes the difference. */
@@ -90,9 +90,7 @@ record Difference(Bytes key, @Nullable KeyValue former, @Nullable KeyValue seen)
             ? new DeleteRequest(KeyRange.single(key), false)
             : new PutRequest(key, former.value(), former.lease(), false, false, false);
     return new TxnRequest(
-        seen == null || seen.modRevision() == 0
-            ? hasContent(seen)
-            : List.of(is(Compare.Target.MOD, seen.modRevision())),
+        List.of(is(Compare.Target.MOD, seen == null ? 0 : seen.modRevision())),
         List.of(write),
         List.of());
   }

@@ -12,7 +12,7 @@ enum Outcome {
   LEASE_ENDED("Skipped, because their lease has ended"),
   LOCK("Skipped, because they are named after their lease, like the keys of a lock or an election"),
   CONFLICT("Skipped, because they changed after the revision of --until"),
-  FOREIGN("Skipped, because their last change is not from that undo"),
+  FOREIGN("Skipped, because their last change has a revision that --reverse does not name"),
   REFUSED("Refused by the cluster");
 
   final String planned;

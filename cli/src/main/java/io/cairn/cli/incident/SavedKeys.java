@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -51,8 +52,9 @@ final class SavedKeys implements Iterable<KeyValue>, AutoCloseable {
     var _ = index.writer().tombstone(key, end++, 0);
   }
 
-  boolean contains(Bytes key) {
-    return index.writer().get(key, IndexReader.LATEST) != null;
+  Optional<KeyValue> find(Bytes key) {
+    IndexCursor row = index.writer().scan(KeyRange.single(key), IndexReader.LATEST);
+    return row.next() ? Optional.of(read(row)) : Optional.empty();
   }
 
   /** Iterates in key order. */

@@ -2,7 +2,6 @@
 package io.cairn.cli.incident;
 
 import io.cairn.client.CairnClient;
-import io.cairn.client.Change;
 import io.cairn.client.Entry;
 import io.cairn.client.Keys;
 import io.cairn.client.Listing;
@@ -13,7 +12,6 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.KeyValueFormat;
 import java.io.IOException;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** Copies the selected keys of a former state from the history, a backup or the archive. */
@@ -63,23 +61,23 @@ record StateReader(Bytes prefix, Pattern pattern) {
   }
 
   /**
-   * Copies the keys that have changed after {@code revision} and whose last change {@code matches},
-   * without values.
+   * Copies the last change of each key after {@code revision}, without its value. A deletion has
+   * the version 0.
    */
-  void changedAfter(
-      CairnClient client, long revision, Predicate<Change> matches, SavedKeys target) {
+  void changedAfter(CairnClient client, long revision, SavedKeys target) {
     try (Watch watch =
         client.watch(
             Keys.prefix(prefix.toByteArray()),
             revision + 1,
-            change -> {
-              Bytes key = Bytes.of(change.keyBytes());
-              if (matches.test(change)) {
-                target.put(new KeyValue(key, 0, 0, 0, Bytes.EMPTY, 0));
-              } else {
-                target.remove(key);
-              }
-            })) {
+            change ->
+                target.put(
+                    new KeyValue(
+                        Bytes.of(change.keyBytes()),
+                        0,
+                        change.revision(),
+                        change.isDeletion() ? 0 : 1,
+                        Bytes.EMPTY,
+                        0)))) {
       watch.sync();
     }
   }

@@ -20,8 +20,10 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -53,6 +55,7 @@ final class Undo {
   private final Map<Outcome, Tally> tallies = new EnumMap<>(Outcome.class);
   private final List<Difference> batch = new ArrayList<>();
   private final Revisions revisions = new Revisions();
+  private final NavigableMap<Long, Long> otherRevisions = new TreeMap<>();
   private long batchBytes;
 
   private @Nullable String firstRefusal;
@@ -93,22 +96,31 @@ final class Undo {
     flush();
   }
 
-  /** Takes back what {@link #run} has written, for the keys that it {@code wroteLast}. */
-  void reverse(Iterable<KeyValue> former, Iterable<KeyValue> seen, Predicate<Bytes> wroteLast)
+  /** Takes back what {@link #run} has {@code written}, given the last change of each key. */
+  void reverse(
+      Iterable<KeyValue> former, Iterable<KeyValue> seen, SavedKeys changes, Revisions written)
       throws ToolException {
     Difference.forEach(
         former.iterator(),
         seen.iterator(),
         difference -> {
-          if (actions.contains(difference.action())) {
-            if (wroteLast.test(difference.key())) {
-              add(difference.reversed());
-            } else {
-              count(difference, Outcome.FOREIGN);
+          long revision = changes.find(difference.key()).map(KeyValue::modRevision).orElse(0L);
+          if (written.contains(revision)) {
+            add(difference.reversed(revision));
+          } else if (revision != 0 && actions.contains(difference.action())) {
+            count(difference, Outcome.FOREIGN);
+            otherRevisions.merge(revision, 1L, Long::sum);
+            if (otherRevisions.size() > listedMax) {
+              otherRevisions.pollLastEntry();
             }
           }
         });
     flush();
+  }
+
+  /** The first revisions of the keys that {@link #reverse} has skipped, with the number of keys. */
+  Map<Long, Long> otherRevisions() {
+    return otherRevisions;
   }
 
   Revisions revisions() {

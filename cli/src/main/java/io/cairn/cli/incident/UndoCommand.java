@@ -13,7 +13,6 @@ import io.cairn.cli.inspection.Question;
 import io.cairn.cli.snapshot.BackupFile;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
-import io.cairn.client.Change;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.Printable;
 import io.cairn.kernel.inspection.Changes;
@@ -201,15 +200,16 @@ public final class UndoCommand implements Command {
                 run.repetition());
       }
       try {
+        if (revision(arguments, UNTIL) != 0) {
+          keys.changedAfter(client, until, changed);
+        }
         if (isReverse) {
-          Revisions written = Revisions.parse(arguments.matchedOptionValue(REVERSE, ""));
-          keys.changedAfter(client, until, change -> written.contains(change.revision()), changed);
-          undo.reverse(former, seen, changed::contains);
+          undo.reverse(former, seen, changed, Revisions.parse(run.reversed()));
         } else {
-          if (revision(arguments, UNTIL) != 0) {
-            keys.changedAfter(client, until, Change::isDeletion, changed);
-          }
-          undo.run(former, seen, changed::contains);
+          undo.run(
+              former,
+              seen,
+              key -> changed.find(key).filter(last -> last.version() == 0).isPresent());
         }
       } catch (CairnException e) {
         throw new ToolException(e.getMessage(), e);
@@ -257,7 +257,8 @@ public final class UndoCommand implements Command {
     }
     return new ToolException(
         failure.getMessage()
-            + "; the undo is incomplete. To continue it, repeat the command "
+            + "; the undo is incomplete, and one more batch may have been written. To continue it,"
+            + " repeat the command "
             + run.repetition(),
         failure);
   }

@@ -117,6 +117,12 @@ record UndoReport(Report report) {
             number(tally.count - tally.keys.size()));
       }
     });
+    report.table(
+        "The first of those other revisions; one may be the last batch of an interrupted run",
+        2,
+        List.of("REVISION", "KEYS"),
+        List.copyOf(undo.otherRevisions().entrySet()),
+        row -> List.of(row.getKey().toString(), number(row.getValue())));
     if (Stream.of(Outcome.RESTORE, Outcome.REVERT, Outcome.REMOVE)
         .noneMatch(tallies::containsKey)) {
       out.println(isComplete ? "\nThere is nothing to write." : "\nNo write was acknowledged.");

@@ -30,6 +30,7 @@ public final class TypedText {
               "[-+]?[\\d._]+ ?[A-Za-z]{0,3}|(?:\\d+[dhms]){1,4}|0x[\\p{XDigit}_]+", // Quantities.
               "\\d{1,4}[-/.:]\\d\\d?\\b[\\w :./+-]*|\\d[\\w .]* ago", // Times.
               "[0-9a-f]{15,16}-[0-9a-f]{15,16}", // Timelines.
+              "\\d+-\\d+", // Ranges of revisions.
               HOST + ":\\d{1,5}|[a-z0-9.-]+\\.[a-z]{2,}",
               "(?:[\\w.-]+=)?\\w+://" + HOST + "(?::\\d{0,5})?(?:/[\\w./-]*)?|unixs?:[\\w./:-]*",
               "[A-Za-z]+=(?:true|false)|TLS[\\w.]+|localhost"));

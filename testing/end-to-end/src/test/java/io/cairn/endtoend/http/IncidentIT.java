@@ -88,7 +88,10 @@ final class IncidentIT {
     store.put("/a/8", "later");
     store.put("/a/5", "old");
     assertThat(result).containsPattern("Revisions written: (\\d+,){7,}\n");
-    run("undo /a/ " + advice(run("undo /a/ " + advice(result))));
+    assertThat(run("undo /a/ " + advice(run("undo /a/ " + advice(result)))))
+        .doesNotContain("***")
+        .contains("does not name: 5\n")
+        .containsPattern("REVISION +KEYS");
     assertThat(keys("/a/")).containsOnlyKeys("/a/5", "/a/6", "/a/7", "/a/8", "/a/new", "/a/newer");
   }
 
