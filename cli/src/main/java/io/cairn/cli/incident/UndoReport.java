@@ -118,7 +118,7 @@ record UndoReport(Report report) {
       }
     });
     report.table(
-        "The first of those other revisions; one may be the last batch of an interrupted run",
+        "The first of those revisions; add one only if it is the last batch of an interrupted run",
         2,
         List.of("REVISION", "KEYS"),
         List.copyOf(undo.otherRevisions().entrySet()),
@@ -139,9 +139,10 @@ record UndoReport(Report report) {
             "%nIf this run has continued another one, put that run's revisions first in"
                 + " --reverse.");
       }
-      out.printf(
-          "%nTo take this run back, repeat the command %s --reverse %s%n",
-          run.repetition(), undo.revisions());
+      // One write, so that no line of the client's log can split it.
+      out.print(
+          "%nTo take this run back, repeat the command %s --reverse %s%n"
+              .formatted(run.repetition(), undo.revisions()));
     }
   }
 }
