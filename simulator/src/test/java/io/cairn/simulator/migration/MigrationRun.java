@@ -101,6 +101,11 @@ final class MigrationRun {
         abandon();
         return false;
       }
+      // etcd's API has no guard for a grant, so a late one can mark a cluster as a copy again.
+      if (tool.hasSaid("lease revoke 636169726e")
+          && world.reached.counts().containsKey("late grant")) {
+        var _ = ask(source, store -> store.lease().revoke(LOCAL, 0x636169726eL));
+      }
       if (tool.hasSaid("Otherwise disarm")) {
         disarm();
       }

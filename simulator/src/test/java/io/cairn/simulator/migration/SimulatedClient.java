@@ -86,6 +86,7 @@ final class SimulatedClient {
     if (isKilled.getAsBoolean()
         || (world.isStormy && world.oneIn(method.equals("txn") ? 40 : 400))) {
       if (!isKilled.getAsBoolean()) {
+        world.reached.count("late " + method);
         cluster.carryLate(() -> {
           var _ = server.call(request);
         });
