@@ -61,7 +61,7 @@ final class OperatingGuideIT {
     assertThat(isMajorityLost).isTrue();
     // The value is read four times: from the backup, from the archive, after the archive is
     // restored, and at the end.
-    assertThat(printed.stream().filter("hello"::equals)).hasSize(4);
+    assertThat(printed.stream().filter("hello"::equals)).as("%s", printed).hasSize(4);
     assertThat(printed).containsOnlyOnce("precious");
     // One preview reads the history, and one the archive.
     assertThat(printed.stream().filter("Deleted keys to restore: 1"::equals)).hasSize(2);
