@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -42,16 +44,21 @@ record Limits(long rate, Map<String, Long> overrides, long burst, long waitNanos
   /** Reads the options, or throws an {@link IllegalArgumentException} that names the wrong one. */
   static Limits of(Settings settings) {
     Map<String, Long> overrides = new TreeMap<>();
+    Set<String> typedNames = new TreeSet<>();
     for (String entry : settings.words(OVERRIDES)) {
       int equals = entry.lastIndexOf('=');
       if (equals <= 0) {
         throw new IllegalArgumentException(
             "--%s needs NAME=RATE, not '%s'".formatted(OVERRIDES, entry));
       }
-      String name = clientName(entry.substring(0, equals).strip());
-      if (overrides.put(name, count(OVERRIDES, entry.substring(equals + 1).strip())) != null) {
+      String name = entry.substring(0, equals).strip();
+      if (!typedNames.add(name)) {
         throw new IllegalArgumentException("--%s names '%s' twice".formatted(OVERRIDES, name));
       }
+      long rate = count(OVERRIDES, entry.substring(equals + 1).strip());
+      // Of two spellings of one address, that of the transports wins.
+      String client = clientName(name);
+      overrides.merge(client, rate, (earlier, later) -> client.equals(name) ? later : earlier);
     }
     long waitNanos = settings.nanos(WAIT);
     if (waitNanos < 0 || waitNanos > TimeUnit.MINUTES.toNanos(1)) {
@@ -66,13 +73,15 @@ record Limits(long rate, Map<String, Long> overrides, long burst, long waitNanos
     return rate > 0 || overrides.values().stream().anyMatch(each -> each > 0);
   }
 
-  /** Spells an IPv6 address as transports do, and refuses an address that matches no client. */
+  /** The names of overrides that are an address with a port or a prefix length. */
+  List<String> unmatchableNames() {
+    return overrides.keySet().stream()
+        .filter(name -> name.matches("(\\d+(\\.\\d+){3}|\\[.*])[:/]\\d+|[\\p{XDigit}:]*::/\\d+"))
+        .toList();
+  }
+
+  /** Spells an IPv6 address as transports do. */
   private static String clientName(String typed) {
-    if (typed.matches("(\\d+(\\.\\d+){3}|\\[.*])[:/]\\d+|[\\p{XDigit}:]*::/\\d+")) {
-      throw new IllegalArgumentException(
-          "--%s needs an address without a port or a prefix length, not '%s'"
-              .formatted(OVERRIDES, typed));
-    }
     String host = typed.replaceAll("^\\[(.*)]$", "$1");
     List<String> groups =
         new ArrayList<>(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.interceptorratelimit;
 
+import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.interceptor.AsyncInterceptor;
 import io.cairn.spi.interceptor.InterceptorPlugin;
 import io.cairn.spi.plugin.Option;
@@ -33,8 +34,17 @@ public final class RateLimitPlugin implements InterceptorPlugin {
 
   @Override
   public Optional<AsyncInterceptor> create(PluginContext context) {
-    return Optional.of(Limits.of(context.settings()))
-        .filter(Limits::isEnabled)
-        .map(limits -> new RateLimiter(limits, context.time(), context.scheduler(), context.log()));
+    Limits limits = Limits.of(context.settings());
+    for (String name : limits.unmatchableNames()) {
+      context
+          .log()
+          .warn(
+              "an entry of --rate-limit-overrides matches no address; remove its port or prefix"
+                  + " length",
+              EventLog.field("entry", name));
+    }
+    return limits.isEnabled()
+        ? Optional.of(new RateLimiter(limits, context.time(), context.scheduler(), context.log()))
+        : Optional.empty();
   }
 }

@@ -108,6 +108,22 @@ final class RateLimiterTest extends InterceptorConformance {
   }
 
   @Test
+  void addressWithAPortOrPrefixLengthIsReported() {
+    assertThat(create(Map.of("rate-limit-overrides", "127.0.0.0/8=1, 127.0.0.1=1, 127.0.0.1:80=1")))
+        .isPresent();
+
+    assertThat(warnedAbout).containsExactly("127.0.0.0/8", "127.0.0.1:80");
+  }
+
+  @Test
+  void spellingOfTheTransportsWins() {
+    AsyncInterceptor limiter =
+        limiter(Map.of("rate-limit-overrides", "::1=1, [0:0:0:0:0:0:0:1]=2, [::1]=3"));
+
+    assertThat(allowed(limiter, client("", "", "[0:0:0:0:0:0:0:1]:1"))).isEqualTo(2);
+  }
+
+  @Test
   void fullTableForgetsIdleClientsButNotAFloodingOne() {
     AsyncInterceptor limiter = limiter(Map.of("rate-limit", "1", "rate-limit-wait", "0s"));
     assertThat(allowed(limiter, ANN)).isEqualTo(1);
@@ -126,9 +142,6 @@ final class RateLimiterTest extends InterceptorConformance {
     "rate-limit-burst, 99999999999",
     "rate-limit-wait, 2m",
     "rate-limit-overrides, ann",
-    "rate-limit-overrides, 127.0.0.1:80=1",
-    "rate-limit-overrides, 127.0.0.0/8=1",
-    "rate-limit-overrides, '::1=1,[::1]=2'",
     "rate-limit-overrides, ann=-1",
     "rate-limit-overrides, 'a=1,a=2'"
   })
