@@ -42,6 +42,11 @@ public interface MemberHost {
     return Optional.empty();
   }
 
+  /** Whether the start fails if authentication is disabled in spite of the initial users. */
+  default boolean requiresAuthentication() {
+    return false;
+  }
+
   /** The clients' memory, if the kernel shares the heap with it. */
   default Optional<ClientMemory> clientMemory() {
     return Optional.empty();

@@ -246,9 +246,18 @@ public final class MemberRun implements AutoCloseable {
         host.initialUsers().map(kernel.auth()::initialize).orElseGet(CompletableFuture::allOf);
     steps.after(
         explained(CompletableFuture.anyOf(created, departed), "cannot apply --initial-users-file"),
-        _ ->
-            steps.end(
-                departed.isDone() ? new StartResult.Removed() : new StartResult.Serving(kernel)));
+        _ -> steps.end(departed.isDone() ? new StartResult.Removed() : serving(kernel)));
+  }
+
+  private StartResult serving(Kernel kernel) {
+    if (host.requiresAuthentication() && !kernel.auth().isEnabled()) {
+      throw new StartRefusal(
+          "a password for root is set, but the store is open: it has had users or roles, so the"
+              + " password does not apply, and authentication is disabled. Start without"
+              + " ETCD_ROOT_PASSWORD and ETCD_ROOT_PASSWORD_FILE (--root-password), and run"
+              + " 'etcdctl user add root' and 'etcdctl auth enable'");
+    }
+    return new StartResult.Serving(kernel);
   }
 
   private CompletableFuture<Void> requireEqualData(Kernel kernel) {

@@ -356,6 +356,11 @@ final class MemberAssembly {
     }
 
     @Override
+    public boolean requiresAuthentication() {
+      return config.get(InitialUsers.HAS_ROOT_PASSWORD);
+    }
+
+    @Override
     public Optional<ClientMemory> clientMemory() {
       return parts.find(ClientMemory.class);
     }

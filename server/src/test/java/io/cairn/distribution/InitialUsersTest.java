@@ -67,14 +67,38 @@ final class InitialUsersTest {
         .hasMessageContaining("line 8");
   }
 
+  @Test
+  void rootPasswordNeverLeavesAStoreOpen() throws StartException {
+    try (EmbeddedServer server = startWithoutFile()) {
+      execute(server, new AuthRequest.RoleAdd("root"));
+    }
+    assertThatThrownBy(() -> startWithoutFile("--root-password=secret").close())
+        .isInstanceOf(StartException.class)
+        .hasMessageContaining("the store is open");
+
+    try (EmbeddedServer server = startWithoutFile()) {
+      execute(server, new AuthRequest.UserAdd("root", "secret", false));
+      execute(server, new AuthRequest.UserGrantRole("root", "root"));
+      execute(server, new AuthRequest.Enable());
+    }
+    try (EmbeddedServer server = startWithoutFile("--root-password=secret")) {
+      assertThat(execute(server, new AuthRequest.Authenticate("root", "secret")))
+          .isInstanceOf(AuthResult.Token.class);
+    }
+  }
+
   private EmbeddedServer start(String... more) throws StartException {
+    String file = "--initial-users-file=" + directory.resolve("users.yaml");
+    return startWithoutFile(Stream.concat(Stream.of(file), Stream.of(more)).toArray(String[]::new));
+  }
+
+  private EmbeddedServer startWithoutFile(String... more) throws StartException {
     Stream<String> options =
         Stream.of(
             "--backend=sqlite",
             "--bcrypt-cost=4",
             "--data-dir=" + directory.resolve("data"),
-            "--log-outputs=" + directory.resolve("log"),
-            "--initial-users-file=" + directory.resolve("users.yaml"));
+            "--log-outputs=" + directory.resolve("log"));
     return EmbeddedServer.start(Stream.concat(options, Stream.of(more)).toArray(String[]::new));
   }
 

@@ -177,6 +177,11 @@ public final class AuthFacade implements AuthService {
         : StoreFutures.refused(new Reason.NotBuiltIn("access control"));
   }
 
+  /** Whether authentication is enabled in the state that this member has applied. */
+  public boolean isEnabled() {
+    return access.view().enabled();
+  }
+
   /** Responds to a request in a distribution that has no access control. */
   private CompletableFuture<AuthResult> withoutUsers(AuthRequest request) {
     return switch (request) {

@@ -40,7 +40,14 @@ public final class InitialUsers {
   public static final Setting<Optional<Supplier<List<AuthRequest>>>> REQUESTS =
       SECTION.derive(InitialUsers::load);
 
+  public static final Setting<Boolean> HAS_ROOT_PASSWORD =
+      SECTION.derive(InitialUsers::hasPassword);
+
   private InitialUsers() {}
+
+  private static boolean hasPassword(Settings values) {
+    return PASSWORD_FILE.of(values).isPresent() || !PASSWORD.of(values).isEmpty();
+  }
 
   private static Optional<Supplier<List<AuthRequest>>> load(Settings values) {
     try {
@@ -55,8 +62,7 @@ public final class InitialUsers {
   }
 
   private static Optional<List<AuthRequest>> read(Settings values) {
-    boolean hasPassword = PASSWORD_FILE.of(values).isPresent() || !PASSWORD.of(values).isEmpty();
-    if (!hasPassword) {
+    if (!hasPassword(values)) {
       return FILE.of(values).map(UsersFile::read);
     }
     if (FILE.of(values).isPresent()) {
