@@ -87,6 +87,7 @@ final class Replica implements AutoCloseable {
     RecordCache cache =
         new RecordCache(
             options.memory().cacheBytes(),
+            options.memory().borrowedHeapBytes(),
             environment.spareMemory(),
             environment.scheduler(),
             background,

@@ -7,6 +7,7 @@ import io.cairn.spi.store.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,10 +36,13 @@ final class CacheQueue implements AutoCloseable {
 
   // Guarded by this.
   private final ArrayDeque<CacheSegment> segments = new ArrayDeque<>();
+  private final HeapQuota heap;
   private int nextNumber;
   private int records;
 
-  CacheQueue(int segmentBytes, TimeSource time) {
+  /** An empty queue that prefers the heap for its segments, up to {@code heapBytesMax}. */
+  CacheQueue(int segmentBytes, long heapBytesMax, TimeSource time) {
+    this.heap = new HeapQuota(segmentBytes, heapBytesMax);
     this.segmentBytes = segmentBytes;
     this.time = time;
   }
@@ -48,10 +52,10 @@ final class CacheQueue implements AutoCloseable {
     return bytes;
   }
 
-  /** Returns a copy of a record, or null. {@code marks} gives the record a second chance. */
+  /** Returns a record, or null. {@code marks} gives the record a second chance. */
   @Nullable Bytes find(long main, int sub, boolean marks) {
     try {
-      return bytes == 0 ? null : copy(entryOf(main, sub), main, sub, marks);
+      return bytes == 0 ? null : recordOf(entryOf(main, sub), main, sub, marks);
     } catch (IllegalStateException freedMeanwhile) {
       return null;
     }
@@ -79,7 +83,7 @@ final class CacheQueue implements AutoCloseable {
       }
       for (int i = 0; i < count; i++) {
         if (entries[i] != 0) {
-          into[i] = copy(entries[i], mains[i], subs[i], true);
+          into[i] = recordOf(entries[i], mains[i], subs[i], true);
         }
       }
     } catch (IllegalStateException freedMeanwhile) {
@@ -114,7 +118,7 @@ final class CacheQueue implements AutoCloseable {
     }
     if (!newestFits(size)) {
       if (bytes + segmentBytes <= limitBytes) {
-        add(new CacheSegment(nextNumber, time.nanos(), segmentBytes));
+        add(newSegment(null));
       } else if (mayEvict && !segments.isEmpty()) {
         sweep(true, true);
       }
@@ -145,6 +149,33 @@ final class CacheQueue implements AutoCloseable {
     return isDue;
   }
 
+  /** Receives records while the queue's lock is held. */
+  @FunctionalInterface
+  interface Receiver {
+    void accept(long main, int sub, Bytes record);
+  }
+
+  /** Passes on the current records that have been read since the last call. */
+  void reportReads(Receiver receiver) {
+    for (CacheSegment segment : ring) {
+      if (segment != null) {
+        reportReads(segment, receiver);
+      }
+    }
+  }
+
+  private synchronized void reportReads(CacheSegment segment, Receiver receiver) {
+    if (segments.contains(segment) && segment.hasBeenRead()) {
+      for (int at = 0; at < segment.used(); at += segment.sizeAt(at)) {
+        if (segment.isWanted(at)) {
+          receiver.accept(
+              segment.mainAt(at), segment.subAt(at), Objects.requireNonNull(segment.recordAt(at)));
+        }
+      }
+      segment.forgetReads();
+    }
+  }
+
   /** Whether a third of the records have been replaced. */
   synchronized boolean isWasteful() {
     return 3L * segments.stream().mapToInt(CacheSegment::replacedRecords).sum() > records;
@@ -169,7 +200,7 @@ final class CacheQueue implements AutoCloseable {
     }
   }
 
-  private @Nullable Bytes copy(long entry, long main, int sub, boolean marks) {
+  private @Nullable Bytes recordOf(long entry, long main, int sub, boolean marks) {
     CacheSegment segment = holderOf(entry, main, sub);
     if (segment == null) {
       return null;
@@ -177,7 +208,7 @@ final class CacheQueue implements AutoCloseable {
     if (marks) {
       segment.markRead(CacheSlots.offset(entry));
     }
-    return segment.copy(CacheSlots.offset(entry));
+    return segment.recordAt(CacheSlots.offset(entry));
   }
 
   private @Nullable CacheSegment holderOf(long entry, long main, int sub) {
@@ -197,39 +228,50 @@ final class CacheQueue implements AutoCloseable {
   }
 
   /**
-   * Removes the oldest segment. Its wanted records move to the newest segment, and then to the
-   * start of its own memory.
+   * Removes the oldest segment. Its wanted records move to the newest segment, and then to a
+   * successor, which may take over its memory.
    *
-   * @param keepsMemory whether that memory stays in the queue even if no record needs it
+   * @param keepsMemory whether it gets a successor even if no record needs one
    */
   private void sweep(boolean keepsWanted, boolean keepsMemory) {
     CacheSegment swept = segments.removeFirst();
     swept.retire();
     RING.setRelease(ring, swept.number & (ring.length - 1), (CacheSegment) null);
     records -= swept.records();
-    boolean isReused = false;
+    boolean hasSuccessor = false;
     int end = keepsWanted && swept.hasBeenRead() ? swept.used() : 0;
     for (int at = 0, size; at < end; at += size) {
       size = swept.sizeAt(at);
       if (swept.isWanted(at)) {
         // In a segment of the same age, the record would be swept again before anyone could read
         // it.
-        if (!isReused && (!newestFits(size) || isOlderHalf(segments.getLast(), swept))) {
-          add(new CacheSegment(nextNumber, time.nanos(), swept));
-          isReused = true;
+        if (!hasSuccessor && (!newestFits(size) || isOlderHalf(segments.getLast(), swept))) {
+          add(newSegment(swept));
+          hasSuccessor = true;
         }
         enter(segments.getLast(), segments.getLast().append(swept, at, size));
       }
     }
-    if (!isReused && keepsMemory) {
-      add(new CacheSegment(nextNumber, time.nanos(), swept));
-    } else if (!isReused) {
-      swept.free();
+    if (!hasSuccessor && keepsMemory) {
+      add(newSegment(swept));
+    } else if (!hasSuccessor) {
+
       if (records < slots.count() / 16) {
         rebuildTable();
       }
       countBytes();
     }
+    swept.free();
+  }
+
+  private CacheSegment newSegment(@Nullable CacheSegment swept) {
+    byte[] array = heap.allocate();
+    if (array != null) {
+      return new CacheSegment(nextNumber, time.nanos(), array);
+    }
+    return swept == null || swept.isOnHeap()
+        ? new CacheSegment(nextNumber, time.nanos(), segmentBytes)
+        : new CacheSegment(nextNumber, time.nanos(), swept);
   }
 
   private boolean isOlderHalf(CacheSegment segment, CacheSegment oldest) {

@@ -11,12 +11,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A block of off-heap memory with records of a {@link CacheQueue}, back to back. A record has its
- * main revision (8 bytes), its sub revision (4), its length (4), and its bytes.
+ * A block of memory with records of a {@link CacheQueue}, back to back. A record has its main
+ * revision (8 bytes), its sub revision (4), its length (4), and its bytes.
  *
- * <p><b>Threads.</b> Readers take no lock. A segment only grows until it is retired, and its memory
- * then passes to another segment. A reader therefore copies first, and discards the copy if the
- * segment has been retired.
+ * <p><b>Threads.</b> Readers take no lock. A segment only grows until it is retired. An array on
+ * the heap is never reused, so readers get slices of it. Memory outside the heap passes to another
+ * segment. A reader therefore copies from it first, and discards the copy if the segment has been
+ * retired.
  */
 @ThreadSafe
 final class CacheSegment {
@@ -31,7 +32,6 @@ final class CacheSegment {
   final int number;
   final long createdNanos;
 
-  private final Arena arena;
   private final ByteBuffer bytes;
 
   // Any thread sets marks with plain writes. A lost mark evicts one record early or late.
@@ -42,7 +42,14 @@ final class CacheSegment {
   private int used;
   private int records;
 
+  /** Null if the memory is on the heap, or has passed to another segment. */
+  private @Nullable Arena arena;
+
   private volatile boolean isRetired;
+
+  CacheSegment(int number, long nowNanos, byte[] array) {
+    this(number, nowNanos, null, ByteBuffer.wrap(array));
+  }
 
   CacheSegment(int number, long nowNanos, int capacity) {
     this(number, nowNanos, Arena.ofShared(), capacity);
@@ -51,23 +58,24 @@ final class CacheSegment {
   /** Takes over the memory of a retired segment. */
   CacheSegment(int number, long nowNanos, CacheSegment retired) {
     this(number, nowNanos, retired.arena, retired.bytes);
+    retired.arena = null;
   }
 
   private CacheSegment(int number, long nowNanos, Arena arena, int capacity) {
-    this(
-        number,
-        nowNanos,
-        arena,
-        arena.allocate(capacity).asByteBuffer().order(ByteOrder.nativeOrder()));
+    this(number, nowNanos, arena, arena.allocate(capacity).asByteBuffer());
   }
 
-  private CacheSegment(int number, long nowNanos, Arena arena, ByteBuffer bytes) {
+  private CacheSegment(int number, long nowNanos, @Nullable Arena arena, ByteBuffer bytes) {
     this.number = number;
     this.createdNanos = nowNanos;
     this.arena = arena;
-    this.bytes = bytes;
+    this.bytes = bytes.order(ByteOrder.nativeOrder());
     this.read = new long[wordOf(bytes.capacity()) + 1];
     this.replaced = new long[read.length];
+  }
+
+  boolean isOnHeap() {
+    return bytes.hasArray();
   }
 
   int used() {
@@ -83,24 +91,33 @@ final class CacheSegment {
   }
 
   boolean holds(int at, long main, int sub) {
-    return at + HEADER <= bytes.capacity()
-        && bytes.getLong(at) == main
-        && bytes.getInt(at + AT_SUB) == sub;
+    return at + HEADER <= bytes.capacity() && mainAt(at) == main && subAt(at) == sub;
+  }
+
+  long mainAt(int at) {
+    return bytes.getLong(at);
+  }
+
+  int subAt(int at) {
+    return bytes.getInt(at + AT_SUB);
   }
 
   long hashAt(int at) {
-    return CacheSlots.hash(bytes.getLong(at), bytes.getInt(at + AT_SUB));
+    return CacheSlots.hash(mainAt(at), subAt(at));
   }
 
   int sizeAt(int at) {
     return HEADER + bytes.getInt(at + AT_LENGTH);
   }
 
-  /** Returns a copy of a record, or null if the segment has been retired. */
-  @Nullable Bytes copy(int at) {
+  /** Returns a record, or null if it may have been overwritten. */
+  @Nullable Bytes recordAt(int at) {
     int length = bytes.getInt(at + AT_LENGTH);
     if (length < 0 || length > bytes.capacity() - at - HEADER) {
       return null;
+    }
+    if (isOnHeap()) {
+      return Bytes.of(bytes.array(), at + HEADER, length);
     }
     byte[] record = new byte[length];
     bytes.get(at + HEADER, record);
@@ -112,6 +129,10 @@ final class CacheSegment {
     if (!has(read, at)) {
       read[wordOf(at)] |= bitOf(at);
     }
+  }
+
+  void forgetReads() {
+    Arrays.fill(read, 0);
   }
 
   void markReplaced(int at) {
@@ -158,7 +179,9 @@ final class CacheSegment {
 
   /** Frees the memory. A reader that still uses it gets an {@link IllegalStateException}. */
   void free() {
-    arena.close();
+    if (arena != null) {
+      arena.close();
+    }
   }
 
   private int reserve(int size) {

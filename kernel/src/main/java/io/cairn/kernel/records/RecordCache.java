@@ -12,13 +12,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches records by revision, outside the heap. Readers get copies, so memory can be reused at
- * once.
+ * Caches records by revision.
  *
  * <p>A record enters one of two queues. The <em>own</em> queue has a fixed size, and takes what is
  * written or read. The <em>borrowed</em> queue takes records whose reads repeat quickly ({@link
  * CacheAdmission}), in memory that the machine can spare. Writes never displace those. While that
  * queue is in use, a lane trims it once a second, so its size follows the working set.
+ *
+ * <p>The own queue turns over quickly, so it lies outside the heap, where memory is reused at once
+ * and readers get copies. The borrowed queue begins on the heap, where a hit costs no copy.
  */
 @ThreadSafe
 public final class RecordCache implements AutoCloseable {
@@ -50,7 +52,12 @@ public final class RecordCache implements AutoCloseable {
 
   /** An empty cache that is maintained on {@code lane}. */
   public RecordCache(
-      long ownBytesMax, SpareMemory spare, Scheduler scheduler, Lane lane, TimeSource time) {
+      long ownBytesMax,
+      long heapBytesMax,
+      SpareMemory spare,
+      Scheduler scheduler,
+      Lane lane,
+      TimeSource time) {
     this.ownBytesMax = Math.min(ownBytesMax, BYTES_MAX);
     this.segmentBytes = (int) Math.min(SEGMENT_BYTES, ownBytesMax / 4);
     this.spare = spare;
@@ -58,12 +65,13 @@ public final class RecordCache implements AutoCloseable {
     this.lane = lane;
     this.time = time;
     this.admission = new CacheAdmission(time);
-    this.own = new CacheQueue(segmentBytes, time);
-    this.borrowed = new CacheQueue(segmentBytes, time);
+    this.own = new CacheQueue(segmentBytes, 0, time);
+    this.borrowed =
+        new CacheQueue((int) Math.min(ChunkSize.USUAL, 2L * segmentBytes), heapBytesMax, time);
   }
 
   /**
-   * Returns a copy of a record, or null on a miss. Never blocks.
+   * Returns a record, or null on a miss. Never blocks.
    *
    * @param isCurrent false for the previous value of an event, whose read does not keep it cached
    */
@@ -74,8 +82,12 @@ public final class RecordCache implements AutoCloseable {
 
   /** Looks up those of the first {@code count} revisions whose records {@code into} lacks. */
   public void findAll(long[] mains, int[] subs, int count, @Nullable Bytes[] into) {
-    borrowed.findAll(mains, subs, count, into);
-    own.findAll(mains, subs, count, into);
+    if (count > 1) {
+      borrowed.findAll(mains, subs, count, into);
+      own.findAll(mains, subs, count, into);
+    } else if (count == 1 && into[0] == null) {
+      into[0] = find(mains[0], subs[0], true);
+    }
   }
 
   /** Offers a record that has been written to the engine. */
@@ -96,7 +108,7 @@ public final class RecordCache implements AutoCloseable {
     }
     boolean isRepeated = admission.admits(main, sub, record.length());
     long limit = borrowedBytesMax;
-    if (isRepeated && limit > 2L * segmentBytes) {
+    if (isRepeated && limit > 4L * segmentBytes) {
       borrowed.insert(main, sub, record, limit, mayEvict, true);
     } else {
       own.insert(main, sub, record, ownBytesMax, mayEvict, false);
@@ -108,7 +120,10 @@ public final class RecordCache implements AutoCloseable {
 
   /** Reports that the key of a record has been changed or deleted. Never blocks. */
   public void replaced(long main, int sub) {
-    borrowed.replaced(main, sub);
+    if (borrowed.bytes() > 0) {
+      borrowed.replaced(main, sub);
+      own.replaced(main, sub);
+    }
   }
 
   public long ownBytesMax() {
@@ -136,7 +151,17 @@ public final class RecordCache implements AutoCloseable {
 
   private void tick() {
     borrowedBytesMax = Math.min(spare.limitBytes(borrowed.bytes()), BYTES_MAX);
+    if (borrowed.bytes() > 0) {
+      own.reportReads(this::promote);
+    }
     trim(time.nanos() - (borrowed.isWasteful() ? 0 : Scale.nanos(IDLE_NANOS)));
+  }
+
+  /** Unites the working set, because a hit in the own queue costs a second lookup and a copy. */
+  private void promote(long main, int sub, Bytes record) {
+    if (admission.admits(main, sub, record.length())) {
+      borrowed.insert(main, sub, record, borrowedBytesMax, false, true);
+    }
   }
 
   /** Sweeps one segment in each task, so that the lane's other tasks run in between. */

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -19,9 +22,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 final class CacheQueueTest {
   private static final int SEGMENT = 4096;
+  private static final int HEAP_SEGMENTS = 8;
 
   private final VirtualTime time = new VirtualTime();
-  private final CacheQueue queue = new CacheQueue(SEGMENT, time);
+  private final CacheQueue queue = new CacheQueue(SEGMENT, HEAP_SEGMENTS * SEGMENT, time);
 
   @AfterEach
   void close() {
@@ -91,6 +95,21 @@ final class CacheQueueTest {
 
     assertThat(LongStream.of(1, 2, 99).filter(main -> queue.find(main, 0, false) != null))
         .containsExactly(1L, 99L);
+  }
+
+  @Test
+  void retainedRecordsStayIntactAndHoldOnlyTheQuotaOfTheHeap() {
+    List<Bytes> retained = new ArrayList<>();
+    for (int main = 0; main < 2000; main++) {
+      queue.insert(main, 0, record(main, 0), 4 * SEGMENT, true, false);
+      retained.add(Objects.requireNonNull(queue.find(main, 0, false)));
+    }
+
+    assertThat(retained)
+        .isEqualTo(LongStream.range(0, 2000).mapToObj(main -> record(main, 0)).toList());
+    assertThat(
+            retained.stream().map(Bytes::array).filter(array -> array.length == SEGMENT).distinct())
+        .hasSize(HEAP_SEGMENTS);
   }
 
   @Test

@@ -17,7 +17,7 @@ final class RecordCacheTest {
   private final VirtualTime time = new VirtualTime();
   private long spareBytes = 1024 * MIB;
   private final RecordCache cache =
-      new RecordCache(4 * MIB, _ -> spareBytes, time, time.lane("background"), time);
+      new RecordCache(4 * MIB, 16 * MIB, _ -> spareBytes, time, time.lane("background"), time);
 
   @AfterEach
   void close() {
@@ -46,6 +46,18 @@ final class RecordCacheTest {
     assertThat(cache.find(3 * RECORDS - 1, 0, true)).isEqualTo(SMALL);
     assertThat(read(RECORDS, SMALL)).isGreaterThan(RECORDS * 85 / 100);
     assertThat(cache.borrowedBytes()).isBetween(25 * MIB, 35 * MIB);
+  }
+
+  @Test
+  void wholeWorkingSetIsServedWithoutCopies() {
+    int records = RECORDS / 3;
+    for (int second = 0; second < 5; second++) {
+      var _ = read(records, SMALL);
+      time.passMillis(1000);
+    }
+
+    assertThat(LongStream.range(0, records).mapToObj(main -> cache.find(main, 0, true)))
+        .allMatch(record -> SMALL.equals(record) && record.array().length > MIB);
   }
 
   @Test

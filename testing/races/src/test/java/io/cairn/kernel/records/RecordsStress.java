@@ -51,7 +51,7 @@ public final class RecordsStress {
   @State
   @Outcome(id = "true", expect = ACCEPTABLE)
   public static class CacheQueueSweeps {
-    private static final CacheQueue QUEUE = new CacheQueue(1 << 10, new SystemTime());
+    private static final CacheQueue QUEUE = new CacheQueue(1 << 10, 2 << 10, new SystemTime());
     private static final AtomicLong NEWEST = new AtomicLong();
 
     @Actor
