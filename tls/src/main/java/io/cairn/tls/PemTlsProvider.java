@@ -36,6 +36,7 @@ import javax.net.ssl.TrustManager;
 @Singleton
 public final class PemTlsProvider implements TlsProvider, MetricSource {
   private static final double SECONDS_PER_DAY = 86_400;
+  private static final long CHECK_NANOS = 500_000_000;
 
   private final TlsOptions options;
   private final Scheduler scheduler;
@@ -72,7 +73,10 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
     if (factory.credentials().orElse(null) instanceof Credentials.Generated generated) {
       generate(generated);
     }
-    ReloadingEngines engines = ReloadingEngines.open(factory, scheduler, lane.get(), log);
+    ReloadingEngines engines = new ReloadingEngines(factory, log);
+    if (opened.isEmpty()) {
+      scheduleCheck();
+    }
     opened.put(role, engines);
     return engines;
   }
@@ -119,9 +123,28 @@ public final class PemTlsProvider implements TlsProvider, MetricSource {
   @Override
   public synchronized void refresh() {
     if (lane.isCreated()) {
-      List<ReloadingEngines> all = List.copyOf(opened.values());
-      lane.execute(() -> all.forEach(ReloadingEngines::refresh));
+      lane.execute(this::reload);
     }
+  }
+
+  /** One timer serves all roles, so that an idle member wakes up seldom. */
+  private void scheduleCheck() {
+    var _ =
+        scheduler.after(
+            CHECK_NANOS,
+            lane.get(),
+            () -> {
+              reload();
+              scheduleCheck();
+            });
+  }
+
+  private void reload() {
+    List<ReloadingEngines> all;
+    synchronized (this) {
+      all = List.copyOf(opened.values());
+    }
+    all.forEach(ReloadingEngines::refresh);
   }
 
   @Override

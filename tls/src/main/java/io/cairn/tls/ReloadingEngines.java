@@ -7,8 +7,6 @@ import io.cairn.certificates.CertificateNames;
 import io.cairn.certificates.PemFile;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.EventLog.Field;
-import io.cairn.spi.environment.Lane;
-import io.cairn.spi.environment.Scheduler;
 import io.cairn.spi.tls.TlsEngines;
 import io.cairn.spi.tls.TlsIdentity;
 import io.cairn.spi.tls.TlsProvider.Role;
@@ -29,16 +27,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The TLS engines of one role, created from files that may change.
  *
- * <p>The files are read twice a second and compared by content, because modification times are
- * unreliable when files are replaced through symbolic links. A reload is atomic: either all changed
- * files take effect or none do.
+ * <p>The files are compared by content, because modification times are unreliable when files are
+ * replaced through symbolic links. A reload is atomic: either all changed files take effect or none
+ * do.
  */
 final class ReloadingEngines implements TlsEngines {
-  private static final long PERIOD_NANOS = 500_000_000;
 
   private final SslContextFactory factory;
-  private final Scheduler scheduler;
-  private final Lane lane;
+
   private final EventLog log;
 
   // Written by the lane, read by every thread that creates an engine. Each engine uses the latest
@@ -50,34 +46,13 @@ final class ReloadingEngines implements TlsEngines {
   private Map<Path, PemFile> latest;
   private @Nullable String lastWarning;
 
-  private ReloadingEngines(SslContextFactory factory, Scheduler scheduler, Lane lane, EventLog log)
-      throws IOException {
+  /** Reads the files. */
+  ReloadingEngines(SslContextFactory factory, EventLog log) throws IOException {
     this.factory = factory;
     this.latest = factory.read();
     this.loaded = factory.load(latest);
-    this.scheduler = scheduler;
-    this.lane = lane;
     this.log = log;
-  }
-
-  /** Reads the files, and starts to check them periodically. */
-  static ReloadingEngines open(
-      SslContextFactory factory, Scheduler scheduler, Lane lane, EventLog log) throws IOException {
-    ReloadingEngines engines = new ReloadingEngines(factory, scheduler, lane, log);
-    engines.warnIfExpired();
-    if (!engines.latest.isEmpty()) {
-      engines.scheduleCheck();
-    }
-    return engines;
-  }
-
-  private void scheduleCheck() {
-    var _ = scheduler.after(PERIOD_NANOS, lane, this::check);
-  }
-
-  private void check() {
-    refresh();
-    scheduleCheck();
+    warnIfExpired();
   }
 
   /**
