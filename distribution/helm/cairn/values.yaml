@@ -40,7 +40,8 @@ tls:
   # cert-manager: cert-manager issues and renews the certificates.
   # secret:       an existing Secret holds the members' certificate.
   source: generated
-  # Whether clients connect without TLS. Unless auth.users is set, any pod can then read and write all keys.
+  # Whether clients connect without TLS. Unless auth.users is set, whoever reaches a pod or the Service,
+  # even through a load balancer, can then read and write all keys.
   # Members always use TLS among themselves.
   plaintextClients: false
   # Whether TLS clients must present a certificate. Without that, auth.users is required.

@@ -252,10 +252,10 @@ public final class MemberRun implements AutoCloseable {
   private StartResult serving(Kernel kernel) {
     if (host.requiresAuthentication() && !kernel.auth().isEnabled()) {
       throw new StartRefusal(
-          "a password for root is set, but the store is open: it has had users or roles, so the"
-              + " password does not apply, and authentication is disabled. Start without"
-              + " ETCD_ROOT_PASSWORD and ETCD_ROOT_PASSWORD_FILE (--root-password), and run"
-              + " 'etcdctl user add root' and 'etcdctl auth enable'");
+          "the store is open: authentication is disabled, and initial users do not apply to a store"
+              + " that has had users or roles. Start without ETCD_ROOT_PASSWORD, its file and"
+              + " --initial-users-file (in the chart, auth.users). Then run 'etcdctl user add"
+              + " root', or 'user passwd root' if that user exists, and 'etcdctl auth enable'");
     }
     return new StartResult.Serving(kernel);
   }

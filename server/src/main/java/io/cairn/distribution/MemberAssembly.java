@@ -357,7 +357,7 @@ final class MemberAssembly {
 
     @Override
     public boolean requiresAuthentication() {
-      return config.get(InitialUsers.HAS_ROOT_PASSWORD);
+      return config.get(InitialUsers.REQUIRES_AUTHENTICATION);
     }
 
     @Override

@@ -68,13 +68,16 @@ final class InitialUsersTest {
   }
 
   @Test
-  void rootPasswordNeverLeavesAStoreOpen() throws StartException {
+  void openStoreIsRefusedWithARootPasswordOrWithUsersForARestore() throws StartException {
     try (EmbeddedServer server = startWithoutFile()) {
       execute(server, new AuthRequest.RoleAdd("root"));
     }
     assertThatThrownBy(() -> startWithoutFile("--root-password=secret").close())
         .isInstanceOf(StartException.class)
         .hasMessageContaining("the store is open");
+    assertThatThrownBy(() -> start("--initial-restore=" + directory.resolve("backup.db")).close())
+        .hasMessageContaining("the store is open");
+    start().close();
 
     try (EmbeddedServer server = startWithoutFile()) {
       execute(server, new AuthRequest.UserAdd("root", "secret", false));

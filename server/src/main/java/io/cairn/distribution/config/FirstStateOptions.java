@@ -6,6 +6,7 @@ import io.cairn.distribution.option.Flag;
 import io.cairn.distribution.option.OptionSection;
 import io.cairn.distribution.option.Setting;
 import io.cairn.spi.plugin.Settings;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,7 +22,7 @@ public record FirstStateOptions(String source, List<String> arguments, String id
 
   static final OptionSection SECTION = new OptionSection("Initial data");
 
-  private static final Flag<String> RESTORE =
+  static final Flag<String> RESTORE =
       SECTION.protecting(
           SECTION.text(
               "initial-restore",
@@ -71,9 +72,16 @@ public record FirstStateOptions(String source, List<String> arguments, String id
     require(
         ClusterOptions.DISCOVERY.of(values) instanceof Discovery.None,
         given + " needs --initial-cluster in place of discovery");
+    Collection<List<String>> peerUrls = ClusterOptions.ORIGIN.of(values).initial().values();
     require(
-        RepairOptions.AUTO_REJOIN.of(values)
-            || ClusterOptions.ORIGIN.of(values).initial().size() <= 1,
+        source.isEmpty()
+            || peerUrls.size() <= 1
+            || peerUrls.stream().flatMap(List::stream).allMatch(url -> url.startsWith("https:")),
+        RESTORE
+            + " needs https peer URLs and --peer-client-cert-auth, so that the other members can"
+            + " join; without them, restore each member with cairnutl");
+    require(
+        RepairOptions.AUTO_REJOIN.of(values) || peerUrls.size() <= 1,
         given + " needs " + RepairOptions.AUTO_REJOIN + " in a cluster of several members");
     require(
         source.isEmpty() || MemberOptions.WAL_DIR.of(values).isEmpty(),

@@ -40,8 +40,14 @@ public final class InitialUsers {
   public static final Setting<Optional<Supplier<List<AuthRequest>>>> REQUESTS =
       SECTION.derive(InitialUsers::load);
 
-  public static final Setting<Boolean> HAS_ROOT_PASSWORD =
-      SECTION.derive(InitialUsers::hasPassword);
+  /**
+   * Whether the store must not be open. A users file alone lets an administrator disable
+   * authentication later, but a restore can bring an open store that nobody has chosen.
+   */
+  public static final Setting<Boolean> REQUIRES_AUTHENTICATION =
+      SECTION.derive(values ->
+          hasPassword(values)
+              || (FILE.of(values).isPresent() && !FirstStateOptions.RESTORE.of(values).isEmpty()));
 
   private InitialUsers() {}
 
