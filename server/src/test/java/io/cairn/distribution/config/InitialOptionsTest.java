@@ -23,12 +23,12 @@ final class InitialOptionsTest {
       delimiter = '|',
       textBlock =
 """
-          --initial-restore=archive                                                   | --archive-url
-          --initial-require-empty-archive                                             | --archive-url
-          --initial-restore-id=2                                                      | without --initial-restore
-          --initial-restore=a.db --initial-restore-options=to-revision=7              | bump-revision
-          --initial-restore=a.db --wal-dir=wal                                        | --wal-dir
-          --initial-restore=a.db --initial-cluster=default=http://a:1,b=http://b:1    | https peer URLs
+--initial-restore=archive                                                   | --archive-url
+--initial-require-empty-archive                                             | --archive-url
+--initial-restore-id=2                                                      | without --initial-restore
+--initial-restore=a.db --initial-restore-options=to-revision=7              | bump-revision
+--initial-restore=a.db --wal-dir=wal                                        | --wal-dir
+--initial-restore=a.db --initial-cluster=default=http://a:1,b=http://b:1    | https peer URLs
 --initial-restore=a.db --initial-cluster=default=https://a:1,b=https://b:1  | --auto-rejoin
 """)
   void restoreThatCannotWorkIsRefused(String flags, String named) {
