@@ -31,5 +31,10 @@
       <artifactId>cairn-conformance-tests</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-simulator</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

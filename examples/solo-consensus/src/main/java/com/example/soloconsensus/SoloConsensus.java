@@ -96,6 +96,11 @@ final class SoloConsensus implements Consensus {
 
   @Override
   public CompletionStage<Long> readIndex() {
+    if (tryReadIndex() == NO_INDEX) {
+      // Until the log is recovered, no index is known to cover the acknowledged writes (C7).
+      return CompletableFuture.failedFuture(
+          new ConsensusException(ConsensusException.Kind.STOPPED, "the engine has not started"));
+    }
     CompletableFuture<Long> index = new CompletableFuture<>();
     lane.execute(() -> index.complete(status.committedIndex()));
     return index;

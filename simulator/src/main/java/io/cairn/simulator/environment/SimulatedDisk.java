@@ -284,7 +284,8 @@ public final class SimulatedDisk extends FileTree<FileContent> {
     for (Iterator<NameChange> i = nameChanges.iterator(); i.hasNext(); ) {
       NameChange change = i.next();
       String name = change.to() != null ? change.to() : change.from();
-      if (name != null && name.startsWith(directory + "/")) {
+      if (name != null
+          && (directory.isEmpty() ? !name.contains("/") : name.startsWith(directory + "/"))) {
         change.apply(durableNames);
         i.remove();
       }

@@ -48,6 +48,18 @@ final class SimulatedDiskTest {
   }
 
   @Test
+  void syncOfTheRootKeepsItsFiles() throws IOException {
+    for (long seed = 0; seed < 20; seed++) {
+      SimulatedDisk disk = disk(seed);
+      disk.create("log").close();
+      disk.syncDirectory("");
+      disk.powerFailed();
+
+      assertThat(disk.exists("log")).isTrue();
+    }
+  }
+
+  @Test
   void onlySyncedDataIsGuaranteedToSurvive() throws IOException {
     TreeSet<String> left = new TreeSet<>();
 
