@@ -3,7 +3,7 @@ package io.cairn.kernel.options;
 
 import io.cairn.spi.environment.ThreadSafe;
 
-/** Memory outside the heap that a member may borrow while the machine has no other use for it. */
+/** Memory that a member may borrow while the machine has no other use for it. */
 @ThreadSafe
 @FunctionalInterface
 public interface SpareMemory {
