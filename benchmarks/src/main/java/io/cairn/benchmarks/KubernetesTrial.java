@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Measures a {@link KubernetesLoad} over mutual TLS. Each row has a new server, which only the
- * creation of the objects has warmed.
+ * Measures a {@link KubernetesLoad} over mutual TLS. Each row has a new server, which the same load
+ * has warmed.
  */
 final class KubernetesTrial implements Trial {
   private static final Duration COMPACTION_INTERVAL = Duration.ofSeconds(20);
@@ -39,11 +39,21 @@ final class KubernetesTrial implements Trial {
           server.start();
           try (var load = new KubernetesLoad(server.tlsEndpoints(), credentials, settings.pods())) {
             load.fill();
+            var _ = load.run(pace(row, settings.warmSeconds()));
             measure(server, load, row, settings, results);
           }
         }
       }
     }
+  }
+
+  private static KubernetesLoad.Pace pace(Row row, double seconds) {
+    return new KubernetesLoad.Pace(
+        row.size(),
+        row.inFlight(),
+        Duration.ofMillis((long) (seconds * 1_000)),
+        LIST_INTERVAL,
+        COMPACTION_INTERVAL);
   }
 
   private static void measure(
@@ -56,11 +66,7 @@ final class KubernetesTrial implements Trial {
     List<Long> own = List.of(ProcessHandle.current().pid());
     double serverCpu = -ProcessUsage.cpuSeconds(server.pids());
     double ownCpu = -ProcessUsage.cpuSeconds(own);
-    Duration duration = Duration.ofMillis((long) (settings.seconds() * 1_000));
-    KubernetesLoad.Result result =
-        load.run(
-            new KubernetesLoad.Pace(
-                row.size(), row.inFlight(), duration, LIST_INTERVAL, COMPACTION_INTERVAL));
+    KubernetesLoad.Result result = load.run(pace(row, settings.seconds()));
     serverCpu += ProcessUsage.cpuSeconds(server.pids());
     ownCpu += ProcessUsage.cpuSeconds(own);
     results.accept(

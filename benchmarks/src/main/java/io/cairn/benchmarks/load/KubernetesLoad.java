@@ -77,11 +77,14 @@ public final class KubernetesLoad implements AutoCloseable {
 
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final List<KubernetesResource> resources = new ArrayList<>();
-  private final Latencies writes = new Latencies();
-  private final Latencies events = new Latencies();
-  private final Latencies lists = new Latencies();
+
   private final Semaphore received = new Semaphore(0);
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+
+  // Each run replaces these, when the previous one has received all its events.
+  private volatile Latencies writes = new Latencies();
+  private volatile Latencies events = new Latencies();
+  private volatile Latencies lists = new Latencies();
 
   /** Gives each kind of object a connection of its own, to the endpoints in turn. */
   public KubernetesLoad(
@@ -117,10 +120,11 @@ public final class KubernetesLoad implements AutoCloseable {
     }
   }
 
-  /**
-   * Runs the load once, after {@link #fill}. It fails if a request fails or an event is missing.
-   */
+  /** Runs the load, after {@link #fill}. It fails if a request fails or an event is missing. */
   public Result run(Pace pace) throws IOException, InterruptedException {
+    writes = new Latencies();
+    events = new Latencies();
+    lists = new Latencies();
     KubernetesResource pods = resources.getFirst();
     AtomicLong nextCompaction = new AtomicLong(pods.get());
     Duration gap = pace.rate() == 0 ? Duration.ZERO : Duration.ofSeconds(1).dividedBy(pace.rate());

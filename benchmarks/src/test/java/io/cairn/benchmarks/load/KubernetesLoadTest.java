@@ -38,6 +38,19 @@ final class KubernetesLoadTest {
   }
 
   @Test
+  void warmUpIsNotCounted(URI store) throws Exception {
+    try (KubernetesLoad load = load(store)) {
+      load.fill();
+      Duration second = Duration.ofSeconds(1);
+      assertThat(load.run(new KubernetesLoad.Pace(0, 1, second, second, second)).writes())
+          .isPositive();
+
+      assertThat(load.run(new KubernetesLoad.Pace(0, 1, Duration.ZERO, second, second)).writes())
+          .isZero();
+    }
+  }
+
+  @Test
   void failedConditionFailsTheLoad(URI store) throws IOException {
     try (KubernetesLoad first = load(store);
         KubernetesLoad second = load(store)) {
