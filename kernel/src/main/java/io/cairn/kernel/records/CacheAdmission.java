@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This class samples about one record per 256 KiB. The choice depends on the revision, so a
  * given record is either always or never sampled. Each repeated read of a sampled record earns 4
- * MiB of credit (16 times 256 KiB). Admitting a record to the cache costs its size in credit, and
- * admission stops when the credit runs out. So if at least one read in sixteen is a repeat, all
- * records are admitted.
+ * MiB of credit (16 times 256 KiB). Each read costs its size, and records are admitted while the
+ * balance is positive. So all records are admitted if at least one read in sixteen is a repeat, and
+ * otherwise none.
  */
 @ThreadSafe
 final class CacheAdmission {
@@ -54,10 +54,11 @@ final class CacheAdmission {
   /** Registers a read of a record from the engine, and returns whether to cache the record. */
   boolean admits(long main, int sub, int length) {
     long hash = mix(mix(main) + sub);
-    if ((hash & (Scale.bytes(SAMPLE_BYTES) - 1)) < length && isRepeat(hash, length)) {
-      creditBytes.updateAndGet(credit -> Math.min(CREDIT_BYTES_MAX, credit + REPEAT_CREDIT_BYTES));
-    }
-    return creditBytes.get() > 0 && creditBytes.getAndAdd(-length) > 0;
+    boolean isRepeat = (hash & (Scale.bytes(SAMPLE_BYTES) - 1)) < length && isRepeat(hash, length);
+    return creditBytes.accumulateAndGet(
+            (isRepeat ? REPEAT_CREDIT_BYTES : 0) - length,
+            (credit, change) -> Math.clamp(credit + change, -CREDIT_BYTES_MAX, CREDIT_BYTES_MAX))
+        > 0;
   }
 
   private synchronized boolean isRepeat(long hash, int length) {

@@ -38,6 +38,18 @@ final class RecordCacheTest {
   }
 
   @Test
+  void occasionalRepeatsDoNotAdmitAList() {
+    Bytes pod = Bytes.of(new byte[8000]);
+    for (int list = 0; list < 5; list++) {
+      time.passMillis(10_000);
+      var _ = read(10_000, pod);
+      LongStream.range(0, 100).forEach(get -> cache.read(97 * get, 0, pod, true));
+    }
+
+    assertThat(cache.borrowedBytes()).isZero();
+  }
+
+  @Test
   void writesDoNotDisplaceRecordsThatAreReadRepeatedly() {
     fill();
 
