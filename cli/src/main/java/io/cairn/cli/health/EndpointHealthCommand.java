@@ -3,6 +3,7 @@ package io.cairn.cli.health;
 
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.EtcdctlOptions;
+import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.Responses;
 import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
@@ -11,7 +12,9 @@ import io.cairn.client.CairnClient;
 import io.cairn.environment.TypedText;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.text.JsonString;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.function.Supplier;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -35,16 +38,30 @@ public final class EndpointHealthCommand implements Command {
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     EtcdctlOptions options = new EtcdctlOptions(arguments);
+    boolean isJson = GlobalOptions.writeOut(arguments).equals("json");
+    StringJoiner json = new StringJoiner(",", "[", "]");
     boolean areAllHealthy = true;
     for (String url :
         arguments.matchedOptionValue("--cluster", false) ? memberUrls(options) : options.urls()) {
+      String endpoint = "{\"endpoint\":" + JsonString.quote(url);
       try (CairnClient client = options.connect(url)) {
         check(client);
-        terminal.out().println(url + " is healthy");
+        json.add(endpoint + ",\"health\":true}");
+        if (!isJson) {
+          terminal.out().println(url + " is healthy");
+        }
       } catch (ToolException e) {
         terminal.err().println(TypedText.value(url) + " is unhealthy: " + e.getMessage());
+        json.add(
+            endpoint
+                + ",\"health\":false,\"error\":"
+                + JsonString.quote(String.valueOf(e.getMessage()))
+                + "}");
         areAllHealthy = false;
       }
+    }
+    if (isJson) {
+      terminal.out().println(json);
     }
     if (!areAllHealthy) {
       throw new ToolException("unhealthy cluster");

@@ -89,6 +89,8 @@ final class ContainerIT {
         .singleElement()
         .asString()
         .contains("ETCD_ROOT_PASSWORD");
+    variables.set(0, "ALLOW_NONE_AUTHENTICATION=");
+    assertThat(run(image.service(volume, "/bitnami/etcd", variables)).exitCode()).isOne();
     variables.set(0, "ETCD_ROOT_PASSWORD=");
     assertThat(run(image.service(volume, "/bitnami/etcd", variables)).lines())
         .singleElement()
@@ -117,6 +119,9 @@ final class ContainerIT {
       assertThat(volume.resolve("data/member/FORMAT")).exists();
       assertThat(new Etcdctl(url).run("", "get", "a").output()).contains("user name is empty");
       assertThat(run(health)).isEqualTo(new ServerProcess.Ended(0, List.of(url + " is healthy")));
+      health.add("--write-out=json");
+      assertThat(run(health).lines())
+          .containsExactly("[{\"endpoint\":\"" + url + "\",\"health\":true}]");
     }
     health.add("--dial-timeout=1s");
     assertThat(run(health).exitCode()).isOne();
