@@ -117,7 +117,7 @@ final class CacheSegment {
       return null;
     }
     if (isOnHeap()) {
-      return Bytes.of(bytes.array(), at + HEADER, length);
+      return Bytes.of(bytes.array(), bytes.arrayOffset() + at + HEADER, length);
     }
     byte[] record = new byte[length];
     bytes.get(at + HEADER, record);
