@@ -17,6 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,13 +105,19 @@ final class SimulationTest {
         new Mix(
             EnumSet.of(Mix.Kind.PUT, Mix.Kind.RANGE, Mix.Kind.LEASE), 12, 4_000, Mix.LEASE_SECONDS);
 
-    Outcome outcome =
-        Simulation.run(
-            new Plan(2, 3, 2, 0, 0, false, 20_000, knobs, new Scale(2, 256, 300), mix, absences));
+    // Any change of timing decides anew whether one seed has a checkpoint in a snapshot.
+    Set<String> reached = new TreeSet<>();
+    for (long seed = 1; seed <= 4; seed++) {
+      Outcome outcome =
+          Simulation.run(
+              new Plan(
+                  seed, 3, 2, 0, 0, false, 20_000, knobs, new Scale(2, 256, 300), mix, absences));
+      assertThat(outcome.violations()).isEmpty();
+      reached.addAll(outcome.reached().keySet());
+    }
 
-    assertThat(outcome.violations()).isEmpty();
-    assertThat(outcome.reached())
-        .containsKeys(
+    assertThat(reached)
+        .contains(
             "range streams continued",
             "ranges read twice",
             "borrowed cache in use",
