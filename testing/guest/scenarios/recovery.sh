@@ -105,7 +105,10 @@ scenario_file() {
 scenario_move() {
   local keys
   upload_backup_of_etcd
-  former_etcdctl put later 2
+  # follow tells the copy by its shorter log, so etcd needs more entries than the growth of the release adds.
+  for _ in {1..40}; do
+    former_etcdctl put later 2 >/dev/null
+  done
   manual helm-recovery 'Move from another chart' 1
   manual helm-recovery 'Start from a file' 3
   await_members 3
