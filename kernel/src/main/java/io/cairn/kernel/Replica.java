@@ -87,7 +87,6 @@ final class Replica implements AutoCloseable {
     RecordCache cache =
         new RecordCache(
             options.memory().cacheBytes(),
-            options.memory().borrowedHeapBytes(),
             environment.spareMemory(),
             environment.scheduler(),
             background,

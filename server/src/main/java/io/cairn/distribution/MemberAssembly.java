@@ -19,6 +19,7 @@ import io.cairn.distribution.metrics.ServerMetrics;
 import io.cairn.distribution.plugins.Choice;
 import io.cairn.distribution.process.IndexLimit;
 import io.cairn.distribution.process.LogOptions;
+import io.cairn.distribution.process.MachineSpareMemory;
 import io.cairn.distribution.process.MemoryOptions;
 import io.cairn.distribution.process.MemoryPlan;
 import io.cairn.environment.FileDisk;
@@ -132,7 +133,7 @@ final class MemberAssembly {
     started.addOutward("peer network", network::stop);
     return MemberComponent.builder()
         .settings(settings(plan))
-        .environment(environment())
+        .environment(environment(isDurable))
         .volume(volume)
         .repairs(repairs)
         .network(network)
@@ -193,12 +194,12 @@ final class MemberAssembly {
             config.get(RepairOptions.SCRUB_NANOS)));
   }
 
-  private Kernel.Environment environment() {
+  private Kernel.Environment environment(boolean isDurable) {
+    // A backend that is not durable needs the heap for its data.
+    long heapBytes = isDurable ? MemoryPlan.heapBytes(Runtime.getRuntime().maxMemory(), 0) : 0;
     // A configured budget limits the whole process, so the kernel may borrow nothing beyond it.
     SpareMemory spare =
-        config.memoryBytes() == 0
-            ? borrowed -> MemoryPlan.spareBytes(SystemMemory.read(), borrowed)
-            : SpareMemory.NONE;
+        config.memoryBytes() == 0 ? new MachineSpareMemory(heapBytes) : SpareMemory.NONE;
     return new Kernel.Environment(
         parts.scheduler(),
         parts.time(),

@@ -164,11 +164,6 @@ public record KernelOptions(
     public Memory withIndexBytes(long limit) {
       return new Memory(recentBytes, cacheBytes, leaseBytes, limit);
     }
-
-    /** How much of what the cache borrows may lie on the heap: half of the share of leases. */
-    public long borrowedHeapBytes() {
-      return leaseBytes / 2;
-    }
   }
 
   /**

@@ -2,6 +2,7 @@
 package io.cairn.kernel.options;
 
 import io.cairn.spi.environment.ThreadSafe;
+import org.jspecify.annotations.Nullable;
 
 /** Memory that a member may borrow while the machine has no other use for it. */
 @ThreadSafe
@@ -16,4 +17,9 @@ public interface SpareMemory {
    * the member has borrowed memory or wants to borrow. It may block briefly.
    */
   long limitBytes(long borrowedBytes);
+
+  /** Returns a new array for memory within that limit, or null if the heap cannot spare it. */
+  default byte @Nullable [] tryAllocate(int bytes) {
+    return null;
+  }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.records;
 
+import io.cairn.kernel.options.SpareMemory;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Bytes;
@@ -26,6 +27,7 @@ final class CacheQueue implements AutoCloseable {
   private static final VarHandle RING = MethodHandles.arrayElementVarHandle(CacheSegment[].class);
 
   private final int segmentBytes;
+  private final SpareMemory heap;
   private final TimeSource time;
 
   // These three are written under the lock, and read without it. The ring holds the segments by
@@ -36,13 +38,13 @@ final class CacheQueue implements AutoCloseable {
 
   // Guarded by this.
   private final ArrayDeque<CacheSegment> segments = new ArrayDeque<>();
-  private final HeapQuota heap;
+
   private int nextNumber;
   private int records;
 
-  /** An empty queue that prefers the heap for its segments, up to {@code heapBytesMax}. */
-  CacheQueue(int segmentBytes, long heapBytesMax, TimeSource time) {
-    this.heap = new HeapQuota(segmentBytes, heapBytesMax);
+  /** An empty queue that keeps segments on the heap for as long as {@code heap} has arrays. */
+  CacheQueue(int segmentBytes, SpareMemory heap, TimeSource time) {
+    this.heap = heap;
     this.segmentBytes = segmentBytes;
     this.time = time;
   }
@@ -265,7 +267,7 @@ final class CacheQueue implements AutoCloseable {
   }
 
   private CacheSegment newSegment(@Nullable CacheSegment swept) {
-    byte[] array = heap.allocate();
+    byte[] array = heap.tryAllocate(segmentBytes);
     if (array != null) {
       return new CacheSegment(nextNumber, time.nanos(), array);
     }

@@ -52,12 +52,8 @@ public final class RecordCache implements AutoCloseable {
 
   /** An empty cache that is maintained on {@code lane}. */
   public RecordCache(
-      long ownBytesMax,
-      long heapBytesMax,
-      SpareMemory spare,
-      Scheduler scheduler,
-      Lane lane,
-      TimeSource time) {
+      long ownBytesMax, SpareMemory spare, Scheduler scheduler, Lane lane, TimeSource time) {
+
     this.ownBytesMax = Math.min(ownBytesMax, BYTES_MAX);
     this.segmentBytes = (int) Math.min(SEGMENT_BYTES, ownBytesMax / 4);
     this.spare = spare;
@@ -65,9 +61,8 @@ public final class RecordCache implements AutoCloseable {
     this.lane = lane;
     this.time = time;
     this.admission = new CacheAdmission(time);
-    this.own = new CacheQueue(segmentBytes, 0, time);
-    this.borrowed =
-        new CacheQueue((int) Math.min(ChunkSize.USUAL, 2L * segmentBytes), heapBytesMax, time);
+    this.own = new CacheQueue(segmentBytes, SpareMemory.NONE, time);
+    this.borrowed = new CacheQueue((int) Math.min(ChunkSize.USUAL, 2L * segmentBytes), spare, time);
   }
 
   /**

@@ -22,10 +22,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 final class CacheQueueTest {
   private static final int SEGMENT = 4096;
-  private static final int HEAP_SEGMENTS = 8;
 
   private final VirtualTime time = new VirtualTime();
-  private final CacheQueue queue = new CacheQueue(SEGMENT, HEAP_SEGMENTS * SEGMENT, time);
+  private final CacheQueue queue = new CacheQueue(SEGMENT, new TestSpareMemory(5), time);
 
   @AfterEach
   void close() {
@@ -98,7 +97,7 @@ final class CacheQueueTest {
   }
 
   @Test
-  void retainedRecordsStayIntactAndHoldOnlyTheQuotaOfTheHeap() {
+  void retainedRecordsStayIntact() {
     List<Bytes> retained = new ArrayList<>();
     for (int main = 0; main < 2000; main++) {
       queue.insert(main, 0, record(main, 0), 4 * SEGMENT, true, false);
@@ -107,9 +106,7 @@ final class CacheQueueTest {
 
     assertThat(retained)
         .isEqualTo(LongStream.range(0, 2000).mapToObj(main -> record(main, 0)).toList());
-    assertThat(
-            retained.stream().map(Bytes::array).filter(array -> array.length == SEGMENT).distinct())
-        .hasSize(HEAP_SEGMENTS);
+    assertThat(retained).anyMatch(record -> record.array().length == SEGMENT);
   }
 
   @Test

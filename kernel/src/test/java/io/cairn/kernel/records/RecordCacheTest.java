@@ -15,9 +15,9 @@ final class RecordCacheTest {
   private static final int RECORDS = 100_000;
 
   private final VirtualTime time = new VirtualTime();
-  private long spareBytes = 1024 * MIB;
+  private final TestSpareMemory spare = new TestSpareMemory(1);
   private final RecordCache cache =
-      new RecordCache(4 * MIB, 16 * MIB, _ -> spareBytes, time, time.lane("background"), time);
+      new RecordCache(4 * MIB, spare, time, time.lane("background"), time);
 
   @AfterEach
   void close() {
@@ -92,7 +92,7 @@ final class RecordCacheTest {
     fill();
 
     for (long limit : new long[] {10 * MIB, 0}) {
-      spareBytes = limit;
+      spare.limitBytes = limit;
       time.passMillis(1000);
       assertThat(cache.borrowedBytes()).isBetween(limit / 2, limit);
       fill();

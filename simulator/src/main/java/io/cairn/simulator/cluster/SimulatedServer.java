@@ -207,16 +207,26 @@ public final class SimulatedServer implements MemberHost {
   }
 
   /**
-   * Returns the memory limit of the borrowed cache. The limit changes each time the member reads
+   * Lends memory to the cache, on and off the heap. The limit changes each time the member reads
    * it.
    */
   private SpareMemory spareMemory(Rng dice) {
-    return borrowedBytes -> {
-      long limit = dice.below(SPARE_BYTES_MAX);
-      if (borrowedBytes > 0) {
-        reached.count(limit < borrowedBytes ? "borrowed cache reduced" : "borrowed cache in use");
+    return new SpareMemory() {
+      private int segments;
+
+      @Override
+      public long limitBytes(long borrowedBytes) {
+        long limit = dice.below(SPARE_BYTES_MAX);
+        if (borrowedBytes > 0) {
+          reached.count(limit < borrowedBytes ? "borrowed cache reduced" : "borrowed cache in use");
+        }
+        return limit;
       }
-      return limit;
+
+      @Override
+      public byte @Nullable [] tryAllocate(int bytes) {
+        return segments++ % 3 == 0 ? new byte[bytes] : null;
+      }
     };
   }
 

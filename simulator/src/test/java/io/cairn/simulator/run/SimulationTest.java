@@ -105,9 +105,16 @@ final class SimulationTest {
         new Mix(
             EnumSet.of(Mix.Kind.PUT, Mix.Kind.RANGE, Mix.Kind.LEASE), 12, 4_000, Mix.LEASE_SECONDS);
 
-    // Any change of timing decides anew whether one seed has a checkpoint in a snapshot.
+    List<String> paths =
+        List.of(
+            "range streams continued",
+            "ranges read twice",
+            "borrowed cache in use",
+            "snapshots installed with a checkpointed lease");
+
+    // Only some seeds reach the last path, and any change of timing decides anew which.
     Set<String> reached = new TreeSet<>();
-    for (long seed = 1; seed <= 4; seed++) {
+    for (long seed = 1; seed <= 20 && !reached.containsAll(paths); seed++) {
       Outcome outcome =
           Simulation.run(
               new Plan(
@@ -116,12 +123,7 @@ final class SimulationTest {
       reached.addAll(outcome.reached().keySet());
     }
 
-    assertThat(reached)
-        .contains(
-            "range streams continued",
-            "ranges read twice",
-            "borrowed cache in use",
-            "snapshots installed with a checkpointed lease");
+    assertThat(reached).containsAll(paths);
   }
 
   @Test

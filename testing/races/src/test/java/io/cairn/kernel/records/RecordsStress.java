@@ -4,6 +4,7 @@ package io.cairn.kernel.records;
 import static org.openjdk.jcstress.annotations.Expect.ACCEPTABLE;
 
 import io.cairn.environment.SystemTime;
+import io.cairn.kernel.options.SpareMemory;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValueFormat;
@@ -51,7 +52,8 @@ public final class RecordsStress {
   @State
   @Outcome(id = "true", expect = ACCEPTABLE)
   public static class CacheQueueSweeps {
-    private static final CacheQueue QUEUE = new CacheQueue(1 << 10, 2 << 10, new SystemTime());
+    private static final CacheQueue QUEUE =
+        new CacheQueue(1 << 10, SpareMemory.NONE, new SystemTime());
     private static final AtomicLong NEWEST = new AtomicLong();
 
     @Actor
