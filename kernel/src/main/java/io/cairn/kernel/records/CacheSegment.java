@@ -4,6 +4,7 @@ package io.cairn.kernel.records;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.store.Bytes;
 import java.lang.foreign.Arena;
+import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -29,10 +30,18 @@ final class CacheSegment {
   /** A mark covers 32 bytes. Tiny records may share one, which only affects eviction. */
   private static final int MARK_BITS = 5;
 
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
+
   final int number;
   final long createdNanos;
 
   private final ByteBuffer bytes;
+
+  /** Null outside the heap. Calls on two kinds of buffer would be slow for readers. */
+  private final byte @Nullable [] array;
 
   // Any thread sets marks with plain writes. A lost mark evicts one record early or late.
   private final long[] read;
@@ -48,7 +57,7 @@ final class CacheSegment {
   private volatile boolean isRetired;
 
   CacheSegment(int number, long nowNanos, byte[] array) {
-    this(number, nowNanos, null, ByteBuffer.wrap(array));
+    this(number, nowNanos, null, ByteBuffer.wrap(array), array);
   }
 
   CacheSegment(int number, long nowNanos, int capacity) {
@@ -57,25 +66,27 @@ final class CacheSegment {
 
   /** Takes over the memory of a retired segment. */
   CacheSegment(int number, long nowNanos, CacheSegment retired) {
-    this(number, nowNanos, retired.arena, retired.bytes);
+    this(number, nowNanos, retired.arena, retired.bytes, null);
     retired.arena = null;
   }
 
   private CacheSegment(int number, long nowNanos, Arena arena, int capacity) {
-    this(number, nowNanos, arena, arena.allocate(capacity).asByteBuffer());
+    this(number, nowNanos, arena, arena.allocate(capacity).asByteBuffer(), null);
   }
 
-  private CacheSegment(int number, long nowNanos, @Nullable Arena arena, ByteBuffer bytes) {
+  private CacheSegment(
+      int number, long nowNanos, @Nullable Arena arena, ByteBuffer bytes, byte @Nullable [] array) {
     this.number = number;
     this.createdNanos = nowNanos;
     this.arena = arena;
+    this.array = array;
     this.bytes = bytes.order(ByteOrder.nativeOrder());
     this.read = new long[wordOf(bytes.capacity()) + 1];
     this.replaced = new long[read.length];
   }
 
   boolean isOnHeap() {
-    return bytes.hasArray();
+    return array != null;
   }
 
   int used() {
@@ -95,11 +106,11 @@ final class CacheSegment {
   }
 
   long mainAt(int at) {
-    return bytes.getLong(at);
+    return array != null ? (long) LONG.get(array, at) : bytes.getLong(at);
   }
 
   int subAt(int at) {
-    return bytes.getInt(at + AT_SUB);
+    return intAt(at + AT_SUB);
   }
 
   long hashAt(int at) {
@@ -107,17 +118,17 @@ final class CacheSegment {
   }
 
   int sizeAt(int at) {
-    return HEADER + bytes.getInt(at + AT_LENGTH);
+    return HEADER + intAt(at + AT_LENGTH);
   }
 
   /** Returns a record, or null if it may have been overwritten. */
   @Nullable Bytes recordAt(int at) {
-    int length = bytes.getInt(at + AT_LENGTH);
+    int length = intAt(at + AT_LENGTH);
     if (length < 0 || length > bytes.capacity() - at - HEADER) {
       return null;
     }
-    if (isOnHeap()) {
-      return Bytes.of(bytes.array(), bytes.arrayOffset() + at + HEADER, length);
+    if (array != null) {
+      return Bytes.of(array, at + HEADER, length);
     }
     byte[] record = new byte[length];
     bytes.get(at + HEADER, record);
@@ -182,6 +193,10 @@ final class CacheSegment {
     if (arena != null) {
       arena.close();
     }
+  }
+
+  private int intAt(int at) {
+    return array != null ? (int) INT.get(array, at) : bytes.getInt(at);
   }
 
   private int reserve(int size) {
