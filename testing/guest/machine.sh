@@ -42,6 +42,7 @@ make_disk() {
 }
 
 # The guest's clock counts instructions (-icount), so that a slow host does not make probes and elections time out.
+# The processor has AES instructions, because encrypting one large value without them outlasts an election timeout.
 boot() {
   rm -f intact known_hosts kubeconfig loaded*
   [[ -f disk ]] || make_disk
@@ -50,7 +51,7 @@ boot() {
   local address=127.62.$((RANDOM % 250 + 1)).$((RANDOM % 250 + 1))
   echo "$address" >address
   qemu-system-x86_64 -daemonize -pidfile "$PWD/pid" -nodefaults -display none -serial file:console.log \
-    -monitor unix:monitor,server=on,wait=off -accel tcg -icount shift=0 -cpu Nehalem -m 6G -rtc clock=vm \
+    -monitor unix:monitor,server=on,wait=off -accel tcg -icount shift=0 -cpu Westmere -m 6G -rtc clock=vm \
     -drive file=changes.qcow2,if=virtio,cache=unsafe -device virtio-rng-pci \
     -nic "user,model=virtio-net-pci,restrict=on,hostfwd=tcp:$address:20022-:22,hostfwd=tcp:$address:26443-:6443" \
     -kernel vmlinuz -initrd initrd \
