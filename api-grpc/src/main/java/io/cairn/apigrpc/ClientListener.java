@@ -14,6 +14,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -27,6 +28,12 @@ import java.util.function.Function;
  */
 final class ClientListener {
   static final int BACKLOG = 1024;
+
+  /**
+   * How much unsent output a socket takes. Linux would take megabytes, which count toward a
+   * container's limit but toward no account. Data in flight is not limited.
+   */
+  private static final int UNSENT_BYTES = 64 << 10;
 
   /**
    * The heap memory of an idle plaintext connection, including its channel, its handlers and a full
@@ -90,6 +97,9 @@ final class ClientListener {
     Acceptor acceptor =
         (connection, protocol) -> {
           ConnectionMemory.open(connection, memory, fixedBytes);
+          if (connection instanceof EpollSocketChannel tcp) {
+            var _ = tcp.config().setTcpNotSentLowAt(UNSENT_BYTES);
+          }
           ChannelHandler served =
               once(passed -> protocol.apply(passed).forEach(passed.pipeline()::addLast));
           sockets.accept(

@@ -9,6 +9,7 @@ import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.util.AttributeKey;
 import io.netty.util.NetUtil;
 import io.netty.util.UncheckedBooleanSupplier;
@@ -45,7 +46,8 @@ public final class ConnectionMemory {
         channel.remoteAddress() instanceof InetSocketAddress address
             ? NetUtil.toSocketAddressString(address)
             : "unix socket";
-    MemoryAccount account = memory.open(client, fixedBytes, () -> evict(channel));
+    MemoryAccount account =
+        memory.open(client, fixedBytes, () -> onLoop(channel, () -> reset(channel)));
     channel.attr(ACCOUNT).set(account);
     prepare(channel);
     channel.config().<PacedReads>getRecvByteBufAllocator().memory = memory;
@@ -63,15 +65,17 @@ public final class ConnectionMemory {
     return Objects.requireNonNullElse(channel.attr(ACCOUNT).get(), MemoryAccount.UNLIMITED);
   }
 
-  private static void evict(Channel channel) {
-    onLoop(
-        channel,
-        () -> {
-          // Start the close at the front of the pipeline. This skips the later handlers, which
-          // would wait for in-flight responses.
-          ChannelHandlerContext first = channel.pipeline().firstContext();
-          var _ = first == null ? channel.close() : first.close();
-        });
+  /**
+   * Closes {@code channel} on its event loop, and discards its output. After an ordinary close, the
+   * system would keep that output for minutes.
+   */
+  private static void reset(Channel channel) {
+    if (channel instanceof SocketChannel socket && socket.isOpen()) {
+      var _ = socket.config().setSoLinger(0);
+    }
+    // The later handlers would wait for in-flight responses.
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    var _ = first == null ? channel.close() : first.close();
   }
 
   private static void onLoop(Channel channel, Runnable task) {
