@@ -47,7 +47,7 @@ public final class ConnectionMemory {
             ? NetUtil.toSocketAddressString(address)
             : "unix socket";
     MemoryAccount account =
-        memory.open(client, fixedBytes, () -> onLoop(channel, () -> reset(channel)));
+        memory.open(client, fixedBytes, () -> onLoop(channel, () -> evict(channel)));
     channel.attr(ACCOUNT).set(account);
     prepare(channel);
     channel.config().<PacedReads>getRecvByteBufAllocator().memory = memory;
@@ -65,12 +65,9 @@ public final class ConnectionMemory {
     return Objects.requireNonNullElse(channel.attr(ACCOUNT).get(), MemoryAccount.UNLIMITED);
   }
 
-  /**
-   * Closes {@code channel} on its event loop, and discards its output. After an ordinary close, the
-   * system would keep that output for minutes.
-   */
-  private static void reset(Channel channel) {
-    if (channel instanceof SocketChannel socket && socket.isOpen()) {
+  private static void evict(Channel channel) {
+    // A reset discards the backlog, which the system would keep for minutes after a close.
+    if (channel instanceof SocketChannel socket && socket.isOpen() && !socket.isWritable()) {
       var _ = socket.config().setSoLinger(0);
     }
     // The later handlers would wait for in-flight responses.
