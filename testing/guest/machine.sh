@@ -42,7 +42,7 @@ make_disk() {
 }
 
 # The guest's clock counts instructions (-icount), so that a slow host does not make probes and elections time out.
-# The processor has AES instructions, because encrypting one large value without them outlasts an election timeout.
+# The processor has AES instructions, as servers do, because members encrypt all their messages.
 boot() {
   rm -f intact known_hosts kubeconfig loaded*
   [[ -f disk ]] || make_disk
