@@ -2,6 +2,7 @@
 package io.cairn.apigrpc;
 
 import io.cairn.apigrpc.call.LoopQueue;
+import io.cairn.grpctls.EpollHandler;
 import io.cairn.grpctls.UnixSocket;
 import io.cairn.spi.tls.ListenAddress;
 import io.netty.channel.EventLoopGroup;
@@ -9,7 +10,6 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -40,7 +40,7 @@ final class EventLoops {
   static EventLoops start(GrpcSettings settings) {
     int count = settings.eventLoops();
     boolean epoll = Epoll.isAvailable();
-    IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    IoHandlerFactory io = epoll ? EpollHandler::new : NioIoHandler.newFactory();
     EventLoopGroup acceptors =
         new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("grpc-accept", true), io);
     EventLoopGroup workers =

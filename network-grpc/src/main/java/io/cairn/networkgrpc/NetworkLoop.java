@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.networkgrpc;
 
+import io.cairn.grpctls.EpollHandler;
 import io.cairn.spi.environment.Lane;
 import io.cairn.spi.environment.ProcessExit;
 import io.cairn.spi.environment.ThreadSafe;
@@ -10,7 +11,6 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.group.ChannelGroup;
@@ -42,7 +42,7 @@ final class NetworkLoop implements Lane {
   NetworkLoop(ProcessExit exit) {
     this.exit = exit;
     this.epoll = Epoll.isAvailable();
-    IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    IoHandlerFactory io = epoll ? EpollHandler::new : NioIoHandler.newFactory();
     this.group =
         new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("peer-network", true), io);
     this.loop = group.next();

@@ -26,10 +26,7 @@ final class SocketOutput implements ResponseClient {
     this.unsent = ConnectionMemory.of(channel).newCharge();
   }
 
-  /**
-   * Pauses or resumes reading. Does nothing once the input has been shut down, because Netty's
-   * epoll transport fails on such a change after the shutdown.
-   */
+  /** Pauses or resumes reading. Does nothing once the input has been shut down. */
   static void read(Channel channel, boolean on) {
     if (!(channel instanceof DuplexChannel socket && socket.isInputShutdown())) {
       var _ = channel.config().setAutoRead(on);

@@ -129,6 +129,17 @@ final class ClosedSendingSideTest {
 
   @ParameterizedTest
   @FieldSource("PROTOCOLS")
+  void responsesThatMustWaitForTheClientAreSent(String protocol) throws Exception {
+    String value = "x".repeat(1_000_000);
+    assertThat(answers(protocol, put("/kv/wait", value.length(), value)))
+        .startsWith("HTTP/1.1 204 ");
+
+    assertThat(answers(protocol, get("/kv/wait").repeat(20)).length())
+        .isGreaterThan(20 * value.length());
+  }
+
+  @ParameterizedTest
+  @FieldSource("PROTOCOLS")
   void incompleteRequestChangesNothing(String protocol) throws Exception {
     assertThat(answers(protocol, put("/kv/cut", 10, "half"))).isEmpty();
 
