@@ -65,6 +65,12 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
   /** How long a connection may be silent between requests, or in the middle of a request. */
   private static final int SILENT_SECONDS_MAX = 300;
 
+  /**
+   * The socket's buffer for input; Linux doubles it. HTTP/1.1 has no flow control of its own, so a
+   * buffer that grows would take the whole body of each waiting request.
+   */
+  private static final int RECEIVE_BUFFER_BYTES = 64 << 10;
+
   private enum State {
     IDLE,
     RECEIVING,
@@ -111,6 +117,7 @@ public final class HttpConnectionHandler extends ChannelDuplexHandler {
   @Override
   public void handlerAdded(ChannelHandlerContext context) {
     allowHalfClosure(context, true);
+    var _ = context.channel().config().setOption(ChannelOption.SO_RCVBUF, RECEIVE_BUFFER_BYTES);
   }
 
   /**

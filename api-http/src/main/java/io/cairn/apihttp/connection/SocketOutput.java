@@ -7,7 +7,6 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.memory.MemoryCharge;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundInvoker;
 import io.netty.channel.socket.DuplexChannel;
 
@@ -61,11 +60,6 @@ final class SocketOutput implements ResponseClient {
 
   @Override
   public void cutOff() {
-    // Close the channel at the pipeline's first handler. This bypasses the later handlers, which
-    // would wait for the response to finish.
-    ChannelHandlerContext first = channel.pipeline().firstContext();
-    if (first != null) {
-      var _ = first.close();
-    }
+    ConnectionMemory.cutOff(channel);
   }
 }

@@ -47,7 +47,7 @@ public final class ConnectionMemory {
             ? NetUtil.toSocketAddressString(address)
             : "unix socket";
     MemoryAccount account =
-        memory.open(client, fixedBytes, () -> onLoop(channel, () -> evict(channel)));
+        memory.open(client, fixedBytes, () -> onLoop(channel, () -> cutOff(channel)));
     channel.attr(ACCOUNT).set(account);
     prepare(channel);
     channel.config().<PacedReads>getRecvByteBufAllocator().memory = memory;
@@ -65,7 +65,10 @@ public final class ConnectionMemory {
     return Objects.requireNonNullElse(channel.attr(ACCOUNT).get(), MemoryAccount.UNLIMITED);
   }
 
-  private static void evict(Channel channel) {
+  /**
+   * Closes {@code channel} without waiting for its client. Call this on the channel's event loop.
+   */
+  public static void cutOff(Channel channel) {
     // A reset discards the backlog, which the system would keep for minutes after a close.
     if (channel instanceof SocketChannel socket && socket.isOpen() && !socket.isWritable()) {
       var _ = socket.config().setSoLinger(0);

@@ -2,6 +2,7 @@
 package io.cairn.http2;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.cairn.http2.FrameClient.Frame;
 import io.cairn.spi.memory.ClientMemory;
@@ -9,12 +10,21 @@ import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.Bytes;
 import io.cairn.virtualtime.VirtualLog;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,5 +138,26 @@ final class ConnectionMemoryTest {
     assertThat(after.capacity()).isGreaterThan(1000);
     during.release();
     after.release();
+  }
+
+  /** After a plain close, the system would keep the backlog and go on sending it. */
+  @Test
+  void connectionWithABacklogIsReset() throws Exception {
+    var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+    try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var channel = new NioSocketChannel();
+      loops.register(channel).sync();
+      channel.connect(listener.getLocalSocketAddress()).sync();
+      try (Socket stalled = listener.accept()) {
+        var _ = channel.writeAndFlush(Unpooled.wrappedBuffer(new byte[32 << 20]));
+
+        channel.eventLoop().submit(() -> ConnectionMemory.cutOff(channel)).sync();
+
+        assertThatThrownBy(stalled.getInputStream()::readAllBytes)
+            .isInstanceOf(SocketException.class);
+      }
+    } finally {
+      loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).sync();
+    }
   }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.endtoend.flood;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -14,11 +13,7 @@ import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.monitoring.MetricsPage;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.net.URI;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +29,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,47 +65,6 @@ final class FloodIT {
     Flood.LASTING.forEach(flood -> rounds.put(flood.name(), List.of(flood)));
     rounds.put("all at once, with leases and roles at their limits", Flood.TRANSIENT);
     return onOneMember(rounds);
-  }
-
-  /** The system's buffers count toward the limit of a container, but not as resident memory. */
-  @Test
-  void unreadResponsesDoNotFillTheSystemsBuffers() throws Exception {
-    List<Socket> sockets = new ArrayList<>();
-    try (ServerProcess server =
-            ServerProcess.startWithin(LIMITS, directory, "--memory-budget", "256M");
-        GrpcClient client = new GrpcClient("127.0.0.1", server.port())) {
-      put(client, "large", 1_400_000);
-      for (int i = 0; i < 5; i++) {
-        sockets.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
-        sockets
-            .getLast()
-            .getOutputStream()
-            .write("GET /kv/large HTTP/1.1\r\nHost: localhost\r\n\r\n".getBytes(US_ASCII));
-        assertThat(sockets.getLast().getInputStream().readNBytes(1000)).hasSize(1000);
-      }
-
-      assertThat(unsentBytes(server.port())).isBetween(1L, 1L << 20);
-    } finally {
-      for (Socket socket : sockets) {
-        socket.close();
-      }
-    }
-  }
-
-  private static long unsentBytes(int port) throws IOException {
-    long bytes = 0;
-    try (var tables = Files.newDirectoryStream(Path.of("/proc/net"), "tcp{,6}")) {
-      for (Path table : tables) {
-        for (String line : Files.readAllLines(table)) {
-          String[] columns = line.strip().split(" +", -1);
-          bytes +=
-              columns[1].endsWith(":%04X".formatted(port))
-                  ? Long.parseLong(columns[4], 0, 8, 16)
-                  : 0;
-        }
-      }
-    }
-    return bytes;
   }
 
   private Stream<DynamicTest> onOneMember(Map<String, List<Flood>> rounds) throws Exception {

@@ -89,6 +89,11 @@ final class ContainerIT {
         .singleElement()
         .asString()
         .contains("ETCD_ROOT_PASSWORD");
+    List<String> withUsers =
+        List.of("ALLOW_NONE_AUTHENTICATION=no", "ETCD_INITIAL_USERS_FILE=users.yaml");
+    assertThat(
+            run(image.service(volume, "/bitnami/etcd", withUsers, "etcd", "--version")).exitCode())
+        .isZero();
     variables.set(0, "ALLOW_NONE_AUTHENTICATION=");
     assertThat(run(image.service(volume, "/bitnami/etcd", variables)).exitCode()).isOne();
     variables.set(0, "ETCD_ROOT_PASSWORD=");
