@@ -42,7 +42,7 @@ send_cairn() {
 load_previous_release() {
   [[ ! -f loaded-previous ]] || return 0
   local commit
-  commit=$(sed -n 's/^R4 //p' "$source/server/src/main/resources/io/cairn/distribution/process/releases.txt")
+  commit=$(sed -n 's/^R4 //p' "$source/support/environment/src/main/resources/io/cairn/environment/releases.txt")
   mkdir -p previous/unpacked
   git -C "$source" archive "$commit" | tar -x -C previous
   [[ -n ${PREVIOUS:-} ]] || (cd previous && mvn -B --quiet -Pquick -Dcairn.archive=directory -pl distribution -am package)

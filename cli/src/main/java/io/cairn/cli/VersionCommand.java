@@ -3,6 +3,7 @@ package io.cairn.cli;
 
 import io.cairn.cli.command.Command;
 import io.cairn.cli.command.Terminal;
+import io.cairn.environment.Release;
 import io.cairn.spi.store.ApiVersion;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
@@ -27,5 +28,6 @@ final class VersionCommand implements Command {
     if (own != null) { // Only packaged classes have a version.
       terminal.out().println("Cairn version: " + own);
     }
+    terminal.out().println("Cairn release: " + Release.current().name());
   }
 }

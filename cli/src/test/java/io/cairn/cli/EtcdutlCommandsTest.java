@@ -76,7 +76,8 @@ final class EtcdutlCommandsTest {
   @Test
   void versionIsPrintedAsByEtcdutl() {
     assertThat(ToolRun.of("version").out())
-        .startsWith("etcdutl version: 3.7.1\nAPI version: 3.7\n");
+        .startsWith("etcdutl version: 3.7.1\nAPI version: 3.7\n")
+        .containsPattern("\nCairn release: R[0-9]+\n");
   }
 
   @Test

@@ -4,7 +4,7 @@ package io.cairn.distribution.config;
 import io.cairn.distribution.option.OptionSection;
 import io.cairn.distribution.plugins.Installed;
 import io.cairn.distribution.plugins.Plugins;
-import io.cairn.distribution.process.Release;
+import io.cairn.environment.Release;
 import io.cairn.spi.plugin.Option;
 import io.cairn.spi.store.ApiVersion;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.cairn.distribution.metrics;
 
 import io.cairn.distribution.config.FeatureGates;
 import io.cairn.distribution.config.ServerConfig;
-import io.cairn.distribution.process.Release;
+import io.cairn.environment.Release;
 import io.cairn.environment.ThreadLanes;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;

@@ -38,7 +38,13 @@ final class PublishedApiTest {
     Set<String> offered = PublishedApi.ofThisBuild();
 
     assertThat(released).isNotEmpty().isSorted();
-    assertThat(Signatures.incompatibilities(Set.copyOf(released), offered)).isEmpty();
+    assertThat(Signatures.incompatibilities(Set.copyOf(released), offered))
+        .as(
+            "Released programs would break. Each 'removed' line was true of the last release, and"
+                + " must stay true. Give a new method a default, and put a new case or component"
+                + " into a new type (decision 045). Do not edit %s",
+            RELEASED)
+        .isEmpty();
     if (Boolean.getBoolean("tidy.release")) {
       Files.writeString(file, String.join("\n", offered) + "\n");
     }

@@ -39,7 +39,12 @@ final class PublishedBindingsTest {
     Set<String> offered = PublishedApi.bindingsOfThisBuild();
 
     assertThat(released).isNotEmpty().isSorted();
-    assertThat(Bindings.incompatibilities(Set.copyOf(released), offered)).isEmpty();
+    assertThat(Bindings.incompatibilities(Set.copyOf(released), offered))
+        .as(
+            "Released Dagger components would not compile. Leave these bindings as they were, and"
+                + " add a new part as a plugin (decision 045). Do not edit %s",
+            RELEASED)
+        .isEmpty();
     if (Boolean.getBoolean("tidy.release")) {
       Files.write(file, offered);
     }

@@ -36,6 +36,9 @@ final class PublishedOptions {
 
   private static final Pattern FLAG = Pattern.compile("(?<![\\w-])--?[a-z][a-z0-9-]*");
   private static final Pattern TOOL_OPTION = Pattern.compile("(?m)^ {2,6}(-\\w, )?--\\S+");
+  private static final Pattern TOOL_DEFAULT =
+      Pattern.compile(
+          "(?m)^ {2,6}(?:-\\w, )?(--[a-z0-9-]+).*?\\b[Dd]efault:? (.*?)(?:[,;.](?: |$)|$)");
   private static final Pattern COMMAND = Pattern.compile("(?m)(?<=^  )[a-z][a-z-]*(?=  )");
 
   private PublishedOptions() {}
@@ -66,22 +69,33 @@ final class PublishedOptions {
   }
 
   /**
-   * Returns what is lost, the changed defaults that {@code notes} do not mention, and the flags
-   * that belong to plugins.
+   * Returns what is lost, the unexplained changes of defaults, and the flags that belong to
+   * plugins. A change is explained if {@code accepted} has the new default and {@code notes} name
+   * its flag.
    */
-  static List<String> incompatibilities(Set<String> released, Set<String> offered, String notes) {
-    List<String> explained = findAll(FLAG, notes).map(flag -> "cairn " + flag + DEFAULT).toList();
-    return Stream.concat(
-            released.stream()
-                .filter(line ->
-                    !offered.contains(line) && explained.stream().noneMatch(line::startsWith))
-                .map(line ->
-                    (line.contains(DEFAULT) ? "changed without a note: " : "removed: ") + line),
+  static List<String> incompatibilities(
+      Set<String> released, Set<String> offered, List<String> accepted, String notes) {
+    List<String> noted = findAll(FLAG, notes).toList();
+    SortedSet<String> problems = new TreeSet<>();
+    for (String line : released) {
+      String option = line.split(DEFAULT, 2)[0];
+      if (!offered.contains(option)) {
+        problems.add("removed: " + option);
+      } else if (!offered.contains(line)) {
+        String changed =
             offered.stream()
-                .filter(line -> line.matches("cairn --plugin-\\S*"))
-                .map(line -> "reserved for plugins: " + line))
-        .sorted()
-        .toList();
+                .filter(each -> each.startsWith(option + DEFAULT))
+                .findFirst()
+                .orElse(option + " has no default");
+        if (!accepted.contains(changed) || findAll(FLAG, option).noneMatch(noted::contains)) {
+          problems.add("changed: " + changed);
+        }
+      }
+    }
+    offered.stream()
+        .filter(line -> line.matches("cairn --plugin-\\S*"))
+        .forEach(line -> problems.add("reserved for plugins: " + line));
+    return List.copyOf(problems);
   }
 
   private static void addCommand(String command, Set<String> lines) {
@@ -100,6 +114,10 @@ final class PublishedOptions {
     findAll(TOOL_OPTION, help)
         .flatMap(option -> findAll(FLAG, option))
         .forEach(flag -> lines.add(command + " " + flag));
+    TOOL_DEFAULT
+        .matcher(help.replaceAll("\n {7,}", " "))
+        .results()
+        .forEach(option -> lines.add(command + " " + option.group(1) + DEFAULT + option.group(2)));
     int commands = help.indexOf("\nCommands:");
     if (commands >= 0) {
       findAll(COMMAND, help.substring(commands))

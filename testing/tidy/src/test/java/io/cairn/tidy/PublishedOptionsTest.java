@@ -3,7 +3,7 @@ package io.cairn.tidy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.distribution.process.Release;
+import io.cairn.environment.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Command lines of the last release work with this build, and the notes for the upgrade name each
- * changed default of the server. {@code -Dtidy.release=true} makes this build's options the
- * baseline.
+ * changed default. {@code -Dtidy.release=true} makes this build's options the baseline.
  */
 final class PublishedOptionsTest {
   private final Path root = SourceTree.ofThisBuild().root();
@@ -22,14 +21,23 @@ final class PublishedOptionsTest {
   @Test
   void releasedFlagsAreStillThereWithTheirDefaults() throws IOException {
     Path file = root.resolve("testing/tidy/src/test/resources/released-options.txt");
+    Path changes = file.resolveSibling("changed-defaults.txt");
     List<String> released = Files.readAllLines(file);
     Set<String> offered = PublishedOptions.ofThisBuild();
 
     assertThat(released).contains("cairn --name", "cairnutl snapshot restore --name").isSorted();
-    assertThat(PublishedOptions.incompatibilities(Set.copyOf(released), offered, notes()))
+    assertThat(
+            PublishedOptions.incompatibilities(
+                Set.copyOf(released), offered, Files.readAllLines(changes), notes()))
+        .as(
+            "Released command lines would break. Keep each flag and command. If a default must"
+                + " change, add its line to %s, and explain the flag in the newest section of"
+                + " docs/operate/upgrade.md",
+            changes)
         .isEmpty();
     if (Boolean.getBoolean("tidy.release")) {
       Files.write(file, offered);
+      Files.writeString(changes, "");
     }
   }
 
@@ -60,10 +68,14 @@ final class PublishedOptionsTest {
               --kept --added --plugin-taken
             """);
 
-    assertThat(PublishedOptions.incompatibilities(released, offered, "`--size-noted`, `--lost`"))
+    List<String> accepted =
+        List.of("cairn --size defaults to '2'", "cairn --size-noted defaults to '2'");
+    String notes = "`--size-noted`, `--share`, `--lost`";
+
+    assertThat(PublishedOptions.incompatibilities(released, offered, accepted, notes))
         .containsExactly(
-            "changed without a note: cairn --share defaults to ''; by default a third.",
-            "changed without a note: cairn --size defaults to '1'",
+            "changed: cairn --share defaults to ''; by default a quarter.",
+            "changed: cairn --size defaults to '2'",
             "removed: cairn --lost",
             "reserved for plugins: cairn --plugin-taken");
   }

@@ -3,7 +3,7 @@ package io.cairn.endtoend.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.cairn.distribution.process.Release;
+import io.cairn.environment.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package io.cairn.distribution.process;
+package io.cairn.environment;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -32,7 +32,7 @@ public record Release(String name, String commit) {
           .map(words -> new Release(words[0], words.length > 1 ? words[1] : ""))
           .toList();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot read " + FILE + " in the server's jar", e);
+      throw new UncheckedIOException("cannot read " + FILE + " in the jar of cairn-environment", e);
     }
   }
 }
