@@ -9,6 +9,7 @@ import io.cairn.endtoend.ServerProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
@@ -74,7 +75,8 @@ final class SocketBuffersIT {
   }
 
   private SocketChannel send(String requests) throws IOException {
-    SocketChannel socket = SocketChannel.open(new InetSocketAddress("127.0.0.1", server.port()));
+    SocketChannel socket =
+        SocketChannel.open(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()));
     sockets.add(socket);
     socket.write(US_ASCII.encode(requests));
     return socket;
