@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A record enters one of two queues. The <em>own</em> queue has a fixed size, and takes what is
  * written or read. The <em>borrowed</em> queue takes records whose reads repeat quickly ({@link
- * CacheAdmission}), in memory that the machine can spare. Writes never displace those. While that
- * queue is in use, a lane trims it once a second, so its size follows the working set.
+ * CacheAdmission}), in memory that the machine can spare. Writes never displace those. While the
+ * cache is in use, a lane moves such records there once a second, and trims that queue to the
+ * working set.
  *
  * <p>The own queue turns over quickly, so it lies outside the heap, where memory is reused at once
  * and readers get copies. The borrowed queue begins on the heap, where a hit costs no copy.
@@ -72,7 +73,13 @@ public final class RecordCache implements AutoCloseable {
    */
   public @Nullable Bytes find(long main, int sub, boolean isCurrent) {
     Bytes record = borrowed.find(main, sub, isCurrent);
-    return record != null ? record : own.find(main, sub, isCurrent);
+    if (record == null) {
+      record = own.find(main, sub, isCurrent);
+      if (record != null && isCurrent) {
+        startTicking();
+      }
+    }
+    return record;
   }
 
   /** Looks up those of the first {@code count} revisions whose records {@code into} lacks. */
@@ -80,6 +87,7 @@ public final class RecordCache implements AutoCloseable {
     if (count > 1) {
       borrowed.findAll(mains, subs, count, into);
       own.findAll(mains, subs, count, into);
+      startTicking();
     } else if (count == 1 && into[0] == null) {
       into[0] = find(mains[0], subs[0], true);
     }
@@ -103,13 +111,13 @@ public final class RecordCache implements AutoCloseable {
     }
     boolean isRepeated = admission.admits(main, sub, record.length());
     long limit = borrowedBytesMax;
-    if (isRepeated && limit > 4L * segmentBytes) {
+    if (isRepeated && mayBorrow(limit)) {
       borrowed.insert(main, sub, record, limit, mayEvict, true);
     } else {
       own.insert(main, sub, record, ownBytesMax, mayEvict, false);
     }
-    if (isRepeated && !isTicking.get() && isTicking.compareAndSet(false, true)) {
-      lane.execute(this::tick);
+    if (isRepeated) {
+      startTicking();
     }
   }
 
@@ -144,9 +152,21 @@ public final class RecordCache implements AutoCloseable {
     return CacheSegment.HEADER + record.length() <= segmentBytes / 4;
   }
 
+  private void startTicking() {
+    if (!isTicking.get()
+        && !spare.equals(SpareMemory.NONE)
+        && isTicking.compareAndSet(false, true)) {
+      lane.execute(this::tick);
+    }
+  }
+
+  private boolean mayBorrow(long limitBytes) {
+    return limitBytes > 4L * segmentBytes;
+  }
+
   private void tick() {
     borrowedBytesMax = Math.min(spare.limitBytes(borrowed.bytes()), BYTES_MAX);
-    if (borrowed.bytes() > 0) {
+    if (mayBorrow(borrowedBytesMax)) {
       own.reportReads(this::promote);
     }
     trim(time.nanos() - (borrowed.isWasteful() ? 0 : Scale.nanos(IDLE_NANOS)));

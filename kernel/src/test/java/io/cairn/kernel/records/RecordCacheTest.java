@@ -8,6 +8,8 @@ import io.cairn.virtualtime.VirtualTime;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RecordCacheTest {
   private static final long MIB = 1 << 20;
@@ -60,9 +62,10 @@ final class RecordCacheTest {
     assertThat(cache.borrowedBytes()).isBetween(25 * MIB, 35 * MIB);
   }
 
-  @Test
-  void wholeWorkingSetIsServedWithoutCopies() {
-    int records = RECORDS / 3;
+  /** The smaller set fits into the own queue, so its reads never reach the engine again. */
+  @ParameterizedTest
+  @ValueSource(ints = {RECORDS / 20, RECORDS / 3})
+  void wholeWorkingSetIsServedWithoutCopies(int records) {
     for (int second = 0; second < 5; second++) {
       var _ = read(records, SMALL);
       time.passMillis(1000);
