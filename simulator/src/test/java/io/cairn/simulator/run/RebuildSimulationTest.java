@@ -11,7 +11,9 @@ import io.cairn.simulator.parts.Parts;
 import io.cairn.spi.environment.Scale;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,18 +60,26 @@ final class RebuildSimulationTest {
             10_000,
             Mix.LEASE_SECONDS);
 
-    Outcome outcome =
-        Simulation.run(
-            new Plan(4, 3, 2, 1, 0, false, 17_000, knobs, Scale.FULL, mix, faults),
-            Parts.ofCairn());
+    // The schedule decides how many of the faults can be injected, so several seeds count together.
+    Map<String, Long> reached = new HashMap<>();
+    for (long seed = 1; seed <= 5; seed++) {
+      Outcome outcome =
+          Simulation.run(
+              new Plan(seed, 3, 2, 1, 0, false, 17_000, knobs, Scale.FULL, mix, faults),
+              Parts.ofCairn());
+      assertThat(outcome.violations()).isEmpty();
+      outcome.reached().forEach((event, count) -> reached.merge(event, count, Long::sum));
+    }
 
-    assertThat(outcome.violations()).isEmpty();
-    assertThat(outcome.reached())
+    assertThat(reached)
         .containsKeys(
             "records damaged",
             "engines deleted",
             "log: the scrub has found damage in the storage engine");
-    assertThat(outcome.reached().get("log: this member has repaired itself"))
-        .isGreaterThanOrEqualTo(4);
+    assertThat(reached.get("log: this member has repaired itself"))
+        .isGreaterThanOrEqualTo(5 * 4)
+        .isEqualTo(
+            reached.getOrDefault("records damaged", 0L)
+                + reached.getOrDefault("engines deleted", 0L));
   }
 }
