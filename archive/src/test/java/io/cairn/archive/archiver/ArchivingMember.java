@@ -25,6 +25,7 @@ import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.LocalNetwork;
 import io.cairn.kernel.virtual.MemoryEngines;
 import io.cairn.kernel.virtual.NamedCallers;
+import io.cairn.kernel.virtual.TestOptions;
 import io.cairn.restore.Restoration;
 import io.cairn.spi.auth.AccessTable;
 import io.cairn.spi.auth.Identity;
@@ -455,25 +456,9 @@ final class ArchivingMember implements AutoCloseable {
   }
 
   private Kernel open(CrashingEngine on, InlineConsensus log) {
-    KernelOptions usual = KernelWorld.options(new KernelOptions.Flush(7, 300, 100, 2_000, 1_500));
     KernelWorld.Guard guard = NamedCallers.guard(1 << 20);
     return Kernel.open(
-        new KernelOptions(
-            usual.clusterId(),
-            usual.memberId(),
-            usual.maxRequestBytes(),
-            usual.maxTxnOps(),
-            usual.quotaBytes(),
-            usual.electionMillis(),
-            usual.requestTimeoutMillis(),
-            false,
-            usual.watch(),
-            usual.cluster(),
-            usual.retention(),
-            // Flushed records are evicted from memory early, so that the archiver reads the engine
-            // too.
-            new KernelOptions.Memory(0, 1 << 16),
-            usual.flush()),
+        TestOptions.flushingOften().build(),
         Kernel.Policy.NONE,
         new Kernel.Parts(
             on,

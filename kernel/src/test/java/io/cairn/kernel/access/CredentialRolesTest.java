@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.command.FeatureLevel;
-import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.NamedCallers;
 import io.cairn.spi.auth.Identity;
@@ -30,14 +29,12 @@ import org.junit.jupiter.api.Test;
  */
 final class CredentialRolesTest {
   private final KernelWorld world =
-      new KernelWorld(
-          KernelWorld.options(new KernelOptions.Flush(10_000, 8 << 20, 100, 64 << 20, 32 << 20)),
-          () ->
-              new KernelWorld.Guard(
-                  NamedCallers.guard().access(),
-                  (caller, view) ->
-                      CompletableFuture.completedFuture(
-                          identity(String.valueOf(caller.token()), view.revision()))));
+      new KernelWorld(() ->
+          new KernelWorld.Guard(
+              NamedCallers.guard().access(),
+              (caller, view) ->
+                  CompletableFuture.completedFuture(
+                      identity(String.valueOf(caller.token()), view.revision()))));
 
   private static Identity identity(String token, long revision) {
     return token.equals("bob")

@@ -8,7 +8,6 @@ import io.cairn.kernel.cluster.MemberChange;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.command.CommandCodec;
 import io.cairn.kernel.command.FeatureLevel;
-import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.NamedCallers;
@@ -29,11 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class UserBootstrapTest {
-  @AutoClose
-  private final KernelWorld world =
-      new KernelWorld(
-          KernelWorld.options(new KernelOptions.Flush(10_000, 8 << 20, 100, 64 << 20, 32 << 20)),
-          NamedCallers::guard);
+  @AutoClose private final KernelWorld world = new KernelWorld(NamedCallers::guard);
 
   @BeforeEach
   void foundTheCluster() {

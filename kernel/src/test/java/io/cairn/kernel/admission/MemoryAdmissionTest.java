@@ -10,6 +10,7 @@ import io.cairn.kernel.peer.PeerCalls;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
+import io.cairn.kernel.virtual.TestOptions;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
@@ -185,20 +186,8 @@ final class MemoryAdmissionTest {
   }
 
   private static KernelOptions options() {
-    KernelOptions base = KernelWorld.options(KernelOptions.defaults(1, 1).flush());
-    return new KernelOptions(
-        base.clusterId(),
-        base.memberId(),
-        base.maxRequestBytes(),
-        base.maxTxnOps(),
-        base.quotaBytes(),
-        base.electionMillis(),
-        base.requestTimeoutMillis(),
-        base.recoverOnLanes(),
-        base.watch(),
-        base.cluster(),
-        base.retention(),
-        base.memory().withIndexBytes(LIMIT),
-        base.flush());
+    TestOptions options = new TestOptions();
+    options.memory = options.memory.withIndexBytes(LIMIT);
+    return options.build();
   }
 }

@@ -9,6 +9,7 @@ import io.cairn.kernel.command.Feature;
 import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.PendingResult;
 import io.cairn.kernel.virtual.KernelWorld;
+import io.cairn.kernel.virtual.TestOptions;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.storage.StorageView;
 import io.cairn.spi.store.Bytes;
@@ -28,21 +29,9 @@ final class FeaturesTest {
 
   /** The limit is below the size of the announcement, which must be published all the same. */
   private static KernelOptions withRequestLimit(int bytes) {
-    KernelOptions usual = KernelOptions.defaults(KernelWorld.CLUSTER, KernelWorld.MEMBER);
-    return new KernelOptions(
-        usual.clusterId(),
-        usual.memberId(),
-        bytes,
-        128,
-        0,
-        1000,
-        7000,
-        false,
-        usual.watch(),
-        usual.cluster(),
-        usual.retention(),
-        new KernelOptions.Memory(1 << 20, 1 << 20),
-        usual.flush());
+    TestOptions options = new TestOptions();
+    options.maxRequestBytes = bytes;
+    return options.build();
   }
 
   @BeforeEach

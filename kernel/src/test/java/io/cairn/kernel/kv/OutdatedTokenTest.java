@@ -4,7 +4,6 @@ package io.cairn.kernel.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.command.FeatureLevel;
-import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.NamedCallers;
 import io.cairn.spi.store.AuthRequest;
@@ -20,9 +19,7 @@ final class OutdatedTokenTest {
   /** This matches etcd, which compares the revisions after each local read. */
   @Test
   void transactionWithoutKeysNeedsACurrentToken() {
-    KernelOptions options =
-        KernelWorld.options(new KernelOptions.Flush(10_000, 8 << 20, 100, 64 << 20, 32 << 20));
-    try (KernelWorld world = new KernelWorld(options, NamedCallers::guard)) {
+    try (KernelWorld world = new KernelWorld(NamedCallers::guard)) {
       world.raiseLevel(FeatureLevel.ACCESS_CONTROL);
       change(world, new AuthRequest.UserAdd("root", "pw", false));
       change(world, new AuthRequest.UserGrantRole("root", "root"));

@@ -4,7 +4,6 @@ package io.cairn.kernel.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.command.FeatureLevel;
-import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.NamedCallers;
 import io.cairn.spi.store.AuthRequest;
@@ -25,10 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Signed tokens hold a revision of access control; {@code ann@3} is such a token. */
 final class LeasePermissionsTest {
-  private final KernelWorld world =
-      new KernelWorld(
-          KernelWorld.options(new KernelOptions.Flush(10_000, 8 << 20, 100, 64 << 20, 32 << 20)),
-          NamedCallers::guard);
+  private final KernelWorld world = new KernelWorld(NamedCallers::guard);
 
   @AfterEach
   void close() {

@@ -16,8 +16,10 @@ import io.cairn.kernel.state.ReadLanes;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.kernel.state.StateStore;
+import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.LocalNetwork;
 import io.cairn.kernel.virtual.Stores;
+import io.cairn.kernel.virtual.TestOptions;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.Configuration;
@@ -84,7 +86,7 @@ final class LeaseWorld implements Proposer, Consensus {
   LeaseWorld(long self, LocalNetwork network) {
     this.self = self;
     this.network = network.join(self, url(self));
-    KernelOptions options = withCheckpoints(KernelOptions.defaults(1, self));
+    KernelOptions options = options(self);
     this.memberStatus = new MemberStatus(options, false);
     PeerCalls calls = new PeerCalls(this.network);
     calls.serve(request ->
@@ -129,29 +131,11 @@ final class LeaseWorld implements Proposer, Consensus {
             Probe.NONE);
   }
 
-  private static KernelOptions withCheckpoints(KernelOptions options) {
-    KernelOptions.Cluster cluster = options.cluster();
-    return new KernelOptions(
-        options.clusterId(),
-        options.memberId(),
-        options.maxRequestBytes(),
-        options.maxTxnOps(),
-        options.quotaBytes(),
-        options.electionMillis(),
-        options.requestTimeoutMillis(),
-        options.recoverOnLanes(),
-        options.watch(),
-        new KernelOptions.Cluster(
-            cluster.name(),
-            cluster.clientUrls(),
-            cluster.strictReconfigCheck(),
-            cluster.learnersMax(),
-            true,
-            cluster.joinedMembers()),
-        options.retention(),
-        // A few keys are enough to reach the response size limit.
-        new KernelOptions.Memory(32 << 20, 1 << 20),
-        options.flush());
+  private static KernelOptions options(long self) {
+    TestOptions options = new TestOptions();
+    options.memberId = self;
+    options.leaseCheckpoints = true;
+    return options.build();
   }
 
   static String url(long member) {
@@ -212,8 +196,7 @@ final class LeaseWorld implements Proposer, Consensus {
   }
 
   <T> T done(CompletionStage<T> stage) {
-    time.run();
-    return stage.toCompletableFuture().getNow(null);
+    return KernelWorld.done(time, stage);
   }
 
   /** Advances time and applies the commands that are proposed meanwhile. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.cluster.AlarmRegistry;
 import io.cairn.kernel.command.Command;
-import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.virtual.KernelWorld;
+import io.cairn.kernel.virtual.TestOptions;
 import io.cairn.spi.storage.StorageSize;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Reason;
@@ -156,25 +156,10 @@ final class EngineQuotaTest {
   }
 
   private EngineQuota quota(long bytes) {
-    KernelOptions defaults =
-        KernelWorld.options(KernelOptions.defaults(1, KernelWorld.MEMBER).flush());
-    KernelOptions options =
-        new KernelOptions(
-            defaults.clusterId(),
-            defaults.memberId(),
-            defaults.maxRequestBytes(),
-            defaults.maxTxnOps(),
-            bytes,
-            defaults.electionMillis(),
-            defaults.requestTimeoutMillis(),
-            false,
-            defaults.watch(),
-            defaults.cluster(),
-            defaults.retention(),
-            defaults.memory(),
-            defaults.flush());
+    TestOptions options = new TestOptions();
+    options.quotaBytes = bytes;
     return new EngineQuota(
-        options,
+        options.build(),
         alarms,
         engine,
         proposer,

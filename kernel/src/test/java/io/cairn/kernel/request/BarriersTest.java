@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.kernel.command.FeatureLevel;
 import io.cairn.kernel.lease.LeaseRegistry;
 import io.cairn.kernel.lease.LeaseRegistry.Lease;
-import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.virtual.InlineConsensus;
 import io.cairn.kernel.virtual.KernelWorld;
@@ -27,10 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Tests requests that arrive on another thread while an entry is being applied. */
 final class BarriersTest {
   private final KernelWorld.Guard guard = NamedCallers.guard();
-  private final KernelWorld world =
-      new KernelWorld(
-          KernelWorld.options(new KernelOptions.Flush(10_000, 8 << 20, 100, 64 << 20, 32 << 20)),
-          () -> guard);
+  private final KernelWorld world = new KernelWorld(() -> guard);
 
   // Like the read index of a single member, this one does not include the entry being applied.
   private final ReadBarrier barrier =

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.kernel.snapshot;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.cairn.environment.SplitMixRng;
 import io.cairn.kernel.Kernel;
 import io.cairn.kernel.directory.EngineHome;
@@ -12,6 +10,7 @@ import io.cairn.kernel.virtual.FollowingConsensus;
 import io.cairn.kernel.virtual.InlineConsensus;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.LocalNetwork;
+import io.cairn.kernel.virtual.TestOptions;
 import io.cairn.spi.auth.AccessControl;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.AppliedPoint;
@@ -33,14 +32,12 @@ import io.cairn.spi.store.KeyValueFormat;
 import io.cairn.spi.store.MaintenanceService;
 import io.cairn.spi.store.PutRequest;
 import io.cairn.spi.store.RangeRequest;
-import io.cairn.spi.store.StoreException;
 import io.cairn.spi.tracing.RequestTracer;
 import io.cairn.virtualtime.VirtualLog;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
@@ -52,9 +49,6 @@ public final class TestMember implements AutoCloseable {
   public static final long LEADER = 5;
   public static final long FOLLOWER = 6;
 
-  /** Small commits and barriers, so that engines lag by varying amounts. */
-  static final KernelOptions.Flush SMALL_FLUSH = new KernelOptions.Flush(7, 300, 100, 2_000, 1_500);
-
   /** The messages logged, without their fields. */
   public final List<String> logged = new ArrayList<>();
 
@@ -62,17 +56,6 @@ public final class TestMember implements AutoCloseable {
   final Consensus consensus;
   public final Kernel kernel;
   private final Life life;
-
-  private TestMember(
-      Scheduler lanes,
-      VirtualTime time,
-      long id,
-      KernelOptions.Flush flush,
-      Consensus consensus,
-      StorageEngine engine,
-      EngineHome engines) {
-    this(lanes, time, options(id, flush), new LocalNetwork(), consensus, engine, engines);
-  }
 
   private TestMember(
       Scheduler lanes,
@@ -122,40 +105,22 @@ public final class TestMember implements AutoCloseable {
       StorageEngine engine,
       EngineHome engines) {
     return new TestMember(
-        time, time, id, SMALL_FLUSH, new InlineConsensus(id, log), engine, engines);
+        time, time, options(id), new LocalNetwork(), new InlineConsensus(id, log), engine, engines);
   }
 
   /** A leader that is connected to {@code network}, and raises alarms if data differs. */
   public static TestMember leader(
       VirtualTime time, LocalNetwork network, StorageEngine engine, EngineHome engines) {
-    KernelOptions options = options(LEADER, SMALL_FLUSH);
-    KernelOptions.Cluster cluster = options.cluster();
+    TestOptions options = TestOptions.flushingOften();
+    options.memberId = LEADER;
+    options.strictReconfigCheck = false;
+    options.corruptionAlarms = true;
+    options.comparisons =
+        new KernelOptions.Comparisons(TimeUnit.MINUTES.toNanos(1), TimeUnit.HOURS.toNanos(1));
     return new TestMember(
         time,
         time,
-        new KernelOptions(
-            options.clusterId(),
-            options.memberId(),
-            options.maxRequestBytes(),
-            options.maxTxnOps(),
-            options.quotaBytes(),
-            options.electionMillis(),
-            options.requestTimeoutMillis(),
-            options.recoverOnLanes(),
-            options.watch(),
-            new KernelOptions.Cluster(
-                cluster.name(),
-                cluster.clientUrls(),
-                false,
-                cluster.learnersMax(),
-                cluster.leaseCheckpoints(),
-                true,
-                cluster.joinedMembers(),
-                new KernelOptions.Comparisons(
-                    TimeUnit.MINUTES.toNanos(1), TimeUnit.HOURS.toNanos(1))),
-            options.retention(),
-            options.memory(),
-            options.flush()),
+        options.build(),
         network,
         new InlineConsensus(LEADER, List.of()),
         engine,
@@ -174,26 +139,19 @@ public final class TestMember implements AutoCloseable {
   static TestMember follower(
       Scheduler lanes, VirtualTime time, long id, StorageEngine engine, EngineHome engines) {
     return new TestMember(
-        lanes, time, id, SMALL_FLUSH, new FollowingConsensus(LEADER), engine, engines);
+        lanes,
+        time,
+        options(id),
+        new LocalNetwork(),
+        new FollowingConsensus(LEADER),
+        engine,
+        engines);
   }
 
-  private static KernelOptions options(long id, KernelOptions.Flush flush) {
-    KernelOptions alike = KernelWorld.options(flush);
-    return new KernelOptions(
-        alike.clusterId(),
-        id,
-        alike.maxRequestBytes(),
-        alike.maxTxnOps(),
-        alike.quotaBytes(),
-        alike.electionMillis(),
-        alike.requestTimeoutMillis(),
-        alike.recoverOnLanes(),
-        alike.watch(),
-        alike.cluster(),
-        alike.retention(),
-        // Flushed records are dropped from memory, so that reads go to engines.
-        new KernelOptions.Memory(0, 1 << 16),
-        flush);
+  private static KernelOptions options(long id) {
+    TestOptions options = TestOptions.flushingOften();
+    options.memberId = id;
+    return options.build();
   }
 
   public InlineConsensus leading() {
@@ -225,8 +183,6 @@ public final class TestMember implements AutoCloseable {
       return point;
     }
   }
-
-  // ---- requests
 
   public void put(String key, String value, long lease) {
     done(
@@ -288,17 +244,7 @@ public final class TestMember implements AutoCloseable {
   }
 
   public <R> R done(CompletionStage<R> stage) {
-    time.run();
-    CompletableFuture<R> answer = stage.toCompletableFuture();
-    assertThat(answer).as("the request is answered").isDone();
-    try {
-      return answer.join();
-    } catch (CompletionException failure) {
-      if (failure.getCause() instanceof StoreException refusal) {
-        throw refusal;
-      }
-      throw failure;
-    }
+    return KernelWorld.done(time, stage);
   }
 
   /** Terminates this run as a power failure would, but frees the run's memory. */

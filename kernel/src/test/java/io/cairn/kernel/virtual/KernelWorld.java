@@ -72,7 +72,12 @@ public final class KernelWorld implements AutoCloseable {
 
   /** Creates a member with default options. */
   public KernelWorld() {
-    this(options(new KernelOptions.Flush(10_000, 8 << 20, 100, 64 << 20, 32 << 20)));
+    this(Guard.OPEN);
+  }
+
+  /** Creates a member with default options and the given access control. */
+  public KernelWorld(Supplier<Guard> guards) {
+    this(new TestOptions().build(), guards);
   }
 
   /** Creates a member with the given options. */
@@ -87,23 +92,11 @@ public final class KernelWorld implements AutoCloseable {
     this.kernel = open();
   }
 
-  /** Returns options for small caches and single-threaded execution. */
+  /** Returns the default options with other limits for flushing. */
   public static KernelOptions options(KernelOptions.Flush flush) {
-    return new KernelOptions(
-        CLUSTER,
-        MEMBER,
-        1_572_864,
-        128,
-        0,
-        1000,
-        7000,
-        false,
-        KernelOptions.Watch.of(600_000, 1_572_864),
-        new KernelOptions.Cluster(
-            "m5", List.of("http://127.0.0.1:2379"), true, 1, false, List.of()),
-        new KernelOptions.Retention.Everything(),
-        new KernelOptions.Memory(1 << 20, 1 << 20),
-        flush);
+    TestOptions options = new TestOptions();
+    options.flush = flush;
+    return options.build();
   }
 
   /** The current run of the member. */
@@ -215,6 +208,11 @@ public final class KernelWorld implements AutoCloseable {
 
   /** Runs the lanes and returns the result of a request. */
   public <R> R done(CompletionStage<R> stage) {
+    return done(time, stage);
+  }
+
+  /** Runs the lanes of {@code time} and returns the result of a request, or throws its refusal. */
+  public static <R> R done(VirtualTime time, CompletionStage<R> stage) {
     time.run();
     CompletableFuture<R> answer = stage.toCompletableFuture();
     assertThat(answer).as("the request is answered").isDone();

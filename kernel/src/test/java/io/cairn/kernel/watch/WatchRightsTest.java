@@ -4,7 +4,6 @@ package io.cairn.kernel.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.command.FeatureLevel;
-import io.cairn.kernel.options.KernelOptions;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.virtual.KernelWorld;
 import io.cairn.kernel.virtual.NamedCallers;
@@ -30,10 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Active watchers are cancelled when their read permission is revoked. */
 final class WatchRightsTest {
   private final KernelWorld.Guard guard = NamedCallers.guard();
-  private final KernelWorld world =
-      new KernelWorld(
-          KernelWorld.options(new KernelOptions.Flush(10_000, 8 << 20, 100, 64 << 20, 32 << 20)),
-          () -> guard);
+  private final KernelWorld world = new KernelWorld(() -> guard);
 
   /** A client that asks for messages when it is woken, as transports do. */
   private final class Client {
