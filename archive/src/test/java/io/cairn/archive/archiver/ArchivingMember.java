@@ -256,6 +256,7 @@ final class ArchivingMember implements AutoCloseable {
   }
 
   void compact(long revision) {
+    forget();
     done(kernel().kv().compact(Caller.LOCAL, new CompactRequest(revision, false)));
     remember();
   }
@@ -412,11 +413,24 @@ final class ArchivingMember implements AutoCloseable {
         rolesOf(kernel()).contains(role)
             ? new AuthRequest.RoleDelete(role)
             : new AuthRequest.RoleAdd(role);
+    forget();
     consensus.commit(CommandCodec.encode(1, Identity.ANONYMOUS, new Command.Auth(change)));
   }
 
+  /** Reading takes virtual time, so it is repeated if a lease has expired meanwhile. */
   private void remember() {
-    moments.put(revision(), momentOf(kernel()));
+    State before;
+    Moment moment;
+    do {
+      before = kernel().published().state();
+      moment = momentOf(kernel());
+    } while (kernel().published().state().appliedIndex() != before.appliedIndex());
+    moments.put(before.revision(), moment);
+  }
+
+  /** Drops the current state before it changes, because an expiry may end the revision first. */
+  private void forget() {
+    moments.remove(revision());
   }
 
   private Moment momentOf(Kernel member) {
