@@ -18,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,6 +27,7 @@ final class S3StoreTest {
   private static final int OBJECT_BYTES = 32 << 20;
 
   @Test
+  @Tag("slow")
   void interruptAbortsAnUploadThatTheServerDoesNotRead(@TempDir Path directory) throws Exception {
     Path credentials =
         Files.writeString(

@@ -12,6 +12,7 @@ import io.cairn.spi.store.Bytes;
 import java.util.List;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class MemoryEngineTest {
@@ -20,6 +21,7 @@ final class MemoryEngineTest {
   private static final int ENGINES = 2_000;
 
   @Test
+  @Tag("slow")
   void viewOpenedDuringCloseIsCompleteOrRefused() throws Exception {
     CyclicBarrier start = new CyclicBarrier(2);
     for (int i = 0; i < ENGINES; i++) {

@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests watch streams over sockets, with both reading and stalled clients. */
@@ -140,6 +141,7 @@ final class WatchCallTest {
   }
 
   @Test
+  @Tag("slow")
   void clientsThatDoNotReadNeitherDelayOthersNorLoseAnything() throws Exception {
     List<Client> idle = new ArrayList<>();
     for (int i = 0; i < 20; i++) {

@@ -25,6 +25,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the kit without a server. The end-to-end tests run it against servers. */
@@ -60,6 +61,7 @@ final class ProtocolExaminationTest {
   }
 
   @Test
+  @Tag("slow")
   void serverWithEndlessPagesIsNotReadForever() throws Exception {
     var status = StatusResponse.newBuilder().setVersion("3.7.1").build();
     Server server =

@@ -10,6 +10,7 @@ import io.cairn.conformancetests.report.Rule;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,6 +31,7 @@ final class ConsensusKitTest {
   /** Other rules may fail too: a call that is never answered times out in every test. */
   @ParameterizedTest(name = "-Dcairn.flaws={0}")
   @MethodSource("io.cairn.consensusraft.conformance.Flaw#ofThisRun")
+  @Tag("slow")
   void flawFailsItsRule(Flaw flaw) {
     Report report =
         new ConsensusExamination(

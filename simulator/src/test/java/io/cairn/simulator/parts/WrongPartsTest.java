@@ -11,6 +11,7 @@ import io.cairn.simulator.run.Outcome;
 import io.cairn.simulator.run.Simulation;
 import io.cairn.simulator.run.Swarm;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -21,6 +22,7 @@ final class WrongPartsTest {
 
   @ParameterizedTest
   @EnumSource
+  @Tag("slow")
   void wrongEnginesAreFound(WrongEngine.Flaw flaw) {
     Parts parts = Parts.ofCairn().withStorage(new WrongEngine.Backend(new RocksDbBackend(), flaw));
 

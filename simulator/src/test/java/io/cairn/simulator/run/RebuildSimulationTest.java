@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -39,6 +40,7 @@ final class RebuildSimulationTest {
   }
 
   @Test
+  @Tag("slow")
   void damagedAndDeletedEnginesAreRebuilt() {
     List<Fault.Timed> faults = new ArrayList<>();
     for (int i = 0; i < 6; i++) {

@@ -54,6 +54,7 @@ final class SimulationTest {
    */
   @ParameterizedTest(name = "{0}")
   @MethodSource("schedules")
+  @Tag("slow")
   void formerFailuresStayFixed(String name) throws IOException, URISyntaxException {
     URL file = SimulationTest.class.getResource("/schedules/" + name);
     assertThat(file).isNotNull();

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,6 +170,7 @@ final class LocksAndElectionsTest {
 
   /** The server is a process, so that its memory for responses is less than the values need. */
   @Test
+  @Tag("slow")
   void observersHoldNoMemoryForValuesThatTheyHaveRead(@TempDir Path folder) throws Exception {
     ByteString name = ByteString.copyFromUtf8("large");
     ByteString value = ByteString.copyFrom(new byte[1 << 20]);

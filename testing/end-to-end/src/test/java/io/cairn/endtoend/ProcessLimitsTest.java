@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ final class ProcessLimitsTest {
   @TempDir Path scratch;
 
   @Test
+  @Tag("slow")
   void memberGoesOnWritingWhenClientsWantMoreConnectionsThanThereAreFiles() throws Exception {
     List<Socket> idle = new ArrayList<>();
     try (ServerProcess server = ServerProcess.startWithin("ulimit -n " + OPEN_FILES, scratch);

@@ -17,6 +17,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -129,6 +130,7 @@ final class ClosedSendingSideTest {
 
   @ParameterizedTest
   @FieldSource("PROTOCOLS")
+  @Tag("slow")
   void responsesThatMustWaitForTheClientAreSent(String protocol) throws Exception {
     String value = "x".repeat(1_000_000);
     assertThat(answers(protocol, put("/kv/wait", value.length(), value)))

@@ -27,6 +27,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.StandardConstants;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ final class CertificatesTest {
   }
 
   @Test
+  @Tag("slow")
   void clientMaySendAnUnderscoreInTheServerNameAndManyCertificates() throws Exception {
     List<X509Certificate> chain = new ArrayList<>(member.chain());
     chain.addAll(Collections.nCopies(20, ca.material().certificate()));
