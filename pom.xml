@@ -23,6 +23,7 @@
   <!-- Dependencies come before the modules that use them. tidy checks all modules, so it is last. -->
   <modules>
     <module>support/bom</module>
+    <module>support/compiler</module>
     <module>spi</module>
     <module>testing/virtual-time</module>
     <module>conformance-tests</module>
@@ -83,10 +84,7 @@
     <!-- Unit tests are short. They use up to half as much CPU without the optimizing compiler. -->
     <short.jvm.options>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</short.jvm.options>
     <unit.test.jvms>1</unit.test.jvms>
-    <compiler.lint>-Xlint:all,-processing,-path,-classfile,-serial,-exports,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic</compiler.lint>
-    <!-- The compiler starts a hundred times. The module spi writes a start-up cache for it, which the others read. -->
-    <javac.cache.option>-XX:AOTCache=${maven.multiModuleProjectDirectory}/spi/target/javac.aot</javac.cache.option>
-    <!-- Loading Dagger costs a second per compilation. A module whose tests declare a component sets "full". -->
+    <!-- Annotation processing slows the compiler. A module whose tests declare a Dagger component sets "full". -->
     <test.annotation.processing>none</test.annotation.processing>
     <!-- -DskipTests skips all tests; -DskipUnitTests still runs the *IT classes of the profile ci. -->
     <skipTests>false</skipTests>
@@ -576,13 +574,7 @@
             <failOnWarning>true</failOnWarning>
             <!-- Error Prone and NullAway run in tidy's StaticAnalysisIT, which starts them once for all modules. -->
             <compilerArgs>
-              <arg>${compiler.lint}</arg>
-              <!-- A short-lived JVM uses less CPU without the optimizing compiler. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J${javac.cache.option}</arg>
-              <!-- A missing or outdated cache only makes the start slower, so it deserves no warning. -->
-              <arg>-J-Xlog:aot*=off,cds*=off</arg>
+              <arg>-Xlint:all,-processing,-path,-classfile,-serial,-exports,-missing-explicit-ctor,-requires-automatic,-requires-transitive-automatic</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -883,7 +875,7 @@
 
   <profiles>
     <profile>
-      <!-- If Maven runs on JDK 25, it compiles in its own JVM, which saves two JVM starts per module. -->
+      <!-- If Maven runs on a JDK 25, the build uses that JDK, wherever it is installed. -->
       <id>same-jdk</id>
       <activation>
         <jdk>25</jdk>
@@ -893,20 +885,35 @@
       </activation>
       <properties>
         <javac.program>${java.home}/bin/javac</javac.program>
-        <!-- A toolchain would make the compiler fork. -->
         <toolchain.useJdk>IfMatch</toolchain.useJdk>
       </properties>
+    </profile>
+    <profile>
+      <!-- One process compiles all modules except the one that provides it. Eclipse has its own compiler. -->
+      <id>shared-compiler</id>
+      <activation>
+        <file>
+          <missing>src/main/java/io/cairn/compiler</missing>
+        </file>
+        <property>
+          <name>!m2e.version</name>
+        </property>
+      </activation>
       <build>
         <pluginManagement>
           <plugins>
             <plugin>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <fork>false</fork>
-                <compilerArgs combine.self="override">
-                  <arg>${compiler.lint}</arg>
-                </compilerArgs>
+                <compilerId>java</compilerId>
               </configuration>
+              <dependencies>
+                <dependency>
+                  <groupId>io.cairn</groupId>
+                  <artifactId>cairn-compiler</artifactId>
+                  <version>${revision}</version>
+                </dependency>
+              </dependencies>
             </plugin>
           </plugins>
         </pluginManagement>

@@ -21,7 +21,7 @@ step() {
   return "$status"
 }
 
-# On JDK 25, Maven compiles in its own JVM.
+# Makes the JDK 25 the default, for Maven and for the scripts of a stage.
 use_jdk_25() {
   JAVA_HOME=$(./build jdk)
   export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH

@@ -19,7 +19,6 @@
   <properties>
     <java.module.name>io.cairn.spi</java.module.name>
     <maven.compiler.proc>none</maven.compiler.proc>
-    <javac.cache.option>-XX:AOTCacheOutput=${project.build.directory}/javac.aot</javac.cache.option>
     <maven.javadoc.skip>false</maven.javadoc.skip>
   </properties>
 

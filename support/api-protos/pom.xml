@@ -45,11 +45,8 @@
             <id>default-compile</id>
             <configuration>
               <!-- All code here is generated. It uses deprecated fields of etcd's API, and is not null-marked. -->
-              <fork>true</fork>
               <compilerArgs combine.self="override">
                 <arg>-Xlint:none</arg>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
               </compilerArgs>
               <proc>none</proc>
             </configuration>

@@ -31,6 +31,7 @@ final class CodeRules {
     "..io.cairn.certificates..",
     "..io.cairn.cli..",
     "..io.cairn.client..",
+    "..io.cairn.compiler..",
     "..io.cairn.consensuspostgres.jdbc..",
     "..io.cairn.networkgrpc..",
     "..io.cairn.distribution..",
@@ -56,6 +57,7 @@ final class CodeRules {
   private static final String[] PROGRAMS = {
     "..io.cairn.benchmarks..",
     "..io.cairn.cli..",
+    "..io.cairn.compiler..",
     "..io.cairn.conformancetests.runner..",
     "..io.cairn.distribution..",
     "..io.cairn.simulator.command..",

@@ -26,8 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Error Prone and NullAway report neither an error nor a warning in any module.
  *
- * <p>The checks run separately from compilation, because Maven starts a new compiler twice per
- * module. Loading and warming up the checks each time would take most of the build. {@code
+ * <p>The checks run separately from compilation, because they take several times as long. {@code
  * -Dtidy.module=NAME} selects one module.
  */
 final class StaticAnalysisIT {
