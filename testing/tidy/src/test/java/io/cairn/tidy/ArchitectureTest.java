@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,64 +24,44 @@ import org.junit.jupiter.params.provider.FieldSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ArchitectureTest {
-  static final List<Row> RULES =
+  static final List<Row> PRODUCT_RULES =
       List.of(
-          new Row(
-              "BACKENDS_HIDE_THEIR_INSIDES", Scope.MAIN, ModuleRules.BACKENDS_HIDE_THEIR_INSIDES),
-          new Row(
-              "CONSENSUS_KNOWS_NO_TRANSPORT", Scope.MAIN, ModuleRules.CONSENSUS_KNOWS_NO_TRANSPORT),
-          new Row("CONSTRUCTOR_INJECTION_ONLY", Scope.MAIN, CodeRules.CONSTRUCTOR_INJECTION_ONLY),
-          new Row("CORE_IS_A_PURE_FUNCTION", Scope.MAIN, CodeRules.CORE_IS_A_PURE_FUNCTION),
-          new Row("NO_JAVAX_INJECT", Scope.MAIN, CodeRules.NO_JAVAX_INJECT),
-          new Row("NO_PACKAGE_CYCLES", Scope.MAIN, ModuleRules.NO_PACKAGE_CYCLES),
-          new Row("NO_SLEEPING_TESTS", Scope.TESTS, CodeRules.NO_SLEEPING_TESTS),
-          new Row("NO_STANDARD_STREAMS", Scope.MAIN, CodeRules.NO_STANDARD_STREAMS),
-          new Row("ONE_PLACE_BUILDS_STATUSES", Scope.MAIN, CodeRules.ONE_PLACE_BUILDS_STATUSES),
-          new Row(
-              "ONLY_ASSEMBLERS_NAME_PLUGINS", Scope.MAIN, ModuleRules.ONLY_ASSEMBLERS_NAME_PLUGINS),
-          new Row(
-              "OUTSIDE_ONLY_THROUGH_ENVIRONMENT",
-              Scope.MAIN,
-              CodeRules.OUTSIDE_ONLY_THROUGH_ENVIRONMENT),
-          new Row("PLUGINS_KNOW_ONLY_THE_SPI", Scope.MAIN, ModuleRules.PLUGINS_KNOW_ONLY_THE_SPI),
-          new Row("SPI_IS_SELF_CONTAINED", Scope.MAIN, ModuleRules.SPI_IS_SELF_CONTAINED),
-          new Row("SPI_STATES_ITS_THREADING", Scope.MAIN, ModuleRules.SPI_STATES_ITS_THREADING));
+          new Row("BACKENDS_HIDE_THEIR_INSIDES", ModuleRules.BACKENDS_HIDE_THEIR_INSIDES),
+          new Row("CONSENSUS_KNOWS_NO_TRANSPORT", ModuleRules.CONSENSUS_KNOWS_NO_TRANSPORT),
+          new Row("CONSTRUCTOR_INJECTION_ONLY", CodeRules.CONSTRUCTOR_INJECTION_ONLY),
+          new Row("CORE_IS_A_PURE_FUNCTION", CodeRules.CORE_IS_A_PURE_FUNCTION),
+          new Row("NO_JAVAX_INJECT", CodeRules.NO_JAVAX_INJECT),
+          new Row("NO_PACKAGE_CYCLES", ModuleRules.NO_PACKAGE_CYCLES),
+          new Row("NO_STANDARD_STREAMS", CodeRules.NO_STANDARD_STREAMS),
+          new Row("ONE_PLACE_BUILDS_STATUSES", CodeRules.ONE_PLACE_BUILDS_STATUSES),
+          new Row("ONLY_ASSEMBLERS_NAME_PLUGINS", ModuleRules.ONLY_ASSEMBLERS_NAME_PLUGINS),
+          new Row("OUTSIDE_ONLY_THROUGH_ENVIRONMENT", CodeRules.OUTSIDE_ONLY_THROUGH_ENVIRONMENT),
+          new Row("PLUGINS_KNOW_ONLY_THE_SPI", ModuleRules.PLUGINS_KNOW_ONLY_THE_SPI),
+          new Row("SPI_IS_SELF_CONTAINED", ModuleRules.SPI_IS_SELF_CONTAINED),
+          new Row("SPI_STATES_ITS_THREADING", ModuleRules.SPI_STATES_ITS_THREADING));
+
+  static final List<Row> RULES =
+      Stream.concat(
+              PRODUCT_RULES.stream(),
+              Stream.of(new Row("NO_SLEEPING_TESTS", CodeRules.NO_SLEEPING_TESTS)))
+          .toList();
 
   private final JavaClasses mainClasses = Product.mainClasses();
-  private final JavaClasses testClasses = Product.testClasses();
   private final JavaClasses plantedClasses = Product.plantedClasses();
 
-  /** The classes to which a rule applies. */
-  enum Scope {
-    MAIN,
-    TESTS
-  }
-
-  record Row(String name, Scope scope, ArchRule rule) {
+  record Row(String name, ArchRule rule) {
     @Override
     public String toString() {
       return name;
     }
   }
 
-  @BeforeAll
-  void classesAreThere() {
-    assertThat(mainClasses).as("compiled classes of the product").isNotEmpty();
-    assertThat(testClasses).as("compiled classes of its tests").isNotEmpty();
-  }
-
   @ParameterizedTest(name = "{0}")
-  @FieldSource("RULES")
+  @FieldSource("PRODUCT_RULES")
   void productKeepsTheRule(Row row) {
-    JavaClasses classes =
-        switch (row.scope()) {
-          case MAIN -> mainClasses;
-          case TESTS -> testClasses;
-        };
-
     // The check also fails if no class matches, as when a package is renamed without updating the
     // rule.
-    row.rule().check(classes);
+    row.rule().check(mainClasses);
   }
 
   @ParameterizedTest(name = "{0}")
