@@ -56,6 +56,10 @@
         <configuration>
           <!-- The module runs in Maven's own JVM. -->
           <release>17</release>
+          <compilerArgs combine.children="append">
+            <!-- These two compilations have processes of their own, and all modules wait for them. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+          </compilerArgs>
         </configuration>
       </plugin>
     </plugins>
