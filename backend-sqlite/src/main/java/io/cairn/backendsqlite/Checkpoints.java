@@ -37,6 +37,13 @@ final class Checkpoints implements AutoCloseable {
   /** How long the writer's checkpoint waits for open views to be closed. */
   private static final int VIEW_MILLIS_MAX = 100;
 
+  /**
+   * That wait is divided among this many checkpoints. Each looks only once at which reader slots
+   * are old, and then waits until those are free. A busy reader retakes its slot for every new
+   * view, so only the next checkpoint sees that the slot is up to date.
+   */
+  private static final int ROUNDS = 5;
+
   private static final String COPYING = "copy the log into the file";
 
   private final Session session;
@@ -67,7 +74,7 @@ final class Checkpoints implements AutoCloseable {
   Checkpoints(Session session, Path directory) throws SQLException {
     this.session = session;
     this.directory = directory;
-    session.run("PRAGMA busy_timeout=" + VIEW_MILLIS_MAX);
+    session.run("PRAGMA busy_timeout=" + VIEW_MILLIS_MAX / ROUNDS);
     Thread.ofPlatform().daemon().name("sqlite-checkpoint").start(this::work);
   }
 
@@ -93,7 +100,7 @@ final class Checkpoints implements AutoCloseable {
       nextAttemptBytes = LOG_BYTES_MAX; // SQLite may have restarted the log.
     }
     if (bytes > nextAttemptBytes) {
-      run("RESTART");
+      run("RESTART", ROUNDS);
       nextAttemptBytes = bytes + BETWEEN_ATTEMPTS_BYTES;
     } else if ((log[1] - log[2]) * SqliteFile.PAGE_BYTES > EAGER_BYTES) {
       begin();
@@ -112,21 +119,23 @@ final class Checkpoints implements AutoCloseable {
    * prevent concurrent commits.
    */
   void truncate() throws SQLException {
-    run("TRUNCATE");
+    run("TRUNCATE", ROUNDS);
   }
 
   /** Copies SQLite's log into the data file without blocking commits. */
   void checkpoint() throws SQLException {
-    run("PASSIVE");
+    run("PASSIVE", 1);
   }
 
-  private void run(String mode) throws SQLException {
+  private void run(String mode, int rounds) throws SQLException {
     running.lock();
     try {
-      if (closed) {
-        return;
+      for (int round = 0; round < rounds && !closed; round++) {
+        boolean blocked = session.numbers("PRAGMA wal_checkpoint(" + mode + ")", 1)[0] != 0;
+        if (!blocked) {
+          return;
+        }
       }
-      session.run("PRAGMA wal_checkpoint(" + mode + ")");
     } catch (SQLException e) {
       // A failed sync may have dropped pages of the log, and a later barrier would not write them
       // again.
@@ -143,7 +152,7 @@ final class Checkpoints implements AutoCloseable {
     try {
       while (!closed) {
         wanted.acquire();
-        run("PASSIVE");
+        run("PASSIVE", 1);
       }
     } catch (SQLException e) {
       failure = SqliteFailures.of(COPYING, directory, e);

@@ -166,8 +166,11 @@ final class SqliteEngineTest {
           Thread.ofPlatform()
               .start(() -> {
                 while (!done.get()) {
+                  // Each view is short, but one is open nearly all the time.
                   try (StorageView view = engine.view()) {
-                    get(view, key(0));
+                    for (int i = 0; i < 10; i++) {
+                      get(view, key(0));
+                    }
                   }
                 }
               });
