@@ -28,6 +28,7 @@ import picocli.CommandLine.ParseResult;
  */
 final class CertCommand implements Command {
   private static final String DIR = "--dir";
+  private static final String DIR_DEFAULT = "certs";
   private static final String CLIENT = "--client";
   private static final String DAYS = "--days";
   private static final String DUE = "--due";
@@ -60,7 +61,7 @@ final class CertCommand implements Command {
                     "The name of a member, and all host names and IP addresses at which it"
                         + " is reached.")
                 .build())
-        .addOption(text(DIR, "DIR", "The output directory; default 'certs'."))
+        .addOption(text(DIR, "DIR", "The output directory; default '" + DIR_DEFAULT + "'."))
         .addOption(
             OptionSpec.builder(CLIENT)
                 .type(List.class)
@@ -68,7 +69,8 @@ final class CertCommand implements Command {
                 .paramLabel("NAME")
                 .description("A client; may be repeated.")
                 .build())
-        .addOption(text(DAYS, "N", "The validity of certificates in days; default 365."))
+        .addOption(
+            text(DAYS, "N", "The validity of certificates in days; default " + DAYS_DEFAULT + "."))
         .addOption(
             OptionSpec.builder(DUE)
                 .type(Boolean.class)
@@ -81,7 +83,7 @@ final class CertCommand implements Command {
 
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
-    Path directory = Path.of(arguments.matchedOptionValue(DIR, "certs"));
+    Path directory = Path.of(arguments.matchedOptionValue(DIR, DIR_DEFAULT));
     int days = days(arguments.matchedOptionValue(DAYS, DAYS_DEFAULT));
     Map<String, List<String>> members = members(arguments.matchedPositionalValue(0, List.of()));
     List<String> clients = arguments.matchedOptionValue(CLIENT, List.of());

@@ -16,6 +16,7 @@ import picocli.CommandLine.ParseResult;
 /** The flags and variables with which etcdctl connects. A flag overrides its variable. */
 public final class EtcdctlOptions {
   private static final String ENDPOINTS = "ETCDCTL_ENDPOINTS";
+  private static final String ENDPOINTS_DEFAULT = "127.0.0.1:2379";
   private static final String PASSWORD = "ETCDCTL_PASSWORD";
   private static final List<String> FLAGS =
       List.of(
@@ -43,7 +44,8 @@ public final class EtcdctlOptions {
   public static CommandSpec addTo(CommandSpec command) {
     return command
         .addOption(
-            SharedOptions.text("--endpoints", "URLS", "The client URLs; default 127.0.0.1:2379."))
+            SharedOptions.text(
+                "--endpoints", "URLS", "The client URLs; default " + ENDPOINTS_DEFAULT + "."))
         .addOption(
             SharedOptions.text("--cacert", "FILE", "The CA certificates that verify the members."))
         .addOption(SharedOptions.text("--cert", "FILE", "The client certificate."))
@@ -63,7 +65,7 @@ public final class EtcdctlOptions {
 
   public List<String> urls() {
     String given = variables.getOrDefault(ENDPOINTS, "");
-    return Stream.of((given.isBlank() ? "127.0.0.1:2379" : given).split(",", -1))
+    return Stream.of((given.isBlank() ? ENDPOINTS_DEFAULT : given).split(",", -1))
         .map(String::strip)
         .toList();
   }

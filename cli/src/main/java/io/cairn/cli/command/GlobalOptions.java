@@ -39,7 +39,10 @@ public final class GlobalOptions {
         .type(String.class)
         .paramLabel("DURATION")
         .scopeType(ScopeType.INHERIT)
-        .description("How long to wait for a member that is stopping; default 10s, 0 for no limit.")
+        .description(
+            "How long to wait for a member that is stopping; default "
+                + TIMEOUT_DEFAULT
+                + ", 0 for no limit.")
         .build();
   }
 

@@ -27,6 +27,7 @@ public final class FollowCommand implements Command {
   static final String ACCEPT = "--accept";
   static final String TO_IS_COPY = "--to-is-copy";
   static final String SWITCH_TIMEOUT = "--switch-timeout";
+  private static final String SWITCH_TIMEOUT_DEFAULT = "30s";
 
   private static final String FROM = "--from";
   private static final String TO = "--to";
@@ -34,6 +35,7 @@ public final class FollowCommand implements Command {
   private static final String SWITCH = "--switch";
   private static final String NO_WAIT = "--no-wait";
   private static final String VERIFY_INTERVAL = "--verify-interval";
+  private static final String VERIFY_INTERVAL_DEFAULT = "10m";
 
   private FollowCommand() {}
 
@@ -69,7 +71,9 @@ public final class FollowCommand implements Command {
             SharedOptions.text(
                 SWITCH_TIMEOUT,
                 "DURATION",
-                "How long writes may be blocked before the switch is abandoned; default 30s."))
+                "How long writes may be blocked before the switch is abandoned; default "
+                    + SWITCH_TIMEOUT_DEFAULT
+                    + "."))
         .addOption(
             SharedOptions.flag(
                 NO_WAIT,
@@ -78,7 +82,9 @@ public final class FollowCommand implements Command {
             SharedOptions.text(
                 VERIFY_INTERVAL,
                 "DURATION",
-                "How often hashes are compared; default 10m. A member of etcd delays writes while"
+                "How often hashes are compared; default "
+                    + VERIFY_INTERVAL_DEFAULT
+                    + ". A member of etcd delays writes while"
                     + " it hashes."))
         .addOption(
             SharedOptions.flag(
@@ -93,9 +99,9 @@ public final class FollowCommand implements Command {
     var settings =
         new Follower.Settings(
             arguments.matchedOptionValue(TO_IS_COPY, false),
-            duration(arguments, VERIFY_INTERVAL, "10m"),
+            duration(arguments, VERIFY_INTERVAL, VERIFY_INTERVAL_DEFAULT),
             arguments.matchedOptionValue(SWITCH, false),
-            duration(arguments, SWITCH_TIMEOUT, "30s"),
+            duration(arguments, SWITCH_TIMEOUT, SWITCH_TIMEOUT_DEFAULT),
             !arguments.matchedOptionValue(NO_WAIT, false),
             accepted(arguments));
     EventLog log = new ConsoleLog(terminal.err());

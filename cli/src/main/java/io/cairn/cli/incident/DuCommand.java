@@ -27,8 +27,11 @@ import picocli.CommandLine.ParseResult;
 public final class DuCommand implements Command {
   private static final String BACKUP = "--backup";
   private static final String DEPTH = "--depth";
+  private static final int DEPTH_DEFAULT = 2;
   private static final String LIMIT = "--limit";
+  private static final int LIMIT_DEFAULT = 15;
   private static final String SEPARATOR = "--separator";
+  private static final String SEPARATOR_DEFAULT = "/";
 
   private DuCommand() {}
 
@@ -48,18 +51,24 @@ public final class DuCommand implements Command {
         .addOption(
             SharedOptions.text(
                 BACKUP, "FILE", "Measure this backup of Cairn or etcd, not a cluster."))
-        .addOption(SharedOptions.text(DEPTH, "N", "The levels below PREFIX; default 2."))
         .addOption(
             SharedOptions.text(
-                SEPARATOR, "CHARACTER", "What divides keys into levels; default '/'."))
-        .addOption(SharedOptions.text(LIMIT, "N", "The rows of each table; default 15."));
+                DEPTH, "N", "The levels below PREFIX; default " + DEPTH_DEFAULT + "."))
+        .addOption(
+            SharedOptions.text(
+                SEPARATOR,
+                "CHARACTER",
+                "What divides keys into levels; default '" + SEPARATOR_DEFAULT + "'."))
+        .addOption(
+            SharedOptions.text(
+                LIMIT, "N", "The rows of each table; default " + LIMIT_DEFAULT + "."));
   }
 
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     Report report = Report.of(arguments, terminal);
     Bytes prefix = Inquiries.prefix(arguments);
-    Bytes separator = Bytes.utf8(arguments.matchedOptionValue(SEPARATOR, "/"));
+    Bytes separator = Bytes.utf8(arguments.matchedOptionValue(SEPARATOR, SEPARATOR_DEFAULT));
     if (separator.length() != 1) {
       throw new ToolException(SEPARATOR + " must be one ASCII character", ToolException.ARGUMENTS);
     }
@@ -69,8 +78,8 @@ public final class DuCommand implements Command {
             KeyRange.prefix(prefix),
             prefix.length() + 1,
             separator.byteAt(0),
-            Inquiries.count(arguments, DEPTH, 2, 16),
-            Inquiries.count(arguments, LIMIT, 15, Footprint.ENTRIES_MAX));
+            Inquiries.count(arguments, DEPTH, DEPTH_DEFAULT, 16),
+            Inquiries.count(arguments, LIMIT, LIMIT_DEFAULT, Footprint.ENTRIES_MAX));
     Footprint found = measure(arguments, question);
     if (report.isJson()) {
       report.json(found);

@@ -28,8 +28,11 @@ import picocli.CommandLine.ParseResult;
 /** {@code cairnutl top}: shows who causes the load of a cluster. */
 public final class TopCommand implements Command {
   private static final String SORT = "--sort";
+  private static final String SORT_DEFAULT = "bytes";
   private static final String LAST = "--last";
+  private static final String LAST_DEFAULT = "1m";
   private static final String LIMIT = "--limit";
+  private static final int LIMIT_DEFAULT = 5;
 
   private TopCommand() {}
 
@@ -39,15 +42,21 @@ public final class TopCommand implements Command {
                 .describedAs(
                     "Shows the busiest clients, prefixes and keys of a cluster, and the watchers"
                         + " that lag."))
-        .addOption(SharedOptions.text(SORT, "MEASURE", "bytes, requests or time; default bytes."))
-        .addOption(SharedOptions.text(LAST, "DURATION", "The period, at most 5m; default 1m."))
-        .addOption(SharedOptions.text(LIMIT, "N", "The rows of each table; default 5."));
+        .addOption(
+            SharedOptions.text(
+                SORT, "MEASURE", "bytes, requests or time; default " + SORT_DEFAULT + "."))
+        .addOption(
+            SharedOptions.text(
+                LAST, "DURATION", "The period, at most 5m; default " + LAST_DEFAULT + "."))
+        .addOption(
+            SharedOptions.text(
+                LIMIT, "N", "The rows of each table; default " + LIMIT_DEFAULT + "."));
   }
 
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
     Report report = Report.of(arguments, terminal);
-    String sort = arguments.matchedOptionValue(SORT, "bytes");
+    String sort = arguments.matchedOptionValue(SORT, SORT_DEFAULT);
     Load.Order order =
         Stream.of(Load.Order.values())
             .filter(each -> each.name().equalsIgnoreCase(sort))
@@ -57,7 +66,9 @@ public final class TopCommand implements Command {
                     SORT + " must be bytes, requests or time", ToolException.ARGUMENTS));
     Question question =
         new Question.Top(
-            seconds(arguments), order, Inquiries.count(arguments, LIMIT, 5, Load.ROWS_MAX));
+            seconds(arguments),
+            order,
+            Inquiries.count(arguments, LIMIT, LIMIT_DEFAULT, Load.ROWS_MAX));
     try (CairnClient client = new EtcdctlOptions(arguments).connect()) {
       Load load = Inquiries.ask(client, question, Load.class);
       if (report.isJson()) {
@@ -73,7 +84,7 @@ public final class TopCommand implements Command {
     try {
       long seconds =
           TimeUnit.NANOSECONDS.toSeconds(
-              GoDuration.parse(arguments.matchedOptionValue(LAST, "1m")));
+              GoDuration.parse(arguments.matchedOptionValue(LAST, LAST_DEFAULT)));
       if (seconds < 1 || seconds > Load.SECONDS_MAX) {
         throw new ToolException(advice);
       }

@@ -94,7 +94,9 @@ public final class UndoCommand implements Command {
                 "REVISIONS",
                 "Take back the undo that had the same options and wrote these revisions."))
         .addOption(SharedOptions.toggle(APPLY, "Write, instead of showing a preview."))
-        .addOption(SharedOptions.text(LIMIT, "N", "The rows of each list; default 10."));
+        .addOption(
+            SharedOptions.text(
+                LIMIT, "N", "The rows of each list; default " + LIMIT_DEFAULT + "."));
   }
 
   @Override

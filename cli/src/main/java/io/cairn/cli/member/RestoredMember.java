@@ -50,9 +50,13 @@ public final class RestoredMember {
   private static final String CONSENSUS = "--consensus";
   private static final String WAL_DIR = "--wal-dir";
   private static final String NAME = "--name";
+  private static final String NAME_DEFAULT = "default";
   private static final String CLUSTER = "--initial-cluster";
+  private static final String CLUSTER_DEFAULT = "default=http://localhost:2380";
   private static final String TOKEN = "--initial-cluster-token";
+  private static final String TOKEN_DEFAULT = "etcd-cluster";
   private static final String ADVERTISED = "--initial-advertise-peer-urls";
+  private static final String ADVERTISED_DEFAULT = "http://localhost:2380";
 
   /** Writes the restored content. */
   @FunctionalInterface
@@ -84,14 +88,14 @@ public final class RestoredMember {
             SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
     this.log = log;
     this.progress = progress;
-    String name = arguments.matchedOptionValue(NAME, "default");
+    String name = arguments.matchedOptionValue(NAME, NAME_DEFAULT);
     this.founders =
         founding.decide(
             new ClusterFounding.Origin(
                 name,
-                arguments.matchedOptionValue(CLUSTER, "default=http://localhost:2380"),
-                arguments.matchedOptionValue(TOKEN, "etcd-cluster"),
-                arguments.matchedOptionValue(ADVERTISED, "http://localhost:2380")));
+                arguments.matchedOptionValue(CLUSTER, CLUSTER_DEFAULT),
+                arguments.matchedOptionValue(TOKEN, TOKEN_DEFAULT),
+                arguments.matchedOptionValue(ADVERTISED, ADVERTISED_DEFAULT)));
     String chosen = arguments.matchedOptionValue(BACKEND, "");
     this.backend =
         backends.require(chosen, SharedOptions.path(arguments, SharedOptions.PLUGINS_DIR));
@@ -112,10 +116,19 @@ public final class RestoredMember {
         .addOption(
             text(SharedOptions.DATA_DIR, "DIR", "The directory to create; default <name>.etcd."))
         .addOption(text(WAL_DIR, "DIR", "The directory of the write-ahead log."))
-        .addOption(text(NAME, "NAME", "The member's name; default 'default'."))
-        .addOption(text(CLUSTER, "NAME=URL,...", "All members of the new cluster."))
-        .addOption(text(TOKEN, "TOKEN", "The new cluster's token."))
-        .addOption(text(ADVERTISED, "URL,...", "The member's own peer URLs."))
+        .addOption(text(NAME, "NAME", "The member's name; default '" + NAME_DEFAULT + "'."))
+        .addOption(
+            text(
+                CLUSTER,
+                "NAME=URL,...",
+                "All members of the new cluster;%ndefault '" + CLUSTER_DEFAULT + "'."))
+        .addOption(
+            text(TOKEN, "TOKEN", "The new cluster's token; default '" + TOKEN_DEFAULT + "'."))
+        .addOption(
+            text(
+                ADVERTISED,
+                "URL,...",
+                "The member's own peer URLs;%ndefault '" + ADVERTISED_DEFAULT + "'."))
         .addOption(
             text(CONSENSUS, "ENGINE", "The consensus engine; by default, the server's default."))
         .addOption(

@@ -8,12 +8,18 @@ import io.cairn.cli.Cairnutl;
 import io.cairn.cli.command.BackendSource;
 import io.cairn.cli.command.ClusterFounding;
 import io.cairn.cli.command.Terminal;
+import io.cairn.client.CairnClient;
+import io.cairn.client.ClientBuilder;
 import io.cairn.distribution.Distribution;
 import io.cairn.distribution.config.Configuration;
 import io.cairn.distribution.plugins.Plugins;
+import io.cairn.junit.CairnStore;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,10 +28,14 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.Load;
+import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /**
- * Describes the commands, flags and defaults in the help of {@code cairn} and {@code cairnutl}, as
- * lines of text.
+ * Describes commands, options and their defaults as lines of text: those in the help of {@code
+ * cairn} and {@code cairnutl}, the chart's values, and the settings of the client and the test
+ * store.
  */
 final class PublishedOptions {
   private static final String DEFAULT = " defaults to ";
@@ -35,6 +45,7 @@ final class PublishedOptions {
   private static final Pattern DERIVED = Pattern.compile("(by default|0 means|0 is)\\b.*");
 
   private static final Pattern FLAG = Pattern.compile("(?<![\\w-])--?[a-z][a-z0-9-]*");
+  private static final Pattern WORD = Pattern.compile("[\\w-]+(\\.[\\w-]+)*");
   private static final Pattern TOOL_OPTION = Pattern.compile("(?m)^ {2,6}(-\\w, )?--\\S+");
   private static final Pattern TOOL_DEFAULT =
       Pattern.compile(
@@ -43,12 +54,30 @@ final class PublishedOptions {
 
   private PublishedOptions() {}
 
-  static SortedSet<String> ofThisBuild() {
+  static SortedSet<String> ofThisBuild() throws ReflectiveOperationException {
     SortedSet<String> lines =
         ofServer(
             Configuration.help(
                 List.of(), Map.of(), _ -> Plugins.of(Distribution.installed().plugins())));
     addCommand("cairnutl", lines);
+    Path values = SourceTree.ofThisBuild().root().resolve("distribution/helm/cairn/values.yaml");
+    lines.addAll(ofChart(SourceTree.read(values)));
+    addSetting("CairnClient DEFAULT_TTL", CairnClient.DEFAULT_TTL, lines);
+    Field timeout = ClientBuilder.class.getDeclaredField("timeout");
+    timeout.setAccessible(true);
+    addSetting("ClientBuilder timeout", timeout.get(CairnClient.builder()), lines);
+    for (Method element : CairnStore.class.getDeclaredMethods()) {
+      addSetting("CairnStore " + element.getName(), element.getDefaultValue(), lines);
+    }
+    return lines;
+  }
+
+  static SortedSet<String> ofChart(String values) {
+    SortedSet<String> lines = new TreeSet<>();
+    addValues(
+        "chart ",
+        (Map<?, ?>) new Load(LoadSettings.builder().build()).loadFromString(values),
+        lines);
     return lines;
   }
 
@@ -71,11 +100,11 @@ final class PublishedOptions {
   /**
    * Returns what is lost, the unexplained changes of defaults, and the flags that belong to
    * plugins. A change is explained if {@code accepted} has the new default and {@code notes} name
-   * its flag.
+   * its option.
    */
   static List<String> incompatibilities(
       Set<String> released, Set<String> offered, List<String> accepted, String notes) {
-    List<String> noted = findAll(FLAG, notes).toList();
+    List<String> noted = findAll(WORD, notes).toList();
     SortedSet<String> problems = new TreeSet<>();
     for (String line : released) {
       String option = line.split(DEFAULT, 2)[0];
@@ -87,8 +116,10 @@ final class PublishedOptions {
                 .filter(each -> each.startsWith(option + DEFAULT))
                 .findFirst()
                 .orElse(option + " has no default");
-        if (!accepted.contains(changed) || findAll(FLAG, option).noneMatch(noted::contains)) {
-          problems.add("changed: " + changed);
+        if (!accepted.contains(changed)) {
+          problems.add("changed, and lacks this line: " + changed);
+        } else if (!noted.contains(option.substring(option.lastIndexOf(' ') + 1))) {
+          problems.add("changed, and lacks a note: " + option);
         }
       }
     }
@@ -123,6 +154,21 @@ final class PublishedOptions {
       findAll(COMMAND, help.substring(commands))
           .forEach(name -> addCommand(command + " " + name, lines));
     }
+  }
+
+  private static void addValues(String prefix, Map<?, ?> values, Set<String> lines) {
+    values.forEach((key, value) -> {
+      if (value instanceof Map<?, ?> inner && !inner.isEmpty()) {
+        addValues(prefix + key + ".", inner, lines);
+      } else {
+        addSetting(prefix + key, value, lines);
+      }
+    });
+  }
+
+  private static void addSetting(String name, @Nullable Object value, Set<String> lines) {
+    lines.add(name);
+    lines.add(name + DEFAULT + "'" + (value instanceof Object[] all ? List.of(all) : value) + "'");
   }
 
   private static <T> T unused(Class<T> type) {

@@ -4,7 +4,6 @@ package io.cairn.tidy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.environment.Release;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +18,7 @@ final class PublishedOptionsTest {
   private final Path root = SourceTree.ofThisBuild().root();
 
   @Test
-  void releasedFlagsAreStillThereWithTheirDefaults() throws IOException {
+  void releasedFlagsAreStillThereWithTheirDefaults() throws Exception {
     Path file = root.resolve("testing/tidy/src/test/resources/released-options.txt");
     Path changes = file.resolveSibling("changed-defaults.txt");
     List<String> released = Files.readAllLines(file);
@@ -30,9 +29,9 @@ final class PublishedOptionsTest {
             PublishedOptions.incompatibilities(
                 Set.copyOf(released), offered, Files.readAllLines(changes), notes()))
         .as(
-            "Released command lines would break. Keep each flag and command. If a default must"
-                + " change, add its line to %s, and explain the flag in the newest section of"
-                + " docs/operate/upgrade.md",
+            "Released configurations would break. Keep each option and command. If a default must"
+                + " change, add the text after the colon to %s, and name the option in the newest"
+                + " section of docs/operate/upgrade.md",
             changes)
         .isEmpty();
     if (Boolean.getBoolean("tidy.release")) {
@@ -74,10 +73,22 @@ final class PublishedOptionsTest {
 
     assertThat(PublishedOptions.incompatibilities(released, offered, accepted, notes))
         .containsExactly(
-            "changed: cairn --share defaults to ''; by default a quarter.",
-            "changed: cairn --size defaults to '2'",
+            "changed, and lacks a note: cairn --size",
+            "changed, and lacks this line: cairn --share defaults to ''; by default a quarter.",
             "removed: cairn --lost",
             "reserved for plugins: cairn --plugin-taken");
+  }
+
+  @Test
+  void plantedChangesOfTheChartAreReported() {
+    Set<String> released = PublishedOptions.ofChart("{a: {size: 1, noted: 1, lost: []}}");
+    Set<String> offered = PublishedOptions.ofChart("{a: {size: 2, noted: 2, added: {}}}");
+
+    assertThat(
+            PublishedOptions.incompatibilities(
+                released, offered, List.of("chart a.noted defaults to '2'"), "Set `a.noted`."))
+        .containsExactly(
+            "changed, and lacks this line: chart a.size defaults to '2'", "removed: chart a.lost");
   }
 
   /** The manual's section for an upgrade from the last release. */
