@@ -36,7 +36,9 @@ final class CompilerProcess {
         CompilerServer.class.getProtectionDomain().getCodeSource().getLocation().toString();
     classPath.add(Path.of(URI.create(code)).toString());
     // Only its owner can enter a temporary directory.
-    Path socket = Files.createTempDirectory("javac").resolve("socket");
+    Path directory = Files.createTempDirectory("javac");
+    directory.toFile().deleteOnExit(); // In case the server does not start.
+    Path socket = directory.resolve("socket");
     Process process =
         new ProcessBuilder(
                 java.toString(),
@@ -49,7 +51,7 @@ final class CompilerProcess {
             .start();
     String said = new String(process.getInputStream().readAllBytes(), UTF_8);
     if (!Files.exists(socket)) {
-      throw new IOException("the compiler has not started: " + said);
+      throw new IOException("the compiler has not started; its errors are above. " + said);
     }
     return new CompilerProcess(process, socket);
   }

@@ -44,7 +44,7 @@ public final class SharedCompiler extends JavacCompiler {
           output.isEmpty() ? List.of() : List.of(new CompilerMessage(output, kind)));
     } catch (IOException e) {
       throw new CompilerException(
-          "the shared process of '%s' has failed; build with -P-shared-compiler to do without it"
+          "the shared process of '%s' has failed; give Maven -P-shared-compiler to do without it"
               .formatted(executable),
           e);
     }
