@@ -3,6 +3,7 @@ apiVersion: v2
 name: cairn
 description: A replicated key-value store that speaks etcd's v3 API
 type: application
-version: 0.1.0
+# The minor version is the number of Cairn's release.
+version: 0.5.0
 appVersion: 0.1.0
 keywords: [etcd, key-value, raft, postgresql]

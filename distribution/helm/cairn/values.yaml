@@ -9,7 +9,7 @@ global:
 image:
   # Build the image from the release archive, and push it to your registry.
   repository: registry.example/cairn
-  # The default is the chart's appVersion.
+  # The default is the chart's appVersion, which all releases share. Give each release a tag of its own.
   tag: ""
   # sha256:... It takes the place of the tag.
   digest: ""
@@ -140,7 +140,7 @@ persistence:
   # "-" selects volumes without a class.
   storageClass: ""
 
-# By default half of the memory limit. A third of the other half is for the key index: about three million keys at 1536Mi.
+# By default half of the memory limit. The key index may take 5/12 of the other half.
 memoryBudget: ""
 resources:
   requests: {cpu: 500m, memory: 1536Mi}

@@ -19,6 +19,7 @@ import io.cairn.distribution.process.StopSignal;
 import io.cairn.distribution.process.SystemdNotifier;
 import io.cairn.environment.FileFailure;
 import io.cairn.environment.JsonEventLog;
+import io.cairn.environment.Release;
 import io.cairn.environment.RotatingFile;
 import io.cairn.spi.environment.EventLog;
 import io.cairn.spi.environment.EventLog.Level;
@@ -119,7 +120,10 @@ public final class Main {
     logNotices(configuration, log);
     StartupCacheCheck.warnIfUnused(log);
     HeapTrimmer.start();
-    log.info("Running: ", field("args", configuration.withoutSecrets(arguments)));
+    log.info(
+        "Running: ",
+        field("args", configuration.withoutSecrets(arguments)),
+        field("release", Release.current().name()));
     return serve(config, log, assembler.assembly());
   }
 

@@ -323,6 +323,7 @@ final class LauncherTest {
       assertThat(members).singleElement().extracting(Member::getName).isEqualTo("mémbre");
       assertThat(dataDir.resolve("member")).isDirectory();
       assertThat(server.log()).contains("/données ü-雪-\\ud83d\\udd27-100%?\"");
+      assertThat(server.log()).containsPattern("\"release\":\"R[0-9]+\"");
     }
   }
 
