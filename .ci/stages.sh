@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
 #
-# What .ci/run and .ci/soak share. Each sets `stages` and `minutes_max`, defines a function stage_NAME for each
-# stage, and calls main.
-: "${stages:?}" "${minutes_max:?}"
+# What .ci/run and .ci/soak share. Each sets `stages`, `background` and `minutes_max`, defines a function stage_NAME
+# for each stage, and calls main.
+: "${stages:?}" "${background?}" "${minutes_max:?}"
 
 readonly suite=${0##*/}
 readonly results=$PWD/target/ci/$suite conda=$PWD/target/ci/conda
@@ -86,10 +86,11 @@ find_reports() {
     -path '*/target/*-reports/*' -name '*.xml' "$@"
 }
 
-# Runs a stage in a subshell, keeps its log and test reports, and sets `outcome`. The stage stops at its first failed
+# Runs a stage in a subshell, and keeps its log, test reports and outcome. The stage stops at its first failed
 # command only if this function is not called in a condition.
 run_stage() {
-  local directory=$results/$1
+  local directory=$results/$1 began=$SECONDS outcome=passed
+  echo "==== $1"
   rm -rf "$directory"
   mkdir -p "$directory"
   find_reports -exec rm {} +
@@ -101,15 +102,35 @@ run_stage() {
   local status=$?
   set -e
   find_reports -exec cp --parents --target-directory="$directory" {} +
-  outcome=passed
   if ((status != 0)) || grep -aqE '^\[ERROR\] (Tests run:|There (are|was) |Crashed tests|.*SurefireBooterFork)' "$directory/log"; then
     outcome=FAILED
   fi
+  printf '%-12s %s %5d s\n' "$1" "$outcome" $((SECONDS - began)) >"$directory/outcome"
+}
+
+# Runs the stages of `background` in a copy of the tree, at a low priority, and sets `lane` to their job.
+start_background() {
+  copy=$(mktemp -d)
+  find . -mindepth 1 -maxdepth 1 ! -name target ! -name .git -exec cp --archive --target-directory="$copy" {} +
+  (
+    cd "$copy"
+    renice --priority 15 --pid "$BASHPID"
+    for stage in $background; do
+      run_stage "$stage"
+    done
+  ) >"$copy.log" 2>&1 &
+  lane=$!
+  trap 'jobs -p | xargs -r kill; rm -rf "$copy" "$copy.log"' EXIT
+}
+
+finish_background() {
+  wait "$lane" || echo '== the stages in the background have ended early'
+  cat "$copy.log"
 }
 
 # Runs the named stages, or all. A failed stage does not stop the others.
 main() {
-  local stage began outcome summary=()
+  local stage deferred='' lane='' summary=()
   for stage; do
     if [[ " ${stages[*]} " != *" $stage "* ]]; then
       echo "Usage: .ci/$suite [STAGE]...    Stages: ${stages[*]}" >&2
@@ -123,13 +144,19 @@ main() {
   if (($# == 0)); then
     rm -rf "$results"
     set -- "${stages[@]}"
+    deferred=$background
   fi
   rm -f "$results/built"
   for stage; do
-    echo "==== $stage"
-    began=$SECONDS
-    run_stage "$stage"
-    summary+=("$(printf '%-12s %s %5d s' "$stage" "$outcome" $((SECONDS - began)))")
+    if [[ " $deferred " == *" $stage "* ]]; then
+      [[ $lane ]] || start_background
+    else
+      [[ ! $lane || $stage != report ]] || finish_background
+      run_stage "$stage"
+    fi
+  done
+  for stage; do
+    summary+=("$(cat "$results/$stage/outcome" || echo "$stage FAILED")")
   done
   printf '==== %s\n' "${summary[@]}" "seeds: CAIRN_RUN=$CAIRN_RUN; logs: $results/STAGE/log"
   [[ ${summary[*]} != *FAILED* ]]

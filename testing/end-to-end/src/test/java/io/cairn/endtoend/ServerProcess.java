@@ -357,7 +357,9 @@ public final class ServerProcess implements AutoCloseable {
         .environment()
         .putIfAbsent(
             "CAIRN_JAVA_OPTIONS",
-            "-XX:MaxRAM=1g " + System.getProperty("cairn.coverage.agents", ""));
+            "-XX:MaxRAM=1g "
+                + FullyOptimized.Switch.javaOption()
+                + System.getProperty("cairn.coverage.agents", ""));
     if (folder != null) {
       builder.directory(folder.toFile());
     }

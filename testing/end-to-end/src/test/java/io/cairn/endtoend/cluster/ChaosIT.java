@@ -4,6 +4,7 @@ package io.cairn.endtoend.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.conformancetests.Seeds;
+import io.cairn.endtoend.FullyOptimized;
 import io.cairn.endtoend.ledger.History;
 import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Set {@code -Dcairn.chaos.seconds=600} for a long run, {@code -Dcairn.seed=n} to repeat a
  * sequence of faults, and {@code -Dcairn.chaos.flags="..."} for other flags.
  */
+@FullyOptimized
 final class ChaosIT {
   private static final int SECONDS = Integer.getInteger("cairn.chaos.seconds", 20);
   private static final int SECONDS_OF_FIVE = Integer.getInteger("cairn.chaos.seconds", 10);

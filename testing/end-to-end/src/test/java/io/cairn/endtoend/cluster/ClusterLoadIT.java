@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.FullyOptimized;
 import io.cairn.endtoend.ServerProcess;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@FullyOptimized
 final class ClusterLoadIT {
   @TempDir Path folder;
 

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.MoveLeaderRequest;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.FullyOptimized;
 import io.cairn.endtoend.ledger.Ledger;
 import io.cairn.endtoend.ledger.LedgerClients;
 import io.grpc.StatusRuntimeException;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * leadership.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@FullyOptimized
 final class FailoverIT {
   private static final int ROUNDS = 3;
   private static final int ROUNDS_OF_PAUSES = 4;

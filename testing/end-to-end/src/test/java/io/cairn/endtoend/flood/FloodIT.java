@@ -10,6 +10,7 @@ import io.cairn.apiprotos.etcdserverpb.RangeRequest;
 import io.cairn.apiprotos.v3electionpb.CampaignRequest;
 import io.cairn.apiprotos.v3lockpb.LockRequest;
 import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.FullyOptimized;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.endtoend.ServerProcess;
 import io.cairn.endtoend.monitoring.MetricsPage;
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the memory budget. {@code -Dcairn.flood.limits} is a shell command that runs before the server,
  * for example one that moves the shell into a control group.
  */
+@FullyOptimized
 final class FloodIT {
   private static final int SCALE = Integer.getInteger("cairn.flood.scale", 1);
   private static final int MEGABYTES = Integer.getInteger("cairn.flood.megabytes", 256);

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.FullyOptimized;
 import io.cairn.endtoend.ServerProcess;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The system's buffers count toward the limit of a container, but not as resident memory. */
+@FullyOptimized
 final class SocketBuffersIT {
   private static final int VALUE_BYTES = 1_400_000;
   private static final String GET = "GET /kv/large HTTP/1.1\r\nHost: localhost\r\n\r\n";

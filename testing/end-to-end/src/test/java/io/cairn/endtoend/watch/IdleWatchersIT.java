@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.cairn.apiprotos.etcdserverpb.PutRequest;
 import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.FullyOptimized;
 import io.cairn.endtoend.GrpcClient;
 import io.cairn.endtoend.ServerProcess;
 import io.grpc.ManagedChannel;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * -Dcairn.watch.seconds} turn this into a load test. The test prints its measurements.
  */
 @Tag("soak")
+@FullyOptimized
 final class IdleWatchersIT {
   private static final int CLIENTS = Integer.getInteger("cairn.watch.clients", 200);
   private static final int IDLE = CLIENTS / 4;
