@@ -144,6 +144,14 @@
           <include>NOTICE</include>
         </includes>
       </resource>
+      <!-- The class that reads this list needs a later Java than Maven may have. -->
+      <resource>
+        <directory>../../support/environment/src/main/resources/io/cairn/environment</directory>
+        <targetPath>io/cairn/packaging/home</targetPath>
+        <includes>
+          <include>releases.txt</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -38,10 +38,12 @@ final class Scripts {
   private Scripts() {}
 
   static void write(Recipe recipe, Path home) throws IOException {
+    String release = read("releases.txt").strip().replaceFirst("(?s).*\n", "");
     for (String name : FILES) {
       String text =
           read(name)
               .replace("@version@", recipe.project().version())
+              .replace("@release@", release)
               .replace("@architecture@", recipe.architecture().label());
       Path file = home.resolve(name);
       Files.createDirectories(file.getParent());

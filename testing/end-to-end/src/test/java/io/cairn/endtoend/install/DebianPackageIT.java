@@ -4,6 +4,7 @@ package io.cairn.endtoend.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.endtoend.ServerProcess;
+import io.cairn.environment.Release;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,6 +43,7 @@ final class DebianPackageIT {
             "data directory: cairn 700",
             "options: root 600",
             "Local administrator <root@localhost>",
+            "release: " + Release.current().name(),
             "the unit is valid",
             "its server answers: hello",
             "policy 0: daemon-reload try-restart stop disable",

@@ -22,6 +22,10 @@ exec chroot "$scratch/root" /bin/sh -ec '
   echo "data directory: $(stat -c "%U %a" /var/lib/cairn)"
   echo "options: $(stat -c "%U %a" /etc/default/cairn)"
   dpkg-deb --field /cairn.deb Maintainer
+  version=$(dpkg-deb --field /cairn.deb Version)
+  # The packages of R1 to R4 have this version.
+  dpkg --compare-versions "$version" gt 0.1.0~SNAPSHOT
+  echo "release: ${version##*+}"
 
   unit=/usr/lib/systemd/system/cairn.service
   if command -v systemd-analyze >/dev/null; then
