@@ -4,6 +4,7 @@ package io.cairn.simulator.migration;
 import static io.cairn.spi.store.Caller.LOCAL;
 
 import io.cairn.kernel.request.StoreFutures;
+import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.spi.store.StoreService;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One client of the tool. Like the real one, it moves to another member after a failure. */
 final class SimulatedClient {
+  private static final int MESSAGE_BYTES_MAX = 2 << 20;
+
   private final World world;
   private final Cluster cluster;
   private final List<Server> servers;
@@ -60,10 +63,18 @@ final class SimulatedClient {
                     (_, method, arguments) ->
                         send(
                             method.getName(),
-                            store ->
-                                ((CompletionStage<?>)
-                                        invoke(method, invoke(facet, store), arguments))
-                                    .thenApply(Object.class::cast))));
+                            store -> receive(invoke(facet, store), method, arguments))));
+  }
+
+  /** Without the transport's limit, the tool would send hundreds of megabytes to find it. */
+  private static CompletionStage<Object> receive(
+      Object service, Method method, Object[] arguments) {
+    if (method.getName().equals("range")
+        && arguments[1] instanceof RangeRequest read
+        && read.range().end().length() > MESSAGE_BYTES_MAX) {
+      return StoreFutures.refused(new Reason.RequestTooLarge());
+    }
+    return ((CompletionStage<?>) invoke(method, service, arguments)).thenApply(Object.class::cast);
   }
 
   private Server server() {
