@@ -115,7 +115,9 @@ final class DropInsTest {
   void takenOptionIsRefused() throws Exception {
     plugin("clay", VERSION, option("data-dir"));
 
-    assertRefused("declares the option --data-dir, which belongs to the server");
+    assertRefused(
+        "declares the option --data-dir, which belongs to the server; give it a name that begins"
+            + " with 'plugin-clay-'");
   }
 
   @Test

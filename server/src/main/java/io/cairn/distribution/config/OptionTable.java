@@ -109,8 +109,9 @@ final class OptionTable {
       ceded.put(name, earlier);
     } else if (earlier != null || SILENTLY_IGNORED.contains(name) || HELP.contains(name)) {
       throw new PluginException(
-          "%s declares the option --%s, which belongs to %s; give it a name that begins with 'plugin-'"
-              .formatted(plugin, name, Objects.toString(owners.get(name), "the server")));
+          "%s declares the option --%s, which belongs to %s; give it a name that begins with 'plugin-%s-'"
+              .formatted(
+                  plugin, name, Objects.toString(owners.get(name), "the server"), plugin.name()));
     }
     owners.put(name, plugin);
     try {

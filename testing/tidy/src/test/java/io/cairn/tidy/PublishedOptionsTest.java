@@ -91,6 +91,14 @@ final class PublishedOptionsTest {
             "changed, and lacks this line: chart a.size defaults to '2'", "removed: chart a.lost");
   }
 
+  @Test
+  void upgradeStepsNameThisRelease() {
+    String name = Release.current().name();
+
+    assertThat(SourceTree.read(root.resolve("docs/operate/upgrade.md")))
+        .contains("this release, " + name + ",", "+" + name + "_*.deb", "release=\"" + name + "\"");
+  }
+
   /** The manual's section for an upgrade from the last release. */
   private String notes() {
     String heading = "\n### From " + Release.listAll().reversed().get(1).name() + "\n";

@@ -149,7 +149,7 @@ for program in $programs; do
   ln -sf "../lib/cairn/bin/$program" "$prefix/bin/$program" || exit 1
 done
 
-echo "installed $("$target/bin/cairn" --version | sed -n 's/^Cairn Version:/Cairn/p') in '$target'"
+echo "installed $("$target/bin/cairn" --version | sed -n 's/^Cairn Version:/Cairn/p') (@release@) in '$target'"
 case :$PATH: in
   *":$prefix/bin:"*) ;;
   *) echo "add '$prefix/bin' to PATH, or start '$prefix/bin/cairn'" ;;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.endtoend.Concurrent;
 import io.cairn.endtoend.ServerProcess;
+import io.cairn.environment.Release;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -62,7 +63,7 @@ final class InstallScriptIT {
                     .findFirst()
                     .orElseThrow()
                     .replace(" Version:", "")
-                + " in '/srv/.local/lib/cairn'",
+                + " (%s) in '/srv/.local/lib/cairn'".formatted(Release.current().name()),
             "add '/srv/.local/bin' to PATH, or start '/srv/.local/bin/cairn'");
     assertThat(again.lines()).isEqualTo(first.lines());
     assertThat(removed.lines())
