@@ -79,7 +79,7 @@ remove_links() {
 }
 
 if [ $action = uninstall ]; then
-  is_cairn "$target" || fail "there is no Cairn in '$target'"
+  is_cairn "$target" || fail "there is no Cairn in '$target'; give the --prefix with which it was installed"
   remove_links
   if [ -d "$target/plugins" ]; then
     find "$target" -mindepth 1 -maxdepth 1 ! -name plugins -exec rm -rf -- {} + || exit 1

@@ -40,6 +40,7 @@ final class DebianPackageIT {
     assertThat(ended.exitCode()).as("%s", ended).isZero();
     assertThat(ended.lines())
         .containsSubsequence(
+            "NOTICE: FAILED",
             "data directory: cairn 700",
             "options: root 600",
             "Local administrator <root@localhost>",

@@ -8,6 +8,8 @@ archive=$1 scratch=$2 port=$3
 
 mount -t tmpfs tmpfs "$scratch"
 mkdir "$scratch/upper" "$scratch/work" "$scratch/root"
+echo changed >"$scratch/NOTICE"
+mount --bind "$scratch/NOTICE" "$archive/NOTICE"
 # Strict as administrators may have it: dpkg-deb would refuse such a package, and the service could not read it.
 (umask 077 && DPKG_DEB_OPTIONS=-Znone "$archive/share/debian/build-package" "$scratch")
 mount -t overlay overlay \
