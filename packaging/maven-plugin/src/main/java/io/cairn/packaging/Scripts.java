@@ -38,6 +38,7 @@ final class Scripts {
   private Scripts() {}
 
   static void write(Recipe recipe, Path home) throws IOException {
+    // The last line names the release of this build.
     String release = read("releases.txt").strip().replaceFirst("(?s).*\n", "");
     for (String name : FILES) {
       String text =
