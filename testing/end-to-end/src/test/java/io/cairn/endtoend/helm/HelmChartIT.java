@@ -152,6 +152,7 @@ final class HelmChartIT {
         new Pods(directory, "lost-cairn", install("lost", values, "--set=replicas=1"))) {
       pods.start(0);
       first.ok("put", "archived", "1");
+      pods.awaitArchived(2);
       pods.member(0).stop();
       pods.loseVolumes(0);
 
@@ -236,6 +237,7 @@ final class HelmChartIT {
                   "::" + Pods.address(0) + ":",
                   "https://cairn-client.default.svc:2379/health"));
       assertThat(health.exitCode()).as("%s", health).isZero();
+      pods.awaitArchived(2);
       ServerProcess.Ended verified = pods.run("cairn-verify");
       assertThat(verified.exitCode()).as("%s", verified).isZero();
     }

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.cairn.endtoend.Eventually;
 import io.cairn.endtoend.ServerProcess;
+import io.cairn.endtoend.monitoring.MetricsPage;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -116,6 +117,22 @@ final class Pods implements AutoCloseable {
         }
       }
     }
+  }
+
+  /** Waits until the leader reports that {@code revision} can be restored from the archive. */
+  void awaitArchived(long revision) throws Exception {
+    Eventually.holds(
+        "revision " + revision + " in the archive",
+        TIMEOUT,
+        () -> {
+          for (int i : members.keySet()) {
+            URI metrics = URI.create("http://" + address(i) + ":2381");
+            if (MetricsPage.at(metrics).sum("cairn_archive_revision") >= revision) {
+              return true;
+            }
+          }
+          return false;
+        });
   }
 
   ServerProcess member(int ordinal) {
