@@ -493,6 +493,11 @@ public final class SimulatedMember {
   }
 
   void ran() {
+    if (isRolledBack()
+        && process != null
+        && knownVoters().stream().anyMatch(process.network::hasIgnoredRefusalBy)) {
+      cluster.found(new InvariantFailure("L5", name + " takes part after a witness refused it"));
+    }
     try {
       if (isUp() && consensus != null) {
         statusObserver.look(consensus);

@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -71,6 +73,8 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
   private final String url;
   private final MemberLife life;
   private final Map<Long, Peer> peers = new TreeMap<>();
+  private final Set<Long> refusedBy = new TreeSet<>();
+  private final Set<Long> ignoredRefusals = new TreeSet<>();
   private @Nullable Bytes earlyDescription;
 
   /** The number of the machine, which selects the links. */
@@ -197,8 +201,21 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
     Watcher observer = watcher;
     if (!refusal.equals(peer.rejection) && observer != null) {
       peer.rejection = refusal;
-      life.enter(() -> observer.refused(by.self, refusal.refusal(), refusal.reason()));
+      life.enter(() -> {
+        if (refusal.refusal() == Refusal.UNWELCOME) {
+          refusedBy.add(by.self);
+        }
+        observer.refused(by.self, refusal.refusal(), refusal.reason());
+      });
     }
+  }
+
+  /**
+   * Whether this process has sent a consensus message after it learned that {@code other} refuses
+   * its data directory.
+   */
+  public boolean hasIgnoredRefusalBy(long other) {
+    return ignoredRefusals.contains(other);
   }
 
   /**
@@ -281,6 +298,9 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
       return;
     }
     network.counters.sent++;
+    if (channel == Channel.CONSENSUS) {
+      ignoredRefusals.addAll(refusedBy);
+    }
     Peer peer = peers.get(other);
     Connection connection = peer == null ? null : peer.connection;
     if (peer == null || connection == null) {

@@ -91,7 +91,12 @@ public final class Swarm {
       return plan;
     }
     Rng dice = new SplitMixRng(seed).split("parts");
-    if (plan.millis() == SHORT_MILLIS && plan.members() >= 3 && dice.below(6) == 0) {
+    boolean isSuited = plan.millis() == SHORT_MILLIS && plan.members() >= 3;
+    Rng copies = dice.split("older copy");
+    if (isSuited && copies.below(16) == 0) {
+      return withOlderCopy(plan, copies);
+    }
+    if (isSuited && dice.below(6) == 0) {
       plan = withSuccessions(plan, dice);
     }
     if (!plan.has(Fault.AutoRejoin.class) && dice.below(3) == 0) {
@@ -100,6 +105,18 @@ public final class Swarm {
     return plan.millis() == SHORT_MILLIS && dice.below(4) == 0
         ? plan.withOption(new Fault.Archive())
         : plan;
+  }
+
+  /**
+   * Returns a plan whose only fault is a rollback that one of the peers cannot witness. Among other
+   * faults, a rollback seldom finds the conditions that it needs.
+   */
+  private static Plan withOlderCopy(Plan plan, Rng dice) {
+    Swarm swarm = new Swarm(dice, plan.members(), plan.millis());
+    long member = swarm.anyone();
+    swarm.drawRollBack(1_500L + dice.below(2_000), member, member % plan.members() + 1);
+    swarm.faults.sort(Comparator.comparingLong(Fault.Timed::atMillis));
+    return plan.withFaults(swarm.faults);
   }
 
   /** Returns a plan in which checkpoints, tokens and watchers outlive one leader after another. */
@@ -430,7 +447,8 @@ public final class Swarm {
         // Damage a data directory at most once per seed. The damage is permanent, and only a
         // minority of the members may be damaged.
         if (faults.isEmpty() && rng.split("roll back").below(3) == 0) {
-          drawRollBack(at);
+          long member = anyone();
+          drawRollBack(at, member, rng.below(2) == 0 ? anyone() : member);
         } else if (faults.isEmpty()) {
           long member = anyone();
           long when = at + rng.below((int) millis / 2);
@@ -446,12 +464,12 @@ public final class Swarm {
   /**
    * Schedules a rollback of a member's data directory. First the directory is copied. Then the
    * member restarts at least once, which makes the copy outdated. Finally the member starts from
-   * the copy. In half of the plans, a second member is down throughout, so that fewer members can
-   * detect the rollback.
+   * the copy.
+   *
+   * @param absent a member that is down throughout, so that fewer members can detect the rollback;
+   *     {@code member} itself if there is none
    */
-  private void drawRollBack(long at) {
-    long member = anyone();
-    long absent = rng.below(2) == 0 ? anyone() : member;
+  private void drawRollBack(long at, long member, long absent) {
     boolean inUse = rng.below(2) == 0;
     add(at, inUse ? new Fault.Copy(member) : new Fault.Crash(member, rng.below(2) == 0));
     add(at + 10, inUse ? new Fault.Crash(member, rng.below(2) == 0) : new Fault.Copy(member));
