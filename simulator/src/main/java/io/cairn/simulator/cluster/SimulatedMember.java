@@ -165,6 +165,11 @@ public final class SimulatedMember {
     return running.status();
   }
 
+  /** Whether the running consensus engine needs a majority of the members. */
+  public boolean needsMajority() {
+    return Objects.requireNonNull(consensus).needsMajority();
+  }
+
   /**
    * The voters in the member's last known configuration. The list is empty unless the member runs
    * Cairn's Raft.

@@ -35,6 +35,9 @@ final class Nemesis {
   /** Members for which an alarm may have been raised. */
   private final Set<Long> alarmed = new TreeSet<>();
 
+  /** Members whose removal from a shared log was requested. It may take effect at any time. */
+  private final Set<Long> leaving = new TreeSet<>();
+
   /** Whether the fault plan has tried to add a member. */
   private boolean grows;
 
@@ -294,12 +297,31 @@ final class Nemesis {
               }
             }
             case REMOVE -> {
-              if (subject != null && !subject.isRemoved()) {
+              if (subject != null
+                  && !subject.isRemoved()
+                  && (asked.needsMajority() || mayLeaveSharedLog(subject))) {
                 note("removals", service.remove(Caller.LOCAL, subject.id()));
               }
             }
           }
         });
+  }
+
+  /**
+   * Whether another voter that has started would remain. In these runs a member joins through a
+   * peer, not through the shared log, and without a majority to protect the kernel allows the
+   * removal of the last such peer.
+   */
+  private boolean mayLeaveSharedLog(SimulatedMember member) {
+    boolean leavesPeer =
+        cluster.invariants().configuration().voters().stream()
+            .filter(id -> id != member.id() && !leaving.contains(id))
+            .map(cluster.members()::get)
+            .anyMatch(other -> other != null && !other.isNew());
+    if (leavesPeer) {
+      leaving.add(member.id());
+    }
+    return leavesPeer;
   }
 
   /**
