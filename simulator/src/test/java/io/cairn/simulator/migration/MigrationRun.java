@@ -212,9 +212,7 @@ final class MigrationRun {
     world.pass(Duration.ofSeconds(15));
     source.deliverLateRequests();
     world.pass(Duration.ofSeconds(1));
-    if (tools.stream()
-        .anyMatch(
-            tool -> tool.hasSaid("alarm may still arrive") || tool.hasSaid("MAY STILL REFUSE"))) {
+    if (tools.stream().anyMatch(ToolProcess::mayHaveLeftAlarm)) {
       disarm();
     }
     clients.kill();

@@ -63,6 +63,13 @@ final class ToolProcess {
     return terminal.indexOf(words) >= 0;
   }
 
+  /** The tool warns of an unconfirmed alarm, unless it is killed while it awaits the response. */
+  boolean mayHaveLeftAlarm() {
+    return hasSaid("alarm may still arrive")
+        || hasSaid("MAY STILL REFUSE")
+        || (isKilled && hasSaid("Blocking writes") && !hasSaid("drained"));
+  }
+
   boolean hasExited() {
     return hasExited;
   }
