@@ -39,6 +39,14 @@ final class MigrationRunTest {
   }
 
   @Test
+  @Tag("slow")
+  void alarmThatOutlivesAKilledSwitchCanBeDisarmed() {
+    assertThat(passed(1344070034527742L).reached.counts())
+        .as("if this seed no longer delays the alarm, choose another that does")
+        .containsKey("late alarm");
+  }
+
+  @Test
   @Tag("soak")
   void freshSeedsPass() {
     long first = Seeds.baseOfThisRun();
