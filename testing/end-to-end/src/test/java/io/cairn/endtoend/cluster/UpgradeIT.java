@@ -74,7 +74,7 @@ final class UpgradeIT {
   @Test
   @Tag("soak")
   void clusterOfTheLatestReleaseRollsForwardAndBackUnderLoad() throws Exception {
-    previous = new PreviousRelease("R4").launcher();
+    previous = new PreviousRelease("R5").launcher();
     try (Cluster cluster = Cluster.prepare("upgrade-latest", 3, folder)) {
       rollUnderLoad(cluster, /* sharedFeatures= */ 4);
     }
