@@ -33,6 +33,7 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
   /** The addresses of the host when the attempt began. */
   private final List<InetSocketAddress> addresses;
 
+  private final InetSocketAddress address;
   private final OutgoingCall call;
   private final Scheduler.Cancellable deadline;
   private boolean isPending = true;
@@ -58,10 +59,9 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
     this.environment = environment;
     this.url = target.url();
     this.addresses = addresses;
+    this.address = target.choose(addresses);
     this.call =
-        environment
-            .dialer()
-            .call(url, target.choose(addresses), path, List.of(PeerMethods.hello(handshake)), this);
+        environment.dialer().call(url, address, path, List.of(PeerMethods.hello(handshake)), this);
     this.deadline = after(TimeUnit.MILLISECONDS.toNanos(timeoutMillis()), this::expired);
     if (url.literal() == null) {
       lookUpLater();
@@ -70,6 +70,10 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
 
   PeerUrl url() {
     return url;
+  }
+
+  InetSocketAddress address() {
+    return address;
   }
 
   OutgoingCall call() {
@@ -158,6 +162,6 @@ final class ConnectionAttempt implements OutgoingCall.Listener {
 
   @Override
   public void ended(String reason, @Nullable Rejection rejection) {
-    link.failed(this, reason, rejection);
+    link.ended(this, reason, rejection);
   }
 }

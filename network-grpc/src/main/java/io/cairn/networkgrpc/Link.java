@@ -11,6 +11,7 @@ import io.cairn.spi.store.Bytes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,11 +44,17 @@ final class Link {
     CLOSED
   }
 
+  /**
+   * A connection that breaks sooner is dialled again after a pause, so that no busy loop results.
+   */
+  private static final long STABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final PeerEnvironment environment;
   private final Peer peer;
   private final Channel channel;
   private final Outbox outbox;
   private final DialSchedule schedule;
+  private final ExitEvidence exit = new ExitEvidence();
   private State state = State.IDLE;
   private @Nullable ConnectionAttempt current;
 
@@ -271,6 +278,7 @@ final class Link {
     }
     connectionAttempt.established();
     schedule.succeeded();
+    exit.responded(connectionAttempt.address());
     state = State.UP;
     if (isEager()) {
       pinger = new Pinger(environment, peer, connectionAttempt.call());
@@ -315,6 +323,26 @@ final class Link {
     ConnectionAttempt connectionAttempt = current;
     if (connectionAttempt != null) {
       failed(connectionAttempt, reason, null);
+    }
+  }
+
+  /** Called when the other side or the system has ended an attempt or a stream. */
+  void ended(ConnectionAttempt attempt, String reason, @Nullable Rejection rejection) {
+    if (attempt != current) {
+      return;
+    }
+    boolean wasUp = state == State.UP;
+    boolean wasStable = peer.connectedNanos() >= STABLE_NANOS;
+    failed(attempt, reason, rejection);
+    if (!isEager()) {
+      return;
+    }
+    if (rejection != null) {
+      exit.responded(attempt.address());
+    } else if (wasStable) {
+      skipBackoff(); // The next attempt shows whether the member has exited.
+    } else if (!wasUp && exit.failed(attempt.address(), attempt.call().isRefused())) {
+      peer.gone();
     }
   }
 

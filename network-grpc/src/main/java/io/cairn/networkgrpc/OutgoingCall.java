@@ -12,6 +12,8 @@ import io.cairn.spi.store.Bytes;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ConnectTimeoutException;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,7 @@ final class OutgoingCall {
   private @Nullable Http2Stream stream;
   private boolean hasHandshake;
   private boolean isClosed;
+  private boolean isRefused;
 
   OutgoingCall(
       NetworkLoop loop, PeerNetworkOptions options, HeaderBlock request, Listener listener) {
@@ -121,7 +124,13 @@ final class OutgoingCall {
     }
   }
 
+  /** Whether the call has ended because nothing listens at the address. */
+  boolean isRefused() {
+    return isRefused;
+  }
+
   private void failToConnect(Throwable cause) {
+    isRefused = cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
     end(Objects.requireNonNullElse(cause.getMessage(), cause.toString()), null);
   }
 

@@ -341,6 +341,13 @@ final class Peer {
     }
   }
 
+  /** Reports that the member's process has exited, unless its own stream is still open. */
+  void gone() {
+    if (!inbounds.containsKey(Channel.CONSENSUS)) {
+      environment.callbacks().watcher.gone(id);
+    }
+  }
+
   private void refused(Rejection why) {
     Rejection before = rejection;
     rejection = why;

@@ -15,6 +15,8 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,7 @@ final class TestMember implements AutoCloseable {
   static final long CLUSTER = 0xc1;
 
   final Events events = new Events();
+  final BlockingQueue<Long> gone = new LinkedBlockingQueue<>();
   final GrpcPeerNetwork network;
   final PeerIdentity self;
   private final RealTime time = new RealTime();
@@ -140,6 +143,11 @@ final class TestMember implements AutoCloseable {
     @Override
     public void connected(long member, long incarnation, long boot) {
       events.add("connected " + member + " " + incarnation + " " + boot);
+    }
+
+    @Override
+    public void gone(long member) {
+      gone.add(member);
     }
 
     @Override

@@ -43,6 +43,22 @@ final class Elections {
     }
   }
 
+  /**
+   * Begins a pre-vote at once if the leader is gone. It succeeds only if a majority has lost the
+   * leader too, and a leader that is alive cancels it with its next heartbeat.
+   */
+  void onGone(long peer) {
+    if (state.role instanceof Follower && state.leader == peer) {
+      state.learnLeader(0);
+      if (mayCampaign()) {
+        campaign(true, false);
+      }
+      if (state.role instanceof Candidate candidate) {
+        candidate.isEarly = candidate.pre;
+      }
+    }
+  }
+
   void onTimeoutNow() {
     if (mayCampaign()) {
       campaign(false, true);
@@ -53,6 +69,15 @@ final class Elections {
     Message.Header header = request.header();
     if (!request.forced() && hearsFromLeader()) {
       return;
+    }
+    // Early candidates begin together and would split the vote, so all but one give way.
+    if (request.pre() && state.role instanceof Candidate candidate && candidate.isEarly) {
+      if (precedes(request)) {
+        // The rival may have ignored the first request, while it still trusted the leader.
+        requestVote(header.from(), true, false);
+        return;
+      }
+      state.becomeFollower(state.term, 0);
     }
     if (!request.pre() && header.term() > state.term) {
       state.awaitLeaderOf(header.term());
@@ -103,19 +128,30 @@ final class Elections {
     }
     state.role = candidate;
     state.resetTimer();
-    long term = pre ? state.term + 1 : state.term;
     for (int i = 0; i < state.configuration.voterCount(); i++) {
       long voter = state.configuration.voter(i);
       if (voter != state.self) {
-        state.out.sendDurably(
-            new Message.VoteRequest(
-                state.header(voter, term), pre, forced, state.log.last(), state.log.lastTerm()));
+        requestVote(voter, pre, forced);
       }
     }
     if (pre) {
       candidate.votes.put(state.self, true);
       poll(candidate);
     }
+  }
+
+  private void requestVote(long voter, boolean pre, boolean forced) {
+    long term = pre ? state.term + 1 : state.term;
+    state.out.sendDurably(
+        new Message.VoteRequest(
+            state.header(voter, term), pre, forced, state.log.last(), state.log.lastTerm()));
+  }
+
+  /** Whether this member has a newer log than a rival, or an equal log and a lower ID. */
+  private boolean precedes(Message.VoteRequest rival) {
+    return rival.lastTerm() == state.log.lastTerm() && rival.lastIndex() == state.log.last()
+        ? Long.compareUnsigned(state.self, rival.header().from()) < 0
+        : !upToDate(rival);
   }
 
   private void poll(Candidate candidate) {

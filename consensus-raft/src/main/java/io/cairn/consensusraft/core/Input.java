@@ -80,6 +80,9 @@ public sealed interface Input {
   /** The connection to {@code peer} was lost, or messages to that peer were lost. */
   record Unreachable(long peer) implements Input {}
 
+  /** The process of {@code peer} has probably exited. */
+  record Gone(long peer) implements Input {}
+
   /**
    * Entries that were read from the log, to be sent to a follower or applied on this member.
    *

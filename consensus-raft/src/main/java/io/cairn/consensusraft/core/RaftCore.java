@@ -111,6 +111,7 @@ public final class RaftCore {
           replication.onUnreachable(leader, unreachable.peer());
         }
       }
+      case Input.Gone gone -> elections.onGone(gone.peer());
       case Input.Paged paged -> {
         if (paged.to() == state.self) {
           state.readsBack = false;

@@ -40,6 +40,9 @@ sealed interface Role {
     // state's fingerprint is deterministic.
     final TreeMap<Long, Boolean> votes = new TreeMap<>();
 
+    /** Whether this pre-vote began because the leader was reported gone. */
+    boolean isEarly;
+
     Candidate(boolean pre, long voteToken) {
       this.pre = pre;
       this.voteToken = voteToken;
@@ -58,12 +61,13 @@ sealed interface Role {
     public Role copy() {
       Candidate copy = new Candidate(pre, voteToken);
       copy.votes.putAll(votes);
+      copy.isEarly = isEarly;
       return copy;
     }
 
     @Override
     public void addTo(Fingerprint print) {
-      print.add(2).add(pre).add(votes.size());
+      print.add(2).add(pre).add(isEarly).add(votes.size());
       votes.forEach((member, granted) -> print.add(member).add(granted));
     }
   }

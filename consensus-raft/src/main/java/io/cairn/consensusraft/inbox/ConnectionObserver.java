@@ -28,6 +28,11 @@ public final class ConnectionObserver implements PeerNetwork.Watcher {
   }
 
   @Override
+  public void gone(long member) {
+    inbox.report(new Input.Gone(member));
+  }
+
+  @Override
   public void refused(long member, PeerNetwork.Refusal refusal) {
     inbox.report(new RaftRequests.Judged(member, refusal));
   }

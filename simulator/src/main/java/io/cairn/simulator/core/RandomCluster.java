@@ -140,7 +140,10 @@ public final class RandomCluster {
     } else if (what < 955) {
       any().step(new Input.Transfer(1 + dice.below(size)));
     } else if (what < 965) {
-      any().step(new Input.Unreachable(1 + dice.below(size)));
+      CoreMember member = any();
+      int peer = dice.below(2 * size);
+      // Both reports may be wrong.
+      member.step(peer < size ? new Input.Unreachable(1 + peer) : new Input.Gone(1 + peer - size));
     } else if (what < 967) {
       deliverLate();
     } else if (what < 970) {

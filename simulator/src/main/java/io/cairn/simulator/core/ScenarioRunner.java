@@ -33,6 +33,7 @@ import java.util.function.Predicate;
  * release                    held messages can be delivered again
  * settle                     deliver everything until nothing moves
  * partition n1,n2|n3 ; heal ; unreachable n1 n2
+ * gone n2 n1                 n2 is told that the process of n1 has exited
  * hold-persist|hold-apply n1 ; persist|apply n1 [count] ; free n1
  * crash n1 [lose-unsynced|torn] ; restart n1 ; wipe n1 incarnation
  * corrupt n1 index           the disk of n1, which is down, loses the later entries
@@ -91,6 +92,7 @@ public final class ScenarioRunner {
       case "heal" -> cluster.heal();
       case "unreachable" ->
           member(words.getFirst()).step(new Input.Unreachable(cluster.idOf(words.get(1))));
+      case "gone" -> member(words.getFirst()).step(new Input.Gone(cluster.idOf(words.get(1))));
       case "hold-persist" -> member(words.getFirst()).holdPersist = true;
       case "hold-apply" -> member(words.getFirst()).holdApply = true;
       case "persist" -> member(words.getFirst()).persist(count(words, 1));

@@ -56,6 +56,10 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
   /** The state that an endpoint keeps about one peer. */
   private static final class Peer {
     @Nullable Connection connection;
+
+    /** The process of the last connection, until its exit has been reported. */
+    @Nullable NetworkEnd last;
+
     boolean dialing;
     boolean lossReported;
     long heardIncarnation = -1;
@@ -166,6 +170,9 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
             .filter(end -> end != null && end.runs() && end.cluster == cluster && end.self == other)
             .findFirst()
             .orElse(null);
+    if (target == null) {
+      tellIfGone(other, peer);
+    }
     if (target == null
         || !network.wireOf(host, target.host).open()
         || !network.wireOf(target.host, host).open()) {
@@ -185,6 +192,7 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
     }
     peer.rejection = null;
     peer.lossReported = false;
+    peer.last = target;
     peer.connection = new Connection(target, network.queue.now());
     target.hear(this);
     if (target.rejects(this) == null) {
@@ -194,6 +202,20 @@ public final class NetworkEnd extends PeerEndpoint implements MemberNetwork {
     Watcher observer = watcher;
     if (observer != null) {
       life.enter(() -> observer.connected(other, target.incarnation, target.boot));
+    }
+  }
+
+  /** A machine that can be reached refuses the connections to a process that has died. */
+  private void tellIfGone(long other, Peer peer) {
+    NetworkEnd last = peer.last;
+    Watcher observer = watcher;
+    if (last != null
+        && observer != null
+        && !last.life.isAlive()
+        && network.wireOf(host, last.host).open()
+        && network.wireOf(last.host, host).open()) {
+      peer.last = null;
+      life.enter(() -> observer.gone(other));
     }
   }
 

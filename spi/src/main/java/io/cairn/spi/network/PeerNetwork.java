@@ -79,6 +79,13 @@ public interface PeerNetwork {
     void lost(long member);
 
     /**
+     * Reports evidence that the process of {@code member} has exited: its connections have closed,
+     * and its address does not take a new one. Silence or a broken connection alone is not such
+     * evidence. The report may be wrong or repeated, and a network need not make it.
+     */
+    default void gone(long member) {}
+
+    /**
      * Reports that {@code member} refuses this member. Called at the first refusal and when the
      * reason changes, not at each attempt. After {@link Refusal#REMOVED} no attempt will ever
      * succeed: this member has been removed from the cluster and should stop.
