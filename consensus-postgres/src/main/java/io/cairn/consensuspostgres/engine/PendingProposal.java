@@ -21,6 +21,10 @@ final class PendingProposal {
     this.deadlineNanos = deadlineNanos;
   }
 
+  boolean isRecalled() {
+    return proposal != null && proposal.isRecalled();
+  }
+
   boolean isResolved() {
     return proposal == null;
   }

@@ -138,7 +138,7 @@ final class Proposals {
     }
   }
 
-  /** Drops the proposals whose deadline has passed. */
+  /** Drops the proposals whose deadline has passed, and unsent ones that are recalled. */
   void expire(long nowNanos) {
     while (!appended.isEmpty() && expire(appended.getFirst().proposals(), nowNanos)) {
       appended.removeFirst();
@@ -147,6 +147,12 @@ final class Proposals {
     while (hasWaiting() && nowNanos - waiting.getFirst().deadlineNanos >= 0) {
       drop(waiting.removeFirst(), DropReason.TIMED_OUT);
     }
+    waiting.removeIf(pending -> {
+      if (pending.isRecalled()) {
+        drop(pending, DropReason.NO_LEADER);
+      }
+      return pending.isResolved();
+    });
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Each proposal is sent once, to one leader, with a unique number. When the leader replicates
  * the resulting entry, this member recognizes its proposal by that number. The terms of the log
  * never decrease: once an entry of a later term is committed, no further entry of an earlier term
- * will be. An outstanding proposal from an earlier term is then known to be lost. There is one
- * exception. If an entry arrives without a proposal number, it could have come from any outstanding
- * proposal of its term. The outcome of all those proposals then remains unknown.
+ * will be. An outstanding proposal from an earlier term is then known to be lost. So is a proposal
+ * whose successor is committed, because a leader appends them in order. There is one exception. If
+ * an entry arrives without a proposal number, it could have come from any outstanding proposal of
+ * its term. The outcome of all those proposals then remains unknown.
  */
 @OnLane("raft")
 public final class ProposalForwarder {
@@ -73,6 +75,9 @@ public final class ProposalForwarder {
 
   /** The term of the last entry that was passed to the state machine. */
   private long handedOutTerm;
+
+  /** The number of this process's last command that was passed to the state machine. */
+  private long handedOutSequence;
 
   /** Creates a forwarder for member {@code self}, whose restart count is {@code boot}. */
   public ProposalForwarder(Peers peers, long self, long boot) {
@@ -168,8 +173,8 @@ public final class ProposalForwarder {
 
   /**
    * Called when {@code entry} is committed. From then on, outstanding proposals from earlier terms
-   * can never be committed. This method moves them to the queue {@code back}, except for any that
-   * may already have been applied.
+   * or with lower numbers can never be committed. This method moves them to the queue {@code back},
+   * except for any that may already have been applied.
    */
   public void handedOut(Entry entry, Deque<PendingProposal> back) {
     if (entry.origin() == null && mayBeProposed(entry.kind())) {
@@ -177,13 +182,27 @@ public final class ProposalForwarder {
         proposal.uncertain |= proposal.term == entry.term();
       }
     }
-    if (entry.term() == handedOutTerm) {
-      return;
+    // Within one message, the leader appends a membership change before the commands.
+    if (entry.kind() == EntryKind.COMMAND
+        && entry.origin() instanceof Forwarded own
+        && isOwn(own)) {
+      if (own.sequence() != handedOutSequence + 1) {
+        takeBack(entry.term(), own.sequence(), back);
+      }
+      handedOutSequence = own.sequence();
     }
-    handedOutTerm = entry.term();
-    for (Iterator<Sent> i = sent.values().iterator(); i.hasNext(); ) {
-      Sent proposal = i.next();
-      if (proposal.term >= entry.term()) {
+    if (entry.term() != handedOutTerm) {
+      handedOutTerm = entry.term();
+      takeBack(entry.term(), 0, back);
+    }
+  }
+
+  /** Moves the proposals that were sent before the given term or number, and are certainly lost. */
+  private void takeBack(long term, long sequence, Deque<PendingProposal> back) {
+    for (Iterator<Map.Entry<Long, Sent>> i = sent.entrySet().iterator(); i.hasNext(); ) {
+      Map.Entry<Long, Sent> next = i.next();
+      Sent proposal = next.getValue();
+      if (proposal.term >= term && next.getKey() >= sequence) {
         break;
       }
       if (!proposal.uncertain) {

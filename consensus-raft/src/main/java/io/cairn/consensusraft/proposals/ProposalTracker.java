@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  * the proposal's entry has not arrived; dropped with an unknown outcome at its deadline</td></tr>
  * <tr><td>in the local log (the core holds it)</td><td>applied; displaced, when another leader's
  *     entry replaces it; dropped with an unknown outcome at its deadline</td></tr>
- * <tr><td>displaced</td><td>applied, when a leader restores its entry; dropped and reported as
- * lost, when another entry is committed at its index</td></tr>
+ * <tr><td>displaced</td><td>applied, when a leader restores its entry; waiting, when
+ * another entry is committed at its index, or an entry of a later term before it</td></tr>
  * </table>
  */
 @OnLane("raft")
@@ -295,7 +295,9 @@ public final class ProposalTracker {
 
   private void expire(Deque<PendingProposal> queue, long now) {
     queue.removeIf(proposal -> {
-      boolean over = proposal.isOver(now);
+      boolean over =
+          proposal.isOver(now)
+              || (proposal.origin() instanceof Proposal command && command.isRecalled());
       if (over) {
         drop(inbox, proposal.origin(), DropReason.NO_LEADER);
       }
@@ -317,14 +319,19 @@ public final class ProposalTracker {
     Object back = null;
     for (Iterator<Displaced> i = displaced.iterator(); i.hasNext(); ) {
       Displaced lost = i.next();
-      if (lost.index != entry.index()) {
+      if (lost.index != entry.index() && lost.term >= entry.term()) {
         continue;
       }
       i.remove();
       if (lost.term == entry.term()) {
         back = lost.origin;
+      } else if (lost.origin instanceof Forwarded forwarded) {
+        PendingProposal own = proposalForwarder.take(forwarded);
+        if (own != null) {
+          waiting.addLast(own);
+        }
       } else {
-        end(lost.origin, DropReason.REPLACED);
+        waiting.addLast(new PendingProposal(lost.origin, lost.deadline));
       }
     }
     return back;

@@ -429,6 +429,9 @@ final class RaftLoop {
       for (CommittedRun run : CommittedRun.split(effects.apply(), ownProposals)) {
         logPipeline.onApply(() -> run.apply(machine, membership, inbox));
       }
+      // These entries may have proved that some proposals are lost.
+      ownProposals.dispatch();
+      peers.flush();
     }
     for (Effects.ReadReady read : effects.reads()) {
       ReadWaiters.Group group = (ReadWaiters.Group) read.origin();

@@ -87,7 +87,35 @@ final class ProposalTrackerTest {
     assertThat(early).isNull();
     assertThat(first).isSameAs(broughtBack);
     assertThat(second).isNull();
-    assertThat(replaced.dropped).isEqualTo(DropReason.REPLACED);
+    assertThat(replaced.dropped).isNull();
+    follow(4);
+    assertThat(own.originOf(entry(7, 4, new Forwarded(1, BOOT, 1)))).isSameAs(replaced);
+  }
+
+  @Test
+  void overwrittenProposalBeyondTheNewLogIsSentAgainAfterEntryOfLaterTerm() {
+    Command lost = taken("a");
+    own.entriesLost(List.of(new Dropped(lost, Effects.DropReason.DISPLACED, 90, 2)));
+
+    own.originOf(entry(5, 4, Forwarded.NOT_FORWARDED));
+    follow(4);
+
+    assertThat(own.originOf(entry(6, 4, new Forwarded(1, BOOT, 1)))).isSameAs(lost);
+  }
+
+  @Test
+  void forwardedProposalIsSentAgainOnceALaterOneIsCommitted() {
+    follow(3);
+    Command lost = sent("a");
+    Command arrived = sent("b");
+    Command inFlight = sent("c");
+
+    Object first = own.originOf(entry(4, 3, new Forwarded(1, BOOT, 2)));
+    own.dispatch();
+
+    assertThat(first).isSameAs(arrived);
+    assertThat(own.originOf(entry(5, 3, new Forwarded(1, BOOT, 3)))).isSameAs(inFlight);
+    assertThat(own.originOf(entry(6, 3, new Forwarded(1, BOOT, 4)))).isSameAs(lost);
   }
 
   @Test

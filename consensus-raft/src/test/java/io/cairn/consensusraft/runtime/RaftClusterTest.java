@@ -137,7 +137,8 @@ final class RaftClusterTest {
     cluster.world.passMillis(3000);
 
     assertThat(next.id).isNotEqualTo(old.id);
-    assertThat(lost.dropped).isEqualTo(DropReason.REPLACED);
+    assertThat(lost.dropped).isNull();
+    assertThat(next.machine().applied()).containsOnlyOnce(lost.text).endsWith(kept.text, lost.text);
     assertThat(read)
         .failsWithin(Duration.ZERO)
         .withThrowableThat()

@@ -23,6 +23,15 @@ public interface Proposal {
   }
 
   /**
+   * Whether the proposer would rather try another member than wait. An engine may then drop the
+   * proposal as {@link DropReason#NO_LEADER}, provided that it can never be applied (C4). The
+   * result may change while the proposal waits.
+   */
+  default boolean isRecalled() {
+    return false;
+  }
+
+  /**
    * Reports that the engine has dropped this proposal, and will not pass this object to the state
    * machine. The engine calls this on one of its lanes, or within the proposing call if the
    * proposal is refused at once. This method must return quickly.

@@ -22,7 +22,8 @@
  *       However, a proposal dropped as {@link io.cairn.spi.consensus.DropReason#TIMED_OUT} may
  *       still be applied, in which case its entry has no proposal object.
  *   <li>C4 Every reason but TIMED_OUT means that the proposal will never be applied.
- *   <li>C5 A proposal made while no leader is known waits for one until the request timeout.
+ *   <li>C5 A proposal made while no leader is known waits for one until the request timeout, unless
+ *       it is {@linkplain io.cairn.spi.consensus.Proposal#isRecalled recalled}.
  *   <li>C6 Pending proposals are bounded by count and bytes; beyond that a proposal is dropped as
  *       {@link io.cairn.spi.consensus.DropReason#OVERLOADED} before it enters the log.
  *   <li>C7 A state machine that has applied the index returned by {@code readIndex} reflects every
