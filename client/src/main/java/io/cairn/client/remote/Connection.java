@@ -21,7 +21,10 @@ final class Connection {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** The member is checked at least this often, because a dead watch looks like a quiet one. */
-  private static final int HEARTBEAT_TICKS = 10;
+  private static final int HEARTBEAT_TICKS = 2;
+
+  /** The interval of the checks while no stream or request is open. */
+  private static final int IDLE_TICKS = 10;
 
   /** Only an application's action that blocks the loop makes it take this long to exit. */
   private static final long CLOSE_MILLIS_MAX = 10_000;
@@ -136,7 +139,7 @@ final class Connection {
 
   private void tick() {
     ticker.set(TICK_NANOS, this::tick);
-    if (ticks++ % HEARTBEAT_TICKS == 0
+    if (ticks++ % (exchanges.isEmpty() ? IDLE_TICKS : HEARTBEAT_TICKS) == 0
         || exchanges.stream().anyMatch(exchange -> exchange.hasWaited(TICK_NANOS))) {
       router.check();
     }

@@ -5,6 +5,7 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Reason;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,9 @@ abstract sealed class Exchange
     permits UnaryExchange, StreamExchange, RenewalStream, SharedWatchStream {
   /** A token can be outdated on arrival, but one that is rejected this often is wrong. */
   private static final int REJECTED_TOKENS_MAX = 4;
+
+  /** A write to a member that has fallen silent and was left waits this long for its outcome. */
+  private static final long SILENCE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2500);
 
   private enum State {
     WAITING,
@@ -120,8 +124,20 @@ abstract sealed class Exchange
     Link link = connection.router().link();
     if (state == State.WAITING) {
       attempt();
-    } else if (call != null && link != null && call.link() != link && rpc.isRepeatable()) {
-      failed(Failure.indefinite(call.link().endpoint() + " has stopped serving"));
+    } else if (call != null && link != null && call.link() != link) {
+      Link left = call.link();
+      Failure failure = Failure.indefinite(left.endpoint() + " has stopped serving");
+      if (rpc.isRepeatable()) {
+        failed(failure);
+      } else if (this instanceof UnaryExchange) {
+        timer.set(
+            SILENCE_NANOS_MAX - call.silentNanos(),
+            () -> {
+              if (left.isProbed()) {
+                failed(failure);
+              }
+            });
+      }
     }
   }
 

@@ -25,6 +25,7 @@ final class Link {
   private final Endpoint endpoint;
   private final ManagedChannel channel;
   private long receivedBytes;
+  private boolean isProbed;
   private Traits traits = Traits.UNKNOWN;
 
   Link(Endpoint endpoint, ManagedChannel channel) {
@@ -46,6 +47,15 @@ final class Link {
 
   void learn(Traits known) {
     traits = known;
+  }
+
+  /** Whether the member owes the response to a probe. */
+  boolean isProbed() {
+    return isProbed;
+  }
+
+  void setProbed(boolean isPending) {
+    isProbed = isPending;
   }
 
   /** The bytes of all responses, including those that have arrived only in part. */

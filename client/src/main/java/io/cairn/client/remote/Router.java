@@ -183,10 +183,12 @@ final class Router {
     }
 
     private void probe(Link link, int failures) {
+      link.setProbed(true);
       new Probe(
               connection.login(),
               link,
               status -> {
+                link.setProbed(false);
                 if (race != this) {
                   return;
                 }
