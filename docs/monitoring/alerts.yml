@@ -12,6 +12,15 @@ groups:
           summary: "{{ $labels.instance }} knows no leader: writes fail"
           action: Check that a majority of the members is running, and that they can reach each other.
 
+      - alert: CairnMemberNotServing
+        expr: cairn_serving == 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} sends its clients to other members"
+          action: Check its disk and its network. Its log and the console name the cause.
+
       - alert: CairnMemberDown
         expr: up{job=~".*cairn.*"} == 0 or up == 0 and on (instance) last_over_time(cairn_gc_seconds_total[1d])
         for: 3m

@@ -4,6 +4,7 @@ package io.cairn.kernel;
 import io.cairn.kernel.access.AuthFacade;
 import io.cairn.kernel.admission.HeapShares;
 import io.cairn.kernel.admission.MemoryAdmission;
+import io.cairn.kernel.availability.AvailabilityMonitor;
 import io.cairn.kernel.cluster.ClusterFacade;
 import io.cairn.kernel.cluster.FeatureGate;
 import io.cairn.kernel.cluster.JoinMode;
@@ -155,6 +156,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   private final MetricSource metrics;
   private final ServiceContext context;
   private final Rng rng;
+  private final AvailabilityMonitor availability;
   private final Optional<Scrub> scrub;
 
   /**
@@ -189,6 +191,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             options,
             consensus,
             statePublisher,
+            memberStatus,
             new TimeoutClassifier(
                 memberStatus,
                 consensus,
@@ -199,7 +202,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             requests,
             replica.traces,
             feature -> replica.members.membership().uses(feature));
-    ReadBarrier barrier = new ReadBarrier(consensus, statePublisher);
+    ReadBarrier barrier = new ReadBarrier(consensus, statePublisher, memberStatus);
     PeerHealth health = new NetworkHealth(parts.network(), consensus);
     PeerCalls calls = new PeerCalls(parts.network());
     this.peerInspection = new PeerInspection(calls);
@@ -237,6 +240,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
             background,
             environment.time(),
             environment.log());
+    this.availability = new AvailabilityMonitor(context, calls, replica.flush::flushedIndex);
     this.admission = new MemoryAdmission(context, calls);
     this.kv =
         new KvFacade(
@@ -344,7 +348,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
     consensus.start(replica.machine);
     replica.transfers.start();
     lease.start();
-    watch.start();
+    availability.start();
     autoCompaction.start();
     historyComparison.start();
   }
@@ -408,6 +412,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
       case PeerRequest.ContentHash question -> historyComparison.serve(question);
       case PeerRequest.Soundness _ ->
           CompletableFuture.completedFuture(replica.whenDamaged.soundness());
+      case PeerRequest.Serving _ -> CompletableFuture.completedFuture(availability.report());
       case PeerRequest.Contradicted(long revision) -> {
         replica.whenDamaged.contradicted(revision);
         yield CompletableFuture.completedFuture(new PeerResponse.NotNow());
@@ -419,6 +424,7 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
 
   /** Stops consensus, and makes all applied entries durable in the engine. */
   public void stop() {
+    availability.stop();
     replica.whenDamaged.stop();
     scrub.ifPresent(Scrub::stop);
     memberLifecycle.stop();
@@ -476,6 +482,16 @@ public final class Kernel implements StoreService, MetricSource, AutoCloseable {
   @Override
   public AuthFacade auth() {
     return auth;
+  }
+
+  @Override
+  public boolean isServing() {
+    return replica.memberStatus.availability().isServing();
+  }
+
+  /** From now on, the member sends its clients to other members while it cannot serve. */
+  public void enableRedirects() {
+    availability.enableRedirects();
   }
 
   /** Reaches the servers of the other members. */

@@ -93,6 +93,11 @@ record KernelMetrics(
         status.leadership().leader() != 0);
     gauge(
         sink,
+        "cairn_serving",
+        "0 while this member cannot serve and sends its clients to others, otherwise 1.",
+        status.availability().isServing());
+    gauge(
+        sink,
         "etcd_server_is_leader",
         "1 if this member is the leader, otherwise 0.",
         status.leadership().self());

@@ -6,6 +6,7 @@ import static io.cairn.spi.environment.EventLog.field;
 import dagger.Lazy;
 import io.cairn.archive.archiver.Archiver;
 import io.cairn.kernel.Kernel;
+import io.cairn.kernel.availability.AvailabilityReport;
 import io.cairn.kernel.cluster.IdAssignedException;
 import io.cairn.kernel.cluster.MemberIds;
 import io.cairn.kernel.directory.EngineDirectories;
@@ -256,6 +257,13 @@ public final class MemberRun implements AutoCloseable {
               + " that has had users or roles. Start without ETCD_ROOT_PASSWORD, its file and"
               + " --initial-users-file (in the chart, auth.users). Then run 'etcdctl user add"
               + " root', or 'user passwd root' if that user exists, and 'etcdctl auth enable'");
+    }
+    if (settings.upkeep().redirectsClients()) {
+      kernel.enableRedirects();
+      // Under this name, /readyz lists the same checks as etcd does.
+      host.addCheck(
+          "linearizable_read",
+          () -> AvailabilityReport.problems(kernel.memberStatus().availability()));
     }
     return new StartResult.Serving(kernel);
   }

@@ -35,9 +35,11 @@ public record MemberSettings(InitialCluster cluster, Log log, Start start, Upkee
    *
    * @param autoRepair whether it rebuilds a damaged engine
    * @param autoRejoin whether it obtains a new id when its log is lost
+   * @param redirectsClients whether it sends its clients to other members while it cannot serve
    * @param scrubNanos the period in which it verifies its whole engine; 0 for never
    */
-  public record Upkeep(boolean autoRepair, boolean autoRejoin, long scrubNanos) {
-    public static final Upkeep NONE = new Upkeep(false, false, 0);
+  public record Upkeep(
+      boolean autoRepair, boolean autoRejoin, boolean redirectsClients, long scrubNanos) {
+    public static final Upkeep NONE = new Upkeep(false, false, false, 0);
   }
 }

@@ -179,7 +179,7 @@ final class MemberRunTest {
                 cluster,
                 new MemberSettings.Log(100, 1000, 7000, true, true, 1 << 20, 100, 0),
                 MemberSettings.Start.ORDINARY,
-                new MemberSettings.Upkeep(true, true, 0)))
+                new MemberSettings.Upkeep(true, true, true, 0)))
         .environment(
             new Kernel.Environment(
                 time,

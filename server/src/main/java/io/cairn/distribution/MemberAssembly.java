@@ -191,6 +191,7 @@ final class MemberAssembly {
         new MemberSettings.Upkeep(
             config.get(RepairOptions.AUTO_REPAIR),
             config.get(RepairOptions.AUTO_REJOIN),
+            config.get(RepairOptions.REDIRECT_CLIENTS),
             config.get(RepairOptions.SCRUB_NANOS)));
   }
 

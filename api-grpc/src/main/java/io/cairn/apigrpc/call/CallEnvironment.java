@@ -36,6 +36,7 @@ public final class CallEnvironment {
   private final WatchMemoryLimiter watches;
   private final CallMetrics metrics;
   private final RequestTracer tracer;
+  private final RepeatedRequests repeats = new RepeatedRequests(System::nanoTime);
 
   /** The open streams that never end by themselves, in no particular order. */
   private final Set<EndlessCall> endless = ConcurrentHashMap.newKeySet();
@@ -100,6 +101,11 @@ public final class CallEnvironment {
   /** The memory limit for the output of watch streams. */
   public WatchMemoryLimiter watches() {
     return watches;
+  }
+
+  /** The requests that come back after this member has sent their clients elsewhere. */
+  public RepeatedRequests repeats() {
+    return repeats;
   }
 
   /** The counters of all methods. */

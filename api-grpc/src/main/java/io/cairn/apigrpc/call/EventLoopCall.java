@@ -55,6 +55,9 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
   public final Caller caller;
   private final MemoryAccount memory;
 
+  /** Whether etcd's Go client calls one of the store's own services. It declares its version. */
+  protected final boolean isFromGoClient;
+
   /** The next call in the {@link LoopQueue}. Only the queue uses this field. */
   @Nullable EventLoopCall nextInQueue;
 
@@ -98,6 +101,10 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
         RequestMetadata.caller(headers, call.getAttributes().get(RequestMetadata.IDENTITY), this);
     this.metrics =
         (MethodMetrics) Objects.requireNonNull(call.getMethodDescriptor().getSchemaDescriptor());
+    // Locks, elections and routes make several requests, so they cannot be repeated as a whole.
+    this.isFromGoClient =
+        RequestMetadata.apiVersion(headers) != null
+            && call.getMethodDescriptor().getFullMethodName().startsWith("etcdserverpb.");
     this.begunNanos = metrics.begun();
     RequestTracer tracer = environment.tracer();
     this.traced =
@@ -393,9 +400,14 @@ public abstract class EventLoopCall extends ServerCall.Listener<Bytes> implement
    * because DEADLINE_EXCEEDED triggers alerts, and CANCELLED does not.
    */
   private Status.Code codeWithoutResponse() {
-    return call instanceof CallDeadlines.Timed timed && timed.remainingNanos() < DEADLINE_NANOS
+    return remainingNanos() < DEADLINE_NANOS
         ? Status.Code.DEADLINE_EXCEEDED
         : Status.Code.CANCELLED;
+  }
+
+  /** The time until the client's deadline, or {@link Long#MAX_VALUE} if it has none. */
+  protected final long remainingNanos() {
+    return call instanceof CallDeadlines.Timed timed ? timed.remainingNanos() : Long.MAX_VALUE;
   }
 
   @Override

@@ -306,6 +306,12 @@ public final class StatusMapping {
         || reason instanceof Reason.ClientMemoryExhausted;
   }
 
+  /** Returns the status after which etcd's Go client repeats any request, at its next endpoint. */
+  public static Status redirected() {
+    return Status.DEADLINE_EXCEEDED.withDescription(
+        "cairn: this member cannot serve, and has not executed the request");
+  }
+
   /** Returns the status for an error that has no specific code in etcd. */
   static Status unknown(@Nullable String text) {
     return Status.UNKNOWN.withDescription(text);

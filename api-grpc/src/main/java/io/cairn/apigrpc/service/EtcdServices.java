@@ -51,7 +51,7 @@ public final class EtcdServices {
         inspection(store, environment),
         CoordinationServices.lock(new Locks(store), environment),
         CoordinationServices.election(new Elections(store), environment),
-        HealthCalls.service(store.cluster(), environment));
+        HealthCalls.service(store, environment));
   }
 
   private static ServerServiceDefinition kv(KvService kv, CallEnvironment environment) {

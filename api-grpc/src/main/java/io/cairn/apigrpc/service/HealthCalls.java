@@ -8,8 +8,8 @@ import io.cairn.apigrpc.wire.HealthMessages;
 import io.cairn.apigrpc.wire.Reply;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
-import io.cairn.spi.store.ClusterService;
 import io.cairn.spi.store.StoreException;
+import io.cairn.spi.store.StoreService;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerCall;
@@ -17,74 +17,83 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * gRPC's standard health service. As in etcd, it reports only on the server as a whole, under the
- * empty service name. The status is {@code SERVING} until the server starts draining. A learner
- * refuses health checks, so that health-based load balancers skip it.
+ * empty service name. The status is {@code SERVING} unless the member cannot serve or is draining.
+ * A learner refuses health checks, so that health-based load balancers skip it.
  */
 final class HealthCalls {
 
+  private static final int POLL_MILLIS = 250;
+
   private HealthCalls() {}
 
-  static ServerServiceDefinition service(ClusterService cluster, CallEnvironment environment) {
+  static ServerServiceDefinition service(StoreService store, CallEnvironment environment) {
     return new ServiceBuilder("grpc.health.v1.Health", environment)
-        .add("Check", MethodType.UNARY, calls(cluster, false))
-        .add("Watch", MethodType.SERVER_STREAMING, calls(cluster, true))
+        .add("Check", MethodType.UNARY, calls(store, false))
+        .add("Watch", MethodType.SERVER_STREAMING, calls(store, true))
         .unary(
             "List",
             HealthMessages::list,
-            (caller, request) -> statusOfServer(cluster, caller),
+            (caller, request) -> statusOfServer(store, caller),
             HealthMessages::statuses)
         .build();
   }
 
-  private static ServiceBuilder.CallFactory calls(ClusterService cluster, boolean watching) {
+  private static ServiceBuilder.CallFactory calls(StoreService store, boolean watching) {
     return (environment, call, headers) -> {
-      HealthCall health = new HealthCall(cluster, watching, environment, call, headers);
+      HealthCall health = new HealthCall(store, watching, environment, call, headers);
       call.request(2);
       return health;
     };
   }
 
   /**
-   * Completes with {@code SERVING}. Fails instead if this member would refuse every call from
-   * {@code caller}.
+   * Completes with the status. Fails instead if this member would refuse every call from {@code
+   * caller}.
    */
-  private static CompletionStage<ServingStatus> statusOfServer(
-      ClusterService cluster, Caller caller) {
+  private static CompletionStage<ServingStatus> statusOfServer(StoreService store, Caller caller) {
     // Health checks ignore credentials, even invalid credentials.
     Caller anonymous = new Caller(null, null, caller.requireLeader(), false, caller.call());
     // A learner must fail the health check. So make a call that learners refuse; the cheapest one
     // is listing the members.
-    return cluster
+    return store
+        .cluster()
         .list(anonymous, false)
-        .thenApply(members -> ServingStatus.SERVING)
+        .thenApply(_ -> servingStatus(store))
         .exceptionallyCompose(failure -> {
           Throwable cause = CallEnvironment.causeOf(failure);
           return cause instanceof StoreException refusal
                   && StatusMapping.concernsEveryCall(refusal.reason())
               ? CompletableFuture.failedFuture(refusal)
-              : CompletableFuture.completedFuture(ServingStatus.SERVING);
+              : CompletableFuture.completedFuture(servingStatus(store));
         });
+  }
+
+  private static ServingStatus servingStatus(StoreService store) {
+    return store.isServing() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
   }
 
   private static final class HealthCall extends EventLoopCall
       implements CallEnvironment.EndlessCall {
 
-    private final ClusterService cluster;
+    private final StoreService store;
     private final boolean watching;
     private @Nullable String service;
+    private @Nullable Future<?> timer;
 
     private HealthCall(
-        ClusterService cluster,
+        StoreService store,
         boolean watching,
         CallEnvironment environment,
         ServerCall<Bytes, Reply> call,
         Metadata headers) {
       super(environment, call, headers);
-      this.cluster = cluster;
+      this.store = store;
       this.watching = watching;
     }
 
@@ -107,7 +116,7 @@ final class HealthCalls {
         return;
       }
       var _ =
-          statusOfServer(cluster, caller)
+          statusOfServer(store, caller)
               .whenComplete((status, refusal) -> loop.execute(() -> respond(name, refusal)));
     }
 
@@ -118,12 +127,30 @@ final class HealthCalls {
       if (refusal != null) {
         fail(refusal);
       } else if (watching) {
-        var _ = tell(name.isEmpty() ? ServingStatus.SERVING : ServingStatus.SERVICE_UNKNOWN);
+        if (name.isEmpty()) {
+          follow(ServingStatus.SERVICE_UNKNOWN);
+        } else {
+          var _ = tell(ServingStatus.SERVICE_UNKNOWN);
+        }
         environment.opened(this);
       } else if (!name.isEmpty()) {
         close(StatusMapping.unknownHealthService());
-      } else if (tell(ServingStatus.SERVING)) {
+      } else if (tell(servingStatus(store))) {
         closeOk();
+      }
+    }
+
+    /** Reports each change of the status, while the client reads. */
+    private void follow(ServingStatus told) {
+      if (isClosed()) {
+        return;
+      }
+      ServingStatus status =
+          told == ServingStatus.SERVICE_UNKNOWN || call.isReady() ? servingStatus(store) : told;
+      if (status == told || tell(status)) {
+        timer =
+            loop.loop()
+                .schedule(() -> run(() -> follow(status)), POLL_MILLIS, TimeUnit.MILLISECONDS);
       }
     }
 
@@ -149,12 +176,15 @@ final class HealthCalls {
 
     @Override
     public void proceed() {
-      // There is nothing to do: the only response is sent when the request arrives.
+      // There is nothing to do: the request and the timer cause the responses.
     }
 
     @Override
     public void release() {
       environment.closed(this);
+      if (timer != null) {
+        timer.cancel(false);
+      }
     }
   }
 }

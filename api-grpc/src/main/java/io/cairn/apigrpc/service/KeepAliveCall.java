@@ -138,6 +138,11 @@ final class KeepAliveCall extends EventLoopCall
   }
 
   @Override
+  public boolean triesOtherMembers() {
+    return isFromGoClient;
+  }
+
+  @Override
   public void release() {
     environment.closed(this);
     if (renewals != null) {

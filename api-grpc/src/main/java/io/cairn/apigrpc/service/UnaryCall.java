@@ -20,6 +20,7 @@ import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.tracing.TracedRequest;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -68,6 +69,9 @@ final class UnaryCall<Q, R> extends EventLoopCall
    * the store responds immediately, this field stays null.
    */
   private @Nullable MemoryCharge charge;
+
+  // Whether the client has no other member. Any thread may set this, and none clears it.
+  private volatile boolean isCaptive;
 
   private long requestBytes;
 
@@ -150,6 +154,31 @@ final class UnaryCall<Q, R> extends EventLoopCall
       require(charge, PENDING_BYTES + requestBytes);
     }
     request = decoded;
+    if (isFromGoClient && environment.repeats().isActive()) {
+      isCaptive =
+          environment.repeats().arrived(remoteAddress(), message.hashCode(), remainingNanos());
+    }
+  }
+
+  @Override
+  public boolean triesOtherMembers() {
+    if (isFromGoClient
+        && !isCaptive
+        && environment.repeats().isActive()
+        && environment.repeats().isCaptive(remoteAddress())) {
+      isCaptive = true;
+    }
+    return isFromGoClient && !isCaptive;
+  }
+
+  @Override
+  public Status statusOf(Throwable failure) {
+    Status status = super.statusOf(failure);
+    if (status.getCode() != Status.Code.DEADLINE_EXCEEDED || !triesOtherMembers()) {
+      return status;
+    }
+    environment.repeats().refused();
+    return StatusMapping.redirected();
   }
 
   @Override

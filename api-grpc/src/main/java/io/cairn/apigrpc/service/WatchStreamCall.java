@@ -139,6 +139,11 @@ abstract class WatchStreamCall extends EventLoopCall implements CallEnvironment.
   }
 
   @Override
+  public final boolean triesOtherMembers() {
+    return isFromGoClient;
+  }
+
+  @Override
   public void release() {
     environment.closed(this);
     WatchStream watchers = stream;

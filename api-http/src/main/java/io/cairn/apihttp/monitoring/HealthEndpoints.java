@@ -47,6 +47,8 @@ public final class HealthEndpoints {
       new DefaultHttpHeaders().set("X-Content-Type-Options", "nosniff");
 
   private static final String STARTING = "the member is starting";
+  private static final String LINEARIZABLE_READ = "linearizable_read";
+  private static final String NOT_SERVING = "the member cannot serve; its log says why";
   private static final String NO_LEADER = "RAFT NO LEADER";
 
   private final Startup startup;
@@ -70,7 +72,7 @@ public final class HealthEndpoints {
     live.put("serializable_read", store -> read(store, true));
     ready.put("data_corruption", HealthEndpoints::corruption);
     ready.put("serializable_read", store -> read(store, true));
-    ready.put("linearizable_read", store -> read(store, false));
+    ready.put(LINEARIZABLE_READ, store -> read(store, false));
     ready.put("non_learner", HealthEndpoints::learner);
   }
 
@@ -127,6 +129,17 @@ public final class HealthEndpoints {
       String path, Map<String, Check> checks, boolean verbose, HttpResponder response) {
     Map<String, CompletableFuture<@Nullable String>> running = new LinkedHashMap<>();
     GatewayServices services = startup.services();
+    if (services != null
+        && !services.store().isServing()
+        && checks.containsKey(LINEARIZABLE_READ)) {
+      // The other checks may hang on the disk.
+      report(
+          path,
+          Map.of(LINEARIZABLE_READ, done(NOT_SERVING).toCompletableFuture()),
+          verbose,
+          response);
+      return;
+    }
     String whileStarting = path.startsWith("/livez") ? null : STARTING;
     checks.forEach((name, check) ->
         running.put(
@@ -232,6 +245,9 @@ public final class HealthEndpoints {
   }
 
   private static CompletionStage<@Nullable String> read(StoreService store, boolean serializable) {
+    if (!serializable && !store.isServing()) {
+      return done(NOT_SERVING);
+    }
     RangeRequest first =
         new RangeRequest(
             KeyRange.ALL,

@@ -89,8 +89,7 @@ public final class AuthFacade implements AuthService {
       case AuthRequest.Status _ ->
           read(caller, (identity, users) -> null, (users, header) -> status(users, header));
       case AuthRequest.Authenticate login ->
-          StoreFutures.then(
-              context.barrier().pass(caller.call()), state -> login(caller, login, logins));
+          StoreFutures.then(context.barrier().pass(caller), state -> login(caller, login, logins));
       case AuthRequest.UserGet(String name) ->
           read(
               caller,
@@ -149,7 +148,7 @@ public final class AuthFacade implements AuthService {
     return check
         .get()
         .exceptionallyCompose(
-            _ -> StoreFutures.then(context.barrier().pass(caller.call()), _ -> check.get()));
+            _ -> StoreFutures.then(context.barrier().pass(caller), _ -> check.get()));
   }
 
   /**
@@ -209,7 +208,7 @@ public final class AuthFacade implements AuthService {
 
   private CompletableFuture<AuthResult> read(Caller caller, Check check, Responder responder) {
     return StoreFutures.then(
-        context.barrier().pass(caller.call()),
+        context.barrier().pass(caller),
         state ->
             context
                 .callers()
@@ -275,7 +274,7 @@ public final class AuthFacade implements AuthService {
       return StoreFutures.refused(new Reason.PasswordTooLong());
     }
     return StoreFutures.then(
-        context.barrier().pass(caller.call()),
+        context.barrier().pass(caller),
         state ->
             context
                 .callers()
@@ -296,7 +295,7 @@ public final class AuthFacade implements AuthService {
     return caller.token() == null || !users().enabled()
         ? identifyAndPropose(caller, request)
         : StoreFutures.then(
-            context.barrier().pass(caller.call()), state -> identifyAndPropose(caller, request));
+            context.barrier().pass(caller), state -> identifyAndPropose(caller, request));
   }
 
   private CompletableFuture<AuthResult> identifyAndPropose(Caller caller, AuthRequest request) {

@@ -75,7 +75,7 @@ public final class ClusterFacade implements ClusterService {
       return StoreFutures.refused(refusal);
     }
     return linearizable
-        ? StoreFutures.then(context.barrier().pass(caller.call()), state -> listKnown(caller))
+        ? StoreFutures.then(context.barrier().pass(caller), state -> listKnown(caller))
         : listKnown(caller);
   }
 

@@ -17,6 +17,7 @@ import io.cairn.kernel.request.Quota;
 import io.cairn.kernel.request.ReadBarrier;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
+import io.cairn.kernel.request.WaitingRequests;
 import io.cairn.kernel.state.ReadLanes;
 import io.cairn.kernel.state.RecordReader;
 import io.cairn.kernel.state.RevisionPins;
@@ -308,9 +309,8 @@ public final class KvFacade implements KvService {
   private <R> CompletableFuture<R> propose(Caller caller, Command<R> command) {
     AnswerRoom room = caller.call().room();
     return callers.view().enabled()
-        ? callers.identify(
-            caller, identity -> proposer.propose(command, identity, room, caller.call().memory()))
-        : proposer.propose(command, Identity.ANONYMOUS, room, caller.call().memory());
+        ? callers.identify(caller, identity -> proposer.propose(command, identity, room, caller))
+        : proposer.propose(command, Identity.ANONYMOUS, room, caller);
   }
 
   /**
@@ -325,8 +325,16 @@ public final class KvFacade implements KvService {
     return serializable || barrier.tryPass() != null
         ? callers.read(caller, permission(operation), read)
         : StoreFutures.then(
-            barrier.pass(caller.call()),
-            state -> callers.read(caller, permission(operation), read));
+            barrier.pass(caller),
+            _ -> redirectable(caller, callers.read(caller, permission(operation), read)));
+  }
+
+  /** Lets a read that hangs in the engine move to another member. */
+  private <R> CompletableFuture<R> redirectable(Caller caller, CompletableFuture<R> read) {
+    if (caller.call().triesOtherMembers()) {
+      memberStatus.waiting().add(WaitingRequests.Kind.READ, caller, read);
+    }
+    return read;
   }
 
   /**

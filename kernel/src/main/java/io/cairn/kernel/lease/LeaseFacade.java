@@ -11,12 +11,12 @@ import io.cairn.kernel.peer.PeerRequest;
 import io.cairn.kernel.peer.PeerResponse;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.MemberStatus;
-import io.cairn.kernel.request.NoLeaderNotifier;
 import io.cairn.kernel.request.Proposer;
 import io.cairn.kernel.request.Quota;
 import io.cairn.kernel.request.ReadBarrier;
 import io.cairn.kernel.request.ServiceContext;
 import io.cairn.kernel.request.StoreFutures;
+import io.cairn.kernel.request.WaitingRequests;
 import io.cairn.kernel.state.ReadLanes;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.auth.AccessView;
@@ -35,7 +35,10 @@ import io.cairn.spi.store.LeaseService;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.ResponseHeader;
 import io.cairn.spi.store.StoreException;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -66,10 +69,13 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   private final LeaseCheckpointer checkpointer;
   private final boolean writesCheckpoints;
   private final LeaderForwarder leaderForwarder;
-  private final NoLeaderNotifier noLeaderNotifier;
+
   private final LeaseIds ids;
   private final long minTtlSeconds;
   private final LeaseMetrics metrics = new LeaseMetrics();
+
+  // For each open stream, the action that ends it if this member cannot serve it.
+  private final Set<Runnable> streams = Collections.synchronizedSet(new LinkedHashSet<>());
 
   /**
    * Subscribes to the lease registry, to published states and to changes of the leader. The service
@@ -107,14 +113,15 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
         new LeaseExpiry(clock, proposer, scheduler, lane, options.requestTimeoutMillis(), probe);
     this.writesCheckpoints = options.cluster().leaseCheckpoints();
     this.leaderForwarder = new LeaderForwarder(context, renewer::isKeeping, calls, lane);
-    this.noLeaderNotifier =
-        new NoLeaderNotifier(memberStatus, scheduler, lane, options.electionMillis());
+
     this.ids = new LeaseIds(options.memberId(), context.time());
     this.minTtlSeconds = minTtlSeconds(options.electionMillis());
     PrimaryLessor primaryLessor =
         new PrimaryLessor(registry, clock, statePublisher, options.electionMillis());
     registry.listen(clock);
     registry.listen(metrics);
+    memberStatus.whenAvailabilityChanges(
+        () -> lane.execute(() -> List.copyOf(streams).forEach(Runnable::run)));
     memberStatus.listen(primaryLessor::leadership);
     statePublisher.listen((before, after) -> primaryLessor.published(after));
   }
@@ -132,7 +139,6 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
     if (writesCheckpoints) {
       lane.execute(checkpointer::start);
     }
-    noLeaderNotifier.start();
   }
 
   /** Reports the lease metrics to {@code sink}. */
@@ -144,7 +150,6 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
   @Override
   public void close() {
     leaderForwarder.stop();
-    noLeaderNotifier.stop();
     clock.demote();
     lane.execute(expiry::stop);
     lane.execute(checkpointer::stop);
@@ -191,19 +196,32 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
   private CompletableFuture<KeptAlive> renew(Caller caller, long id) {
     // As in etcd, the header's revision is sampled before the renewal.
-    return leaderForwarder.run(caller, new RenewalWork(id, statePublisher.state().revision()));
+    CompletableFuture<KeptAlive> renewal =
+        leaderForwarder.run(caller, new RenewalWork(id, statePublisher.state().revision()));
+    memberStatus.waiting().add(WaitingRequests.Kind.RENEWAL, caller, renewal);
+    return renewal;
   }
 
   @Override
   public Renewals open(Caller caller, Consumer<Reason> end) {
-    Reason refusal = memberStatus.rejectionFor(caller);
+    // Other streams fail with their first renewal, a tick later. That paces the Go client, which
+    // repeats a single renewal without a pause.
+    Reason refusal =
+        caller.requireLeader() ? memberStatus.availability().endOfRenewals(caller) : null;
+    if (refusal == null) {
+      refusal = memberStatus.rejectionFor(caller);
+    }
     if (refusal != null) {
       throw new StoreException(refusal);
     }
-    Runnable lost = () -> end.accept(new Reason.NoLeader());
-    if (caller.requireLeader()) {
-      noLeaderNotifier.add(lost);
-    }
+    Runnable endIfUnavailable =
+        () -> {
+          Reason reason = memberStatus.availability().endOfRenewals(caller);
+          if (reason != null) {
+            end.accept(reason);
+          }
+        };
+    streams.add(endIfUnavailable);
     // Check for a leader when the stream opens, but not for each keep-alive. Otherwise a leader
     // election would close the stream.
     Caller withoutLeaderRequirement =
@@ -219,7 +237,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
       @Override
       public void close() {
-        noLeaderNotifier.remove(lost);
+        streams.remove(endIfUnavailable);
       }
     };
   }
@@ -230,7 +248,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
         caller,
         identity ->
             StoreFutures.then(
-                leaderForwarder.run(caller, new TimeToLiveWork(caller, id, keys)),
+                askTimeToLive(caller, id, keys),
                 // Keys may be attached to the lease while the request runs, so check the permission
                 // against the keys that the response actually contains.
                 found -> {
@@ -240,6 +258,13 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
                       ? StoreFutures.refused(denied)
                       : CompletableFuture.completedFuture(found);
                 }));
+  }
+
+  private CompletableFuture<TimeToLive> askTimeToLive(Caller caller, long id, boolean keys) {
+    CompletableFuture<TimeToLive> found =
+        leaderForwarder.run(caller, new TimeToLiveWork(caller, id, keys));
+    memberStatus.waiting().add(WaitingRequests.Kind.READ, caller, found);
+    return found;
   }
 
   @Override
@@ -347,7 +372,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
       if (result instanceof PeerResponse.TimeToLive(long ttl, long granted, List<Bytes> _)) {
         return keys
             ? StoreFutures.then(
-                barrier.pass(caller.call()), state -> reads.run(() -> withKeys(ttl, granted)))
+                barrier.pass(caller), state -> reads.run(() -> withKeys(ttl, granted)))
             : CompletableFuture.completedFuture(
                 new TimeToLive(header(), id, ttl, granted, List.of()));
       }

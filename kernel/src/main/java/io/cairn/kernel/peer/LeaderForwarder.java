@@ -11,13 +11,17 @@ import io.cairn.spi.environment.TimeSource;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
  * Executes requests that only the leader can serve. A request runs locally if this member is the
- * leader, and is forwarded to the leader otherwise. If there is no leader or no response, the
- * request is retried until it times out. Requests must therefore be idempotent.
+ * leader, and is forwarded to the leader otherwise. If there is no leader, a new leader or no
+ * response, the request is retried until it times out. Requests must therefore be idempotent.
  */
 @ThreadSafe
 public final class LeaderForwarder {
@@ -57,6 +61,10 @@ public final class LeaderForwarder {
   private final TimeSource time;
   private final long timeoutNanos;
   private final long attemptNanos;
+  // For each request that awaits the response of a leader, the action that tries it again. The
+  // thread that removes an action continues the request.
+  private final Set<Runnable> forwarded = Collections.synchronizedSet(new LinkedHashSet<>());
+
   // Set once when the kernel stops; checked at the beginning of each attempt.
   private volatile boolean stopped;
 
@@ -79,6 +87,15 @@ public final class LeaderForwarder {
     // try the next leader. Allow two election timeouts, plus one second for the leader to apply its
     // committed entries.
     this.attemptNanos = (2L * options.electionMillis() + 1000) * NANOS_PER_MILLI;
+    context.memberStatus().listen(_ -> leaderChanged());
+  }
+
+  private void leaderChanged() {
+    for (Runnable again : List.copyOf(forwarded)) {
+      if (forwarded.remove(again)) {
+        again.run();
+      }
+    }
   }
 
   /** Executes {@code work} on the leader. The first attempt starts immediately. */
@@ -99,7 +116,7 @@ public final class LeaderForwarder {
       refuse(result, new Reason.Stopped());
       return;
     }
-    if (caller.call().ended()) {
+    if (result.isDone() || caller.call().ended()) {
       refuse(result, new Reason.CallCanceled());
       return;
     }
@@ -113,6 +130,7 @@ public final class LeaderForwarder {
       again.run();
       return;
     }
+    forwarded.add(again);
     var _ =
         calls
             .ask(
@@ -123,6 +141,9 @@ public final class LeaderForwarder {
                 StoreFutures.run(
                     result,
                     () -> {
+                      if (!forwarded.remove(again)) {
+                        return;
+                      }
                       if (failure == null) {
                         take(peerResponse, result, work, again);
                       } else {
@@ -142,6 +163,7 @@ public final class LeaderForwarder {
           PeerResponse.Inspected _,
           PeerResponse.CompactionHash _,
           PeerResponse.Sound _,
+          PeerResponse.Serving _,
           PeerResponse.MemoryLimits _ ->
           StoreFutures.relay(result(peerResponse, work), result);
     }

@@ -32,6 +32,7 @@ final class PeerCodec {
   private static final byte INSPECT = 15;
   private static final byte SOUNDNESS = 20;
   private static final byte CONTRADICTED = 21;
+  private static final byte SERVING = 22;
   private static final int HEAD_BYTES = 2;
 
   /**
@@ -57,6 +58,8 @@ final class PeerCodec {
       case PeerRequest.CompactionHash(long revision) -> message(COMPACTION_HASH, revision);
       case PeerRequest.ContentHash(long revision) -> message(CONTENT_HASH, revision);
       case PeerRequest.Soundness() -> message(SOUNDNESS);
+      // Earlier releases ignore the field, and their response proves that they can be reached.
+      case PeerRequest.Serving() -> message(SOUNDNESS, SERVING);
       case PeerRequest.Contradicted(long revision) -> message(CONTRADICTED, revision);
       case PeerRequest.MemoryLimits() -> message(MEMORY_LIMITS);
       case PeerRequest.Trace(long requestId, String context) -> trace(requestId, context);
@@ -79,7 +82,10 @@ final class PeerCodec {
         case COMPACTION_HASH -> new PeerRequest.CompactionHash(in.getLong());
         case CONTENT_HASH -> new PeerRequest.ContentHash(in.getLong());
         case MEMORY_LIMITS -> new PeerRequest.MemoryLimits();
-        case SOUNDNESS -> new PeerRequest.Soundness();
+        case SOUNDNESS ->
+            in.hasRemaining() && in.getLong() == SERVING
+                ? new PeerRequest.Serving()
+                : new PeerRequest.Soundness();
         case CONTRADICTED -> new PeerRequest.Contradicted(in.getLong());
         case TRACE -> new PeerRequest.Trace(in.getLong(), US_ASCII.decode(in).toString());
         default -> throw new IllegalArgumentException("unknown request type " + kind);
@@ -105,6 +111,7 @@ final class PeerCodec {
         yield number < 0 ? message(NOT_NOW) : message(REFUSED, number);
       }
       case PeerResponse.Sound() -> message(SOUNDNESS);
+      case PeerResponse.Serving(boolean isPrompt) -> message(SERVING, isPrompt ? 1 : 0);
       case PeerResponse.NotNow() -> message(NOT_NOW);
     };
   }
@@ -127,6 +134,7 @@ final class PeerCodec {
         case MEMORY_LIMITS -> new PeerResponse.MemoryLimits(in.getLong(), in.getLong());
         case REFUSED -> refused(in.getLong());
         case SOUNDNESS -> new PeerResponse.Sound();
+        case SERVING -> new PeerResponse.Serving(in.getLong() != 0);
         case NOT_NOW -> new PeerResponse.NotNow();
         default -> throw new IllegalArgumentException("unknown response type " + kind);
       };

@@ -27,6 +27,11 @@ public sealed interface PeerRequest {
   /** Asks whether the member's storage engine is free of known damage. */
   record Soundness() implements PeerRequest {}
 
+  /**
+   * Asks whether the member serves promptly. An earlier release responds as to {@link Soundness}.
+   */
+  record Serving() implements PeerRequest {}
+
   /** Tells the receiver that its data at {@code revision} differs from the data of a majority. */
   record Contradicted(long revision) implements PeerRequest {}
 

@@ -52,6 +52,9 @@ public sealed interface PeerResponse {
   /** As far as the member knows, its storage engine is undamaged. */
   record Sound() implements PeerResponse {}
 
+  /** The response to {@link PeerRequest.Serving}. */
+  record Serving(boolean isPrompt) implements PeerResponse {}
+
   /** The response to {@link PeerRequest.Inspect}. */
   record Inspected(Bytes content) implements PeerResponse {}
 

@@ -13,9 +13,9 @@ import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.consensus.Consensus;
 import io.cairn.spi.environment.ThreadSafe;
 import io.cairn.spi.environment.TimeSource;
-import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,6 +35,7 @@ public final class ConsensusProposer implements Proposer {
 
   private final Consensus consensus;
   private final StatePublisher statePublisher;
+  private final MemberStatus memberStatus;
   private final TimeoutClassifier timeoutClassifier;
   private final RequestMetrics metrics;
   private final ProposalObserver observer;
@@ -51,12 +52,14 @@ public final class ConsensusProposer implements Proposer {
       KernelOptions options,
       Consensus consensus,
       StatePublisher statePublisher,
+      MemberStatus memberStatus,
       TimeoutClassifier timeoutClassifier,
       TimeSource time,
       RequestMetrics metrics,
       ProposalObserver observer,
       Predicate<Feature> inUse) {
     this.inUse = inUse;
+    this.memberStatus = memberStatus;
     this.observer = observer;
     this.consensus = consensus;
     this.statePublisher = statePublisher;
@@ -76,12 +79,23 @@ public final class ConsensusProposer implements Proposer {
 
   @Override
   public <R> CompletableFuture<R> propose(Command<R> command, Identity identity, AnswerRoom room) {
-    return propose(command, identity, room, MemoryAccount.UNLIMITED);
+    return submit(command, identity, room, Caller.LOCAL);
   }
 
   @Override
   public <R> CompletableFuture<R> propose(
-      Command<R> command, Identity identity, AnswerRoom room, MemoryAccount client) {
+      Command<R> command, Identity identity, AnswerRoom room, Caller caller) {
+    Reason refusal = memberStatus.availability().refusalOfRequest(caller);
+    if (refusal != null) {
+      return StoreFutures.refused(refusal);
+    }
+    CompletableFuture<R> result = submit(command, identity, room, caller);
+    memberStatus.waiting().add(WaitingRequests.Kind.WRITE, caller, result);
+    return result;
+  }
+
+  private <R> CompletableFuture<R> submit(
+      Command<R> command, Identity identity, AnswerRoom room, Caller caller) {
     if (consensus.status().committedIndex()
         > statePublisher.state().appliedIndex() + APPLY_LAG_MAX) {
       return StoreFutures.refused(new Reason.TooManyRequests());
@@ -104,7 +118,8 @@ public final class ConsensusProposer implements Proposer {
             payload.length() > LARGE_BYTES ? decoded(payload) : command,
             identity,
             room,
-            client,
+            caller.call(),
+            memberStatus,
             payload,
             timeoutClassifier,
             metrics);

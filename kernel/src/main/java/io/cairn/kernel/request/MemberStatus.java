@@ -31,11 +31,14 @@ public final class MemberStatus {
   private final boolean learnerServesReads;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> withdrawalActions = new CopyOnWriteArrayList<>();
+  private final List<Runnable> availabilityActions = new CopyOnWriteArrayList<>();
+  private final WaitingRequests waiting = new WaitingRequests();
   // The apply lane writes `leadership` and `learner`. Any thread may read the fields below, which
   // need not be consistent with each other.
   private volatile Leadership leadership = Leadership.NONE;
   private volatile boolean learner;
   private volatile boolean isWithdrawn;
+  private volatile Availability availability = Availability.FULL;
   private final LongAdder leaderChanges = new LongAdder();
 
   /** Creates the status of a member that does not know a leader yet. */
@@ -111,6 +114,27 @@ public final class MemberStatus {
   /** Registers an action to run whenever {@link #withdraw} is called. The action must not block. */
   public void whenWithdrawn(Runnable action) {
     withdrawalActions.add(action);
+  }
+
+  /** Whether this member can serve at the moment. */
+  public Availability availability() {
+    return availability;
+  }
+
+  /** Publishes a change of the availability. Only one lane may call this method. */
+  public void availability(Availability next) {
+    availability = next;
+    availabilityActions.forEach(Runnable::run);
+  }
+
+  /** Registers an action to run after each change of the availability. It must not block. */
+  public void whenAvailabilityChanges(Runnable action) {
+    availabilityActions.add(action);
+  }
+
+  /** The requests that wait on this member. */
+  public WaitingRequests waiting() {
+    return waiting;
   }
 
   /** Adds a listener, which is first called at the next change. */

@@ -5,9 +5,9 @@ import io.cairn.kernel.command.Command;
 import io.cairn.kernel.metrics.OperationKind;
 import io.cairn.kernel.metrics.RequestMetrics;
 import io.cairn.spi.auth.Identity;
-import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,8 @@ public final class PendingCommand<R> extends PendingResult<R> {
   private final Command<R> command;
   private final Identity identity;
   private final AnswerRoom room;
-  private final MemoryAccount client;
+  private final Caller.Call call;
+  private final MemberStatus memberStatus;
   private final RequestMetrics metrics;
   private final long begunNanos;
 
@@ -26,7 +27,8 @@ public final class PendingCommand<R> extends PendingResult<R> {
       Command<R> command,
       Identity identity,
       AnswerRoom room,
-      MemoryAccount client,
+      Caller.Call call,
+      MemberStatus memberStatus,
       Bytes payload,
       @Nullable TimeoutClassifier timeoutClassifier,
       RequestMetrics metrics) {
@@ -34,14 +36,21 @@ public final class PendingCommand<R> extends PendingResult<R> {
     this.command = command;
     this.identity = identity;
     this.room = room;
-    this.client = client;
+    this.call = call;
+    this.memberStatus = memberStatus;
     this.metrics = metrics;
     this.begunNanos = metrics.begun();
   }
 
   @Override
   public boolean isFromBusyClient() {
-    return client.isHeavy();
+    return call.memory().isHeavy();
+  }
+
+  @Override
+  public boolean isRecalled() {
+    // A write whose caller has been told of a timeout should not take effect much later.
+    return isDone() || (!memberStatus.availability().isServing() && call.triesOtherMembers());
   }
 
   /**

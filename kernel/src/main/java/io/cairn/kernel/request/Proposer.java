@@ -5,7 +5,6 @@ import io.cairn.kernel.command.Command;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.ConfigurationChange;
 import io.cairn.spi.environment.ThreadSafe;
-import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
 import java.util.concurrent.CompletableFuture;
@@ -30,10 +29,10 @@ public interface Proposer {
 
   /**
    * Proposes a client's command. The command is refused if the proposal queue is almost full and
-   * {@code client} already uses a lot of memory.
+   * {@code caller} already uses a lot of memory, or if the caller should use another member.
    */
   default <R> CompletableFuture<R> propose(
-      Command<R> command, Identity identity, AnswerRoom room, MemoryAccount client) {
+      Command<R> command, Identity identity, AnswerRoom room, Caller caller) {
     return propose(command, identity, room);
   }
 
@@ -42,7 +41,7 @@ public interface Proposer {
    * this method only for commands with small responses.
    */
   default <R> CompletableFuture<R> propose(Command<R> command, Identity identity, Caller caller) {
-    return propose(command, identity, AnswerRoom.UNBOUNDED, caller.call().memory());
+    return propose(command, identity, AnswerRoom.UNBOUNDED, caller);
   }
 
   /**

@@ -10,7 +10,6 @@ import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,14 +18,20 @@ import org.jspecify.annotations.Nullable;
  */
 @ThreadSafe
 public final class ReadBarrier {
+  /** The number of leaders that a read tries. Each may take the request timeout. */
+  private static final int LEADERS_MAX = 3;
+
   private final Consensus consensus;
+  private final MemberStatus memberStatus;
   private final StatePublisher statePublisher;
 
   /**
    * Creates a barrier that gets the read index from {@code consensus}, and waits until {@code
    * statePublisher} has reached that index.
    */
-  public ReadBarrier(Consensus consensus, StatePublisher statePublisher) {
+  public ReadBarrier(
+      Consensus consensus, StatePublisher statePublisher, MemberStatus memberStatus) {
+    this.memberStatus = memberStatus;
     this.consensus = consensus;
     this.statePublisher = statePublisher;
   }
@@ -50,40 +55,62 @@ public final class ReadBarrier {
    * for the member's internal reads. The future completes on the apply lane or on a consensus lane.
    */
   public CompletableFuture<State> pass() {
-    return pass(Caller.Call.ENDLESS);
+    State now = tryPass();
+    return now != null
+        ? CompletableFuture.completedFuture(now)
+        : await(Caller.Call.ENDLESS, 1, new CompletableFuture<>());
   }
 
   /**
    * Waits until a linearizable read is possible, and provides the state to read. The future
-   * completes on the executor of {@code call}, so that reads do not occupy the apply lane or the
-   * consensus lanes. Any failure is a {@link StoreException}. If the call ends during the wait, the
-   * future may fail with {@link Reason.CallCanceled}.
+   * completes on the caller's executor, so that reads do not occupy the apply lane or the consensus
+   * lanes. Any failure is a {@link StoreException}. If the call ends during the wait, the future
+   * may fail with {@link Reason.CallCanceled}.
    */
-  public CompletableFuture<State> pass(Caller.Call call) {
-    Executor executor = call.executor();
+  public CompletableFuture<State> pass(Caller caller) {
     State now = tryPass();
     if (now != null) {
       return CompletableFuture.completedFuture(now);
     }
+    Reason refusal = memberStatus.availability().refusalOfRequest(caller);
+    if (refusal != null) {
+      return StoreFutures.refused(refusal);
+    }
+    // A caller that requires a leader wants to learn of its loss.
+    CompletableFuture<State> reached =
+        await(caller.call(), caller.requireLeader() ? 1 : LEADERS_MAX, new CompletableFuture<>());
+    memberStatus.waiting().add(WaitingRequests.Kind.READ, caller, reached);
     CompletableFuture<State> passed = new CompletableFuture<>();
+    var _ =
+        reached.whenComplete(
+            (_, _) -> caller.call().executor().execute(() -> StoreFutures.relay(reached, passed)));
+    return passed;
+  }
+
+  /** Completes and returns {@code reached}, after asking at most {@code leaders} leaders. */
+  private CompletableFuture<State> await(
+      Caller.Call call, int leaders, CompletableFuture<State> reached) {
     consensus
         .readIndex()
         .whenComplete((index, failure) -> {
-          if (failure != null) {
-            StoreException refusal = new StoreException(reasonOf(failure));
-            executor.execute(() -> passed.completeExceptionally(refusal));
-          } else {
+          if (failure == null) {
             // If the call ends during the wait, fail the future instead of leaving it pending.
             // Resources such as the memory of a large request are released only when the future
             // completes.
             statePublisher.whenApplied(
                 Math.max(index, statePublisher.exposedIndex()),
-                call::ended,
-                state -> executor.execute(() -> passed.complete(state)),
-                () -> executor.execute(() -> passed.completeExceptionally(canceled())));
+                () -> reached.isDone() || call.ended(),
+                reached::complete,
+                () -> reached.completeExceptionally(canceled()));
+          } else if (reasonOf(failure) instanceof Reason.LeaderChanged
+              && leaders > 1
+              && !reached.isDone()) {
+            var _ = await(call, leaders - 1, reached);
+          } else {
+            reached.completeExceptionally(new StoreException(reasonOf(failure)));
           }
         });
-    return passed;
+    return reached;
   }
 
   private static StoreException canceled() {

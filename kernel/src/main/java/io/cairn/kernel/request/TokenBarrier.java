@@ -45,7 +45,7 @@ public final class TokenBarrier implements Authenticator {
     return authenticator.issuedAt(caller) <= statePublisher.state().appliedIndex()
         ? authenticator.identify(caller, access.view())
         : StoreFutures.then(
-            barrier.pass(caller.call()),
+            barrier.pass(caller),
             state -> authenticator.identify(caller, access.view()).toCompletableFuture());
   }
 }

@@ -95,7 +95,7 @@ public final class EngineFlusher implements FlushedEngine {
   // while `queue` is held.
   private final Object commits = new Object();
   private StorageEngine engine;
-  private long committedIndex;
+  private volatile long committedIndex; // Any thread may read it, as a sign of progress.
   private long bytesSinceBarrier;
   // The bytes written to the consensus log since the last barrier. They include entries that write
   // no record, such as failed comparisons.
@@ -311,6 +311,11 @@ public final class EngineFlusher implements FlushedEngine {
   @Override
   public long durableIndex() {
     return durableIndex;
+  }
+
+  /** The index of the last entry whose effects the engine has, whether or not they are durable. */
+  public long flushedIndex() {
+    return committedIndex;
   }
 
   @Override

@@ -192,8 +192,4 @@ final class ClientStream implements WatchStream {
   Caller caller() {
     return caller;
   }
-
-  boolean demandsLeader() {
-    return caller.requireLeader();
-  }
 }

@@ -84,11 +84,6 @@ public final class WatchFacade implements WatchService, AutoCloseable {
     memberStatus.whenWithdrawn(hub::close);
   }
 
-  /** Starts to monitor streams that require a leader. */
-  public void start() {
-    hub.start();
-  }
-
   /** Ends all streams. */
   @Override
   public void close() {
@@ -97,7 +92,10 @@ public final class WatchFacade implements WatchService, AutoCloseable {
 
   @Override
   public WatchStream open(Caller caller, Runnable wake) {
-    Reason refusal = memberStatus.rejectionOfRead(caller);
+    Reason refusal = memberStatus.availability().endOfWatch(caller);
+    if (refusal == null) {
+      refusal = memberStatus.rejectionOfRead(caller);
+    }
     if (refusal != null) {
       throw new StoreException(refusal);
     }
@@ -116,6 +114,7 @@ public final class WatchFacade implements WatchService, AutoCloseable {
       stream.charge().close();
       throw new StoreException(new Reason.Stopped());
     }
+    hub.endIfUnavailable(stream); // The availability may have changed meanwhile.
     return stream;
   }
 

@@ -4,7 +4,6 @@ package io.cairn.kernel.watch;
 import io.cairn.kernel.records.RecentCursor;
 import io.cairn.kernel.request.Callers;
 import io.cairn.kernel.request.MemberStatus;
-import io.cairn.kernel.request.NoLeaderNotifier;
 import io.cairn.kernel.state.State;
 import io.cairn.kernel.state.StatePublisher;
 import io.cairn.spi.auth.AccessView;
@@ -24,8 +23,8 @@ import java.util.function.Consumer;
  *
  * <p>The apply lane calls {@link #published} once per batch. For each watcher, that method queues
  * the revisions with matching events. It then wakes the affected streams. A stream is woken again
- * only after it has emptied its queue. A dedicated lane runs the timers for progress notifications
- * and for streams that require a leader.
+ * only after it has emptied its queue. A dedicated lane runs the timers for progress notifications,
+ * and ends streams when the member cannot serve them.
  */
 @ThreadSafe
 final class WatchHub {
@@ -33,7 +32,7 @@ final class WatchHub {
   private final Callers callers;
   private final Scheduler scheduler;
   private final Lane lane;
-  private final NoLeaderNotifier noLeaderNotifier;
+  private final MemberStatus memberStatus;
   private final Rng rng;
   private final WatchOptions options;
 
@@ -64,18 +63,13 @@ final class WatchHub {
     this.access = callers.view();
     this.scheduler = scheduler;
     this.lane = scheduler.lane("watch");
-    this.noLeaderNotifier =
-        new NoLeaderNotifier(memberStatus, scheduler, lane, options.electionMillis());
+    this.memberStatus = memberStatus;
     this.rng = rng;
     this.options = options;
     this.revision = statePublisher.state().revision();
     statePublisher.listen(this::published);
-    noLeaderNotifier.add(this::leaderLost);
-  }
-
-  /** Starts the periodic check of whether the cluster has a leader. */
-  void start() {
-    noLeaderNotifier.start();
+    memberStatus.whenAvailabilityChanges(
+        () -> lane.execute(() -> openStreams().forEach(this::endIfUnavailable)));
   }
 
   /** Closes all streams. The clients receive an error that makes them connect to another member. */
@@ -86,7 +80,6 @@ final class WatchHub {
       open = List.copyOf(streams);
     }
     open.forEach(stream -> stream.end(new Reason.Stopped()));
-    noLeaderNotifier.stop();
   }
 
   /** The revision up to which all watchers have been notified. */
@@ -242,11 +235,11 @@ final class WatchHub {
     }
   }
 
-  private void leaderLost() {
-    for (ClientStream stream : openStreams()) {
-      if (stream.demandsLeader()) {
-        stream.end(new Reason.NoLeader());
-      }
+  /** Ends a stream whose client should use another member. */
+  void endIfUnavailable(ClientStream stream) {
+    Reason reason = memberStatus.availability().endOfWatch(stream.caller());
+    if (reason != null) {
+      stream.end(reason);
     }
   }
 

@@ -3,6 +3,7 @@ package io.cairn.kernel.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.kernel.request.StoreFutures;
 import io.cairn.kernel.snapshot.TestMember;
 import io.cairn.kernel.virtual.CrashingEngine;
 import io.cairn.kernel.virtual.MemoryEngines;
@@ -10,6 +11,7 @@ import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.RangeRequest;
+import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.TxnRequest;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.ArrayDeque;
@@ -87,6 +89,22 @@ final class WaitingReadTest {
       }
 
       assertThat(follower.kernel.published().waiting()).isLessThan(2048);
+    }
+  }
+
+  @ParameterizedTest
+  @FieldSource("READS")
+  void readTimesOutIfItsIndexIsNeverApplied(Read read) {
+    try (TestMember follower =
+        TestMember.follower(new VirtualTime(), new CrashingEngine(), new MemoryEngines())) {
+      follower.following().lag = 1;
+      CompletableFuture<?> answer =
+          read.ask().apply(follower).apply(Caller.LOCAL).toCompletableFuture();
+
+      follower.time.passMillis(72_000);
+
+      assertThat(StoreFutures.unwrapped(answer.exceptionNow()).reason())
+          .isInstanceOf(Reason.TimedOut.class);
     }
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import io.cairn.kernel.admission.MemoryAdmission;
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.peer.LeaderForwarder;
+import io.cairn.kernel.request.Availability;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.AnswerRoom;
@@ -442,11 +443,13 @@ final class LeaseFacadeTest {
       assertThat(ends).isEmpty();
 
       world.follow(5, 0);
-      world.time.passMillis(3_100);
+      world.memberStatus.availability(new Availability(Availability.Obstacle.NONE, false, true));
+      world.time.passMillis(1);
 
       assertThat(ends).containsOnly(new Reason.NoLeader());
     }
     ends.clear();
+    world.memberStatus.availability(new Availability(Availability.Obstacle.ISOLATED, true, true));
     world.time.passMillis(5_000);
     assertThat(ends).as("after it was closed").isEmpty();
   }

@@ -69,6 +69,18 @@ final class LeaseFailoverTest {
   }
 
   @Test
+  void keepAliveDoesNotWaitForASilentFormerLeader() {
+    grantEverywhere(1, 10);
+    first.network.respond((_, _) -> new CompletableFuture<>());
+    CompletableFuture<KeptAlive> renewal = second.keepAlive(1);
+
+    second.lead(3);
+    second.time.passMillis(LeaderForwarder.PAUSE_MILLIS);
+
+    assertThat(renewal).isCompletedWithValueMatching(kept -> kept.ttlSeconds() == 10);
+  }
+
+  @Test
   void newLeaderRestartsLeasesPlusElectionTimeout() {
     grantEverywhere(1, 10);
     first.passMillisAndApply(9_000);

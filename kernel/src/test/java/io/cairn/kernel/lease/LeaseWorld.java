@@ -97,6 +97,7 @@ final class LeaseWorld implements Proposer, Consensus {
               PeerRequest.CompactionHash _,
               PeerRequest.ContentHash _,
               PeerRequest.Soundness _,
+              PeerRequest.Serving _,
               PeerRequest.Contradicted _,
               PeerRequest.Inspect _,
               PeerRequest.MemoryLimits _,
@@ -110,7 +111,7 @@ final class LeaseWorld implements Proposer, Consensus {
             statePublisher,
             this,
             this,
-            new ReadBarrier(this, statePublisher),
+            new ReadBarrier(this, statePublisher, memberStatus),
             new Callers(
                 AccessControl.open(),
                 (caller, view) -> CompletableFuture.completedFuture(Identity.ANONYMOUS),

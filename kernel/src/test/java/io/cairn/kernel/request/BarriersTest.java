@@ -31,7 +31,9 @@ final class BarriersTest {
   // Like the read index of a single member, this one does not include the entry being applied.
   private final ReadBarrier barrier =
       new ReadBarrier(
-          new InlineConsensus(KernelWorld.MEMBER, List.of()), world.kernel().published());
+          new InlineConsensus(KernelWorld.MEMBER, List.of()),
+          world.kernel().published(),
+          world.kernel().memberStatus());
 
   @AfterEach
   void close() {

@@ -5,12 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.kernel.command.Command;
 import io.cairn.kernel.metrics.RequestMetrics;
+import io.cairn.kernel.options.KernelOptions;
 import io.cairn.spi.auth.Identity;
 import io.cairn.spi.consensus.DropReason;
-import io.cairn.spi.memory.MemoryAccount;
 import io.cairn.spi.metrics.MetricSink;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.virtualtime.VirtualTime;
@@ -49,7 +50,8 @@ final class PendingCommandTest {
         Command.LeaseRevoke.asked(7),
         Identity.ANONYMOUS,
         AnswerRoom.UNBOUNDED,
-        MemoryAccount.UNLIMITED,
+        Caller.Call.ENDLESS,
+        new MemberStatus(KernelOptions.defaults(1, 1), false),
         Bytes.EMPTY,
         null,
         metrics);

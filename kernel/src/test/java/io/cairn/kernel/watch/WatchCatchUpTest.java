@@ -95,7 +95,7 @@ final class WatchCatchUpTest {
 
   @Test
   void nextEventsAreReadWhileThePreviousOnesAreSent() {
-    WatchWorld roomy = new WatchWorld(new WatchOptions(600_000, 1000, Integer.MAX_VALUE, 8 << 20));
+    WatchWorld roomy = new WatchWorld(new WatchOptions(600_000, Integer.MAX_VALUE, 8 << 20));
     for (int i = 0; i < 3; i++) {
       roomy.putNow("a", "x".repeat(600_000));
     }

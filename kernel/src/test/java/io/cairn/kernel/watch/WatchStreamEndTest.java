@@ -8,6 +8,7 @@ import static io.cairn.kernel.watch.WatchClient.withProgress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.cairn.kernel.request.Availability;
 import io.cairn.spi.consensus.Leadership;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.Reason;
@@ -20,7 +21,7 @@ final class WatchStreamEndTest {
   private final WatchClient client = world.client();
 
   @Test
-  void streamThatRequiresLeaderEndsAfterThreeElectionTimeoutsWithoutOne() {
+  void streamThatRequiresLeaderEndsOnceTheMemberLacksOne() {
     WatchClient strict =
         new WatchClient(world, new Caller(null, null, true, false, Caller.Call.ENDLESS));
     strict.stream.create(everything(0));
@@ -30,7 +31,8 @@ final class WatchStreamEndTest {
     world.time.passMillis(2_000);
     assertThat(strict.isAwake()).isFalse();
 
-    world.time.passMillis(1_000);
+    world.memberStatus.availability(new Availability(Availability.Obstacle.NONE, false, true));
+    world.time.passMillis(1);
 
     assertThatThrownBy(strict::take)
         .isInstanceOfSatisfying(
@@ -71,7 +73,7 @@ final class WatchStreamEndTest {
     assertThat(world.watch.stats()).isEqualTo(new WatchStats(0, 0, 0, 0, 0));
     world.putNow("a", "2");
     assertThat(client.stream.next()).isNull();
-    assertThat(world.time.timers()).as("only the look for leaders").isEqualTo(1);
+    assertThat(world.time.timers()).isZero();
   }
 
   @Test

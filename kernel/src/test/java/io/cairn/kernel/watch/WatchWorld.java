@@ -95,7 +95,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
   private final List<Mutation> unflushed = new ArrayList<>();
 
   WatchWorld(int fragmentBytes) {
-    this(new WatchOptions(600_000, 1000, fragmentBytes, 1 << 20));
+    this(new WatchOptions(600_000, fragmentBytes, 1 << 20));
   }
 
   WatchWorld(WatchOptions options) {
@@ -124,7 +124,7 @@ final class WatchWorld implements FlushedEngine, PreviousRecords {
             callers,
             lanes == null ? time : lanes,
             new SplitMixRng(7));
-    watch.start();
+
     time.run();
   }
 

@@ -16,6 +16,9 @@ public final class RepairOptions {
   public static final Flag<Boolean> AUTO_REJOIN =
       SECTION.bool(
           "auto-rejoin", false, "Join, or return after the loss of the log, without an operator.");
+  public static final Flag<Boolean> REDIRECT_CLIENTS =
+      SECTION.bool(
+          "redirect-clients", true, "Send clients to other members while this one cannot serve.");
   public static final Flag<Long> SCRUB_NANOS =
       SECTION.nanos("scrub-period", "1h", "Time between verifications of the engine; 0: off.");
   public static final Flag<Boolean> FORCE_NEW_CLUSTER =

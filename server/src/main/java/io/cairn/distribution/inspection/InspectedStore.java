@@ -20,6 +20,7 @@ import io.cairn.spi.store.StoreService;
 import io.cairn.spi.store.WatchService;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 
 /** The store that transports serve. It measures requests, and can be inspected. */
 @ThreadSafe
@@ -30,7 +31,8 @@ public record InspectedStore(
     ClusterService cluster,
     MaintenanceService maintenance,
     AuthService auth,
-    BiFunction<Caller, Bytes, CompletionStage<Bytes>> inspector)
+    BiFunction<Caller, Bytes, CompletionStage<Bytes>> inspector,
+    BooleanSupplier serving)
     implements StoreService {
   /**
    * Wraps the store of a member that has caught up with its cluster.
@@ -59,11 +61,17 @@ public record InspectedStore(
         store.cluster(),
         store.maintenance(),
         new MeteredAuth(store.auth(), meter),
-        inspector::respond);
+        inspector::respond,
+        kernel::isServing);
   }
 
   @Override
   public CompletionStage<Bytes> inspect(Caller caller, Bytes request) {
     return inspector.apply(caller, request);
+  }
+
+  @Override
+  public boolean isServing() {
+    return serving.getAsBoolean();
   }
 }

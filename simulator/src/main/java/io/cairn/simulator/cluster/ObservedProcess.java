@@ -45,7 +45,8 @@ final class ObservedProcess implements SimulatedServer.Owner, Naming {
         new SimulatedServer.Options(
             member.rejoin().initialCluster(),
             MemberSettings.Start.ORDINARY,
-            new MemberSettings.Upkeep(true, cluster.rejoins().isEnabled(), cluster.scrubNanos()),
+            new MemberSettings.Upkeep(
+                true, cluster.rejoins().isEnabled(), true, cluster.scrubNanos()),
             new KernelOptions.Comparisons(
                 Scale.nanos(FREED_COMPARISON_NANOS), Scale.nanos(CONTENT_COMPARISON_NANOS)),
             retention(rng),

@@ -54,9 +54,10 @@ public final class Credentials {
   /**
    * Creates the {@link Caller} for one request.
    *
+   * @param triesOthers whether the client can use another member
    * @param executor continues the request once the member has verified the token
    */
-  Caller caller(boolean requireLeader, Executor executor, AnswerRoom room) {
+  Caller caller(boolean requireLeader, boolean triesOthers, Executor executor, AnswerRoom room) {
     return user == null
         ? Caller.LOCAL
         : new Caller(
@@ -64,7 +65,7 @@ public final class Credentials {
             hasCertificate ? user : null,
             requireLeader,
             false,
-            new EndlessCall(executor, room));
+            new EndlessCall(executor, room, triesOthers));
   }
 
   /**
@@ -74,7 +75,8 @@ public final class Credentials {
     return lackToken() ? "" : Objects.requireNonNullElse(user, Users.ROOT);
   }
 
-  private record EndlessCall(Executor executor, AnswerRoom room) implements Caller.Call {
+  private record EndlessCall(Executor executor, AnswerRoom room, boolean triesOtherMembers)
+      implements Caller.Call {
     @Override
     public boolean ended() {
       return false;
@@ -102,7 +104,7 @@ public final class Credentials {
               member
                   .kernel()
                   .auth()
-                  .execute(caller(false, Runnable::run, AnswerRoom.UNBOUNDED), request)
+                  .execute(caller(false, false, Runnable::run, AnswerRoom.UNBOUNDED), request)
                   .whenComplete((result, _) -> {
                     if (result instanceof AuthResult.Token issued) {
                       cluster.reached().count("logins");

@@ -7,15 +7,18 @@ import io.cairn.simulator.cluster.SimulatedCluster;
 import io.cairn.simulator.cluster.SimulatedMember;
 import io.cairn.simulator.environment.MemberLife;
 import io.cairn.simulator.history.Call;
+import io.cairn.simulator.history.Operation;
 import io.cairn.simulator.history.Outcome;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.environment.Rng;
 import io.cairn.spi.store.AnswerRoom;
 import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.cairn.virtualtime.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +79,16 @@ public final class LoadClient {
   /** Whether a call is in flight. */
   public boolean isWaiting() {
     return pending != 0;
+  }
+
+  /** Whether a member that cannot serve should send this client away. */
+  public boolean triesOtherMembers() {
+    return number % 2 == 1;
+  }
+
+  /** The call in flight, if there is one. */
+  public Optional<Operation> findPending() {
+    return isWaiting() ? Optional.of(recorder.operation(pending)) : Optional.empty();
   }
 
   private void think() {
@@ -155,7 +168,8 @@ public final class LoadClient {
 
   private void begin(SimulatedMember member, Call call, long operation, MemberLife life) {
     AnswerRoom room = rng.below(2) == 0 ? AnswerRoom.UNBOUNDED : new ScarceMemory();
-    Caller caller = credentials.caller(false, task -> member.call(operation, task), room);
+    Caller caller =
+        credentials.caller(false, triesOtherMembers(), task -> member.call(operation, task), room);
     long calledAt = cluster.kernelDecisions().now();
     CompletionStage<?> result = send(member, caller, call);
     result.whenComplete((response, failure) -> {
@@ -195,7 +209,10 @@ public final class LoadClient {
     }
     Throwable cause = failure instanceof CompletionException e ? e.getCause() : failure;
     if (cause instanceof StoreException refusal) {
-      return Outcome.ofRefusal(refusal.reason());
+      // Real clients repeat a write after this error, so it must have had no effect (G5).
+      return refusal.reason() instanceof Reason.DeadlineExceeded
+          ? new Outcome.No(refusal.reason())
+          : Outcome.ofRefusal(refusal.reason());
     }
     cluster.found(
         new InvariantFailure(

@@ -96,7 +96,8 @@ final class WatchConnection {
     this.readyBytes = readyBytes;
     this.client = client;
     this.permissions = new WatchPermissions(cluster, member, credentials.user());
-    Caller caller = credentials.caller(rng.below(4) == 0, life::enter, AnswerRoom.UNBOUNDED);
+    int kind = rng.below(4);
+    Caller caller = credentials.caller(kind == 0, kind == 1, life::enter, AnswerRoom.UNBOUNDED);
     life.whenOver(() -> {
       messages.clear();
       end();

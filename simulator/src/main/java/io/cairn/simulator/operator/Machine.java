@@ -253,7 +253,7 @@ final class Machine implements SimulatedServer.Owner {
             flags.contains(Flag.INITIAL_CORRUPT_CHECK),
             false),
         new MemberSettings.Upkeep(
-            !flags.contains(Flag.NO_AUTO_REPAIR), flags.contains(Flag.AUTO_REJOIN), 0),
+            !flags.contains(Flag.NO_AUTO_REPAIR), flags.contains(Flag.AUTO_REJOIN), true, 0),
         new KernelOptions.Comparisons(comparisonNanos, comparisonNanos),
         new KernelOptions.Retention.Everything(),
         Optional.of(site.bucket.options(!flags.contains(Flag.NO_ARCHIVE_KEY), isForced)));

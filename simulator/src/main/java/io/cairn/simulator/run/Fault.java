@@ -130,6 +130,28 @@ public sealed interface Fault {
     }
   }
 
+  /**
+   * One member is sick for a while. If a plan has no other faults, {@link SickMembers} checks that
+   * clients do not suffer.
+   */
+  record Sick(Illness illness, long member) implements Fault {
+    /** What is wrong with the member. */
+    public enum Illness {
+      /** It reaches neither its peers nor a shared log. */
+      CUT_OFF,
+      /** It receives nothing from its peers. */
+      DEAF,
+      /** Its peers receive nothing from it. */
+      MUTE,
+      /** It reaches its other peers, but not the leader or the shared log. */
+      ONE_LINK,
+      /** Its syncs hang. */
+      STALLED,
+      /** Its process is killed. */
+      KILLED
+    }
+  }
+
   /** Defragments the engine of a member. */
   record Defragment(long member) implements Fault {}
 
@@ -191,7 +213,7 @@ public sealed interface Fault {
       case Restart _ -> Kind.KILL;
       case Pause _ -> Kind.PAUSE;
       case Machine _, Sleep _ -> Kind.CLOCK;
-      case Cut _, Heal _ -> Kind.PARTITION;
+      case Cut _, Heal _, Sick _ -> Kind.PARTITION;
       case Wires _ -> Kind.WIRES;
       case Break _ -> Kind.BREAK;
       case Disk disk -> disk.syncErrors() + disk.writeErrors() > 0 ? Kind.BAD_DISK : Kind.SLOW_DISK;
@@ -218,6 +240,7 @@ public sealed interface Fault {
       case Sleep f -> "sleep " + f.member() + " " + f.millis();
       case Cut f -> "cut " + f.from() + " " + f.to();
       case Heal _ -> "heal";
+      case Sick f -> "sick " + f.illness() + " " + f.member();
       case Operate f -> "incident " + f.incident() + " " + f.seed();
       case Wires f ->
           "wires %d %d %d".formatted(f.delayMicros(), f.lossPerMille(), f.wildPerMille());
@@ -255,6 +278,7 @@ public sealed interface Fault {
       case "sleep" -> new Sleep(at(words, 1), at(words, 2));
       case "cut" -> new Cut(at(words, 1), at(words, 2));
       case "incident" -> new Operate(Incident.valueOf(words.get(1)), at(words, 2));
+      case "sick" -> new Sick(Sick.Illness.valueOf(words.get(1)), at(words, 2));
       case "heal" -> new Heal();
       case "wires" -> new Wires(at(words, 1), (int) at(words, 2), (int) at(words, 3));
       case "break" -> new Break(at(words, 1), at(words, 2));

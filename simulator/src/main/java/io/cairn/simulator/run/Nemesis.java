@@ -7,6 +7,7 @@ import io.cairn.simulator.cluster.SimulatedMember;
 import io.cairn.simulator.environment.MemberLife;
 import io.cairn.simulator.environment.SimulatedDisk;
 import io.cairn.simulator.environment.SimulatedNetwork;
+import io.cairn.simulator.load.LoadClient;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Alarm;
 import io.cairn.spi.store.Caller;
@@ -28,6 +29,7 @@ final class Nemesis {
 
   private final SimulatedCluster cluster;
   private final CoverageCounters coverageCounters;
+  private final SickMembers sick;
 
   /** The IDs of the members that the fault plan has added, keyed by their numbers in the plan. */
   private final Map<Long, Long> joined = new TreeMap<>();
@@ -43,7 +45,8 @@ final class Nemesis {
 
   private boolean over;
 
-  Nemesis(SimulatedCluster cluster) {
+  Nemesis(SimulatedCluster cluster, List<LoadClient> clients) {
+    this.sick = new SickMembers(cluster, clients);
     this.cluster = cluster;
     this.coverageCounters = cluster.reached();
   }
@@ -67,6 +70,7 @@ final class Nemesis {
   /** Cancels all further faults. */
   void end() {
     over = true;
+    sick.end();
     cluster.rejoins().endFaults();
   }
 
@@ -125,6 +129,12 @@ final class Nemesis {
         }
       }
       case Fault.Cut(long from, long to) -> cut(from, to);
+      case Fault.Sick(Fault.Sick.Illness illness, long number) -> {
+        SimulatedMember member = find(number);
+        if (member != null) {
+          sick.strike(member, illness);
+        }
+      }
       case Fault.Heal _ -> cluster.network().heal();
       case Fault.Wires wires ->
           cluster

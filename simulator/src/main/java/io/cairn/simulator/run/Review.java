@@ -35,12 +35,6 @@ final class Review {
    */
   private static final int SEARCHED_OPERATIONS_MAX = 20_000;
 
-  /**
-   * The error reported when a leader change makes a call fail. Only reads and keep-alives fail with
-   * this error, and clients retry them.
-   */
-  private static final String LEADER_CHANGED = new Reason.LeaderChanged().toString();
-
   private final CoverageCounters reached;
 
   private Review(CoverageCounters reached) {
@@ -71,8 +65,8 @@ final class Review {
   }
 
   private static boolean hasNoResponse(Operation operation) {
-    return operation.outcome() instanceof Outcome.Unknown(String why)
-        && !why.equals(LEADER_CHANGED);
+    return operation.outcome() instanceof Outcome.Unknown
+        || operation.outcome() instanceof Outcome.No(Reason.DeadlineExceeded _);
   }
 
   private static String nameOf(SearchCheck.Verdict verdict) {

@@ -84,7 +84,7 @@ public final class Simulation {
     this.rng = new SplitMixRng(plan.seed()).split("run");
     this.cluster = new SimulatedCluster(plan.members(), plan.knobs(), parts, rng.split("cluster"));
     this.queue = cluster.queue();
-    this.nemesis = new Nemesis(cluster);
+    this.nemesis = new Nemesis(cluster, clients);
     this.repairs = new Repairs(cluster, rng);
   }
 
@@ -122,7 +122,9 @@ public final class Simulation {
 
   private Outcome run() {
     try {
-      cluster.outside().allowFaults(!Plan.leaveMembersHealthy(plan.faults()));
+      cluster
+          .outside()
+          .allowFaults(!Plan.leaveMembersHealthy(plan.faults()) && !plan.has(Fault.Sick.class));
       faults();
       cluster.outside().allowFaults(false);
       clients.forEach(LoadClient::stop);

@@ -96,6 +96,10 @@ public final class Swarm {
     if (isSuited && copies.below(16) == 0) {
       return withOlderCopy(plan, copies);
     }
+    Rng illnesses = dice.split("sick members");
+    if (isSuited && illnesses.below(6) == 0) {
+      return withSickMembers(plan, illnesses);
+    }
     if (isSuited && dice.below(6) == 0) {
       plan = withSuccessions(plan, dice);
     }
@@ -117,6 +121,28 @@ public final class Swarm {
     swarm.drawRollBack(1_500L + dice.below(2_000), member, member % plan.members() + 1);
     swarm.faults.sort(Comparator.comparingLong(Fault.Timed::atMillis));
     return plan.withFaults(swarm.faults);
+  }
+
+  /** Returns a plan in which one member after another is sick, while all others are healthy. */
+  public static Plan withSickMembers(Plan plan, Rng dice) {
+    Swarm swarm = new Swarm(dice, plan.members(), plan.millis());
+    int election = plan.knobs().electionMillis();
+    Fault.Sick.Illness[] illnesses = Fault.Sick.Illness.values();
+    long at = 2_000L + 10L * election;
+    for (int i = 0; i < 3; i++) {
+      swarm.add(at, new Fault.Sick(illnesses[dice.below(illnesses.length)], swarm.victim()));
+      at += (SickMembers.ILLNESS + SickMembers.RECOVERY + 1L) * election + dice.below(election);
+    }
+    // A physical compaction concerns the member's own disk, so it rightly waits for that.
+    Set<Mix.Kind> kinds = EnumSet.complementOf(EnumSet.of(Mix.Kind.COMPACT));
+    Plan sick =
+        plan.withFaults(swarm.faults)
+            .withMillis(at)
+            .withLoad(
+                5,
+                plan.watchers(),
+                new Mix(kinds, plan.mix().keys(), 200 * election, Mix.LEASE_SECONDS));
+    return dice.below(3) == 0 ? sick.withOption(new Fault.Postgres()) : sick;
   }
 
   /** Returns a plan in which checkpoints, tokens and watchers outlive one leader after another. */

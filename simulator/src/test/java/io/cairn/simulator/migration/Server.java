@@ -97,7 +97,7 @@ final class Server implements SimulatedServer.Owner {
         new SimulatedServer.Options(
             new InitialCluster(name, founders, false, "token", List.of(peerUrl)),
             new MemberSettings.Start(false, false, false, false),
-            new MemberSettings.Upkeep(false, false, 0),
+            new MemberSettings.Upkeep(false, false, true, 0),
             new KernelOptions.Comparisons(COMPARISON_NANOS, COMPARISON_NANOS),
             new KernelOptions.Retention.Everything(),
             Optional.empty());

@@ -66,6 +66,16 @@ public record Caller(
       return MemoryAccount.UNLIMITED;
     }
 
+    /**
+     * Whether the client repeats this call at another member by itself. A member that cannot serve
+     * then refuses a request at once with {@link Reason.DeadlineExceeded}, and ends a stream with
+     * {@link Refusal#UNAVAILABLE}. Other calls wait for the member until the request timeout. A
+     * call that makes several writes must return false.
+     */
+    default boolean triesOtherMembers() {
+      return false;
+    }
+
     /** The address of the client, such as {@code 10.0.0.7:41234}; empty if it has none. */
     default String remoteAddress() {
       return "";

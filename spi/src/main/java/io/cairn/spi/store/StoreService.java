@@ -27,6 +27,14 @@ public interface StoreService {
   AuthService auth();
 
   /**
+   * Returns false while this member has found that it cannot serve, so that clients should use
+   * another. This method must not block.
+   */
+  default boolean isServing() {
+    return true;
+  }
+
+  /**
    * Serves a request of {@code cairnutl} or the console. A transport passes the request and its
    * response on unchanged; their format is private to Cairn. The default implementation refuses
    * with {@link Reason.NotBuiltIn}.

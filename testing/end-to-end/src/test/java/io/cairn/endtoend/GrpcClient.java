@@ -16,6 +16,7 @@ import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
@@ -49,8 +50,13 @@ public final class GrpcClient implements AutoCloseable {
 
   /** Returns a client that shares this connection and sends {@code token} with every call. */
   GrpcClient as(String token) {
+    return withHeader("token", token);
+  }
+
+  /** Returns a client that shares this connection and sends a header with every call. */
+  public GrpcClient withHeader(String name, String value) {
     Metadata metadata = new Metadata();
-    metadata.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+    metadata.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
     return new GrpcClient(
         connection,
         ClientInterceptors.intercept(
@@ -74,6 +80,10 @@ public final class GrpcClient implements AutoCloseable {
   /** Returns a stub for concurrent requests, without a deadline. */
   public KVGrpc.KVFutureStub kvFuture() {
     return KVGrpc.newFutureStub(channel);
+  }
+
+  public HealthGrpc.HealthBlockingStub health() {
+    return HealthGrpc.newBlockingStub(channel).withDeadlineAfter(SECONDS_MAX, TimeUnit.SECONDS);
   }
 
   public WatchGrpc.WatchStub watch() {

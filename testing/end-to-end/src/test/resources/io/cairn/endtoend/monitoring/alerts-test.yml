@@ -6,6 +6,23 @@ evaluation_interval: 1m
 tests:
   - interval: 1m
     input_series:
+      - series: 'cairn_serving{instance="m1"}'
+        values: '1x5 0x20'
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: CairnMemberNotServing
+      - eval_time: 10m
+        alertname: CairnMemberNotServing
+        exp_alerts:
+          - exp_labels:
+              instance: m1
+              severity: warning
+            exp_annotations:
+              summary: m1 sends its clients to other members
+              action: Check its disk and its network. Its log and the console name the cause.
+
+  - interval: 1m
+    input_series:
       - series: 'cairn_gc_seconds_total{instance="m1"}'
         values: '0x30'
       - series: 'etcd_server_has_leader{instance="m1"}'

@@ -1,0 +1,62 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.kernel.availability;
+
+import static io.cairn.spi.environment.EventLog.field;
+
+import io.cairn.kernel.request.Availability;
+import io.cairn.spi.environment.EventLog;
+import io.cairn.spi.plugin.HealthCheck.Problem;
+import io.cairn.spi.plugin.HealthCheck.Severity;
+import java.util.List;
+
+/** Explains a member's availability to its operator. */
+public final class AvailabilityReport {
+  private AvailabilityReport() {}
+
+  /** Returns the problem, or an empty list if there is none. */
+  public static List<Problem> problems(Availability availability) {
+    Severity severity = availability.isServing() ? Severity.WARNING : Severity.FAILURE;
+    return switch (availability.obstacle()) {
+      case NONE -> List.of();
+      case STALLED_DISK ->
+          List.of(
+              new Problem(
+                  severity,
+                  "This member's disk does not complete its writes.",
+                  "Check the disk. The member serves from memory for as long as it can."));
+      case UNREACHABLE_LEADER ->
+          List.of(
+              new Problem(
+                  severity,
+                  "The leader does not respond to this member, so renewals of leases fail here.",
+                  "Check the network between the members."));
+      case ISOLATED ->
+          List.of(
+              new Problem(
+                  severity,
+                  "This member cannot serve, and does not reach a majority of the members.",
+                  "Check that the others run, and the network between them."));
+      case BEHIND ->
+          List.of(
+              new Problem(
+                  severity,
+                  "This member cannot serve, because it has fallen behind the others.",
+                  "Check its disk, and its connection to the leader or the database."));
+    };
+  }
+
+  static void log(EventLog log, Availability before, Availability next) {
+    if (next.obstacle() == before.obstacle()) {
+      return;
+    }
+    if (next.obstacle() == Availability.Obstacle.NONE) {
+      log.info("this member serves all clients again");
+    }
+    for (Problem problem : problems(next)) {
+      log.warn(
+          "sending clients to other members",
+          field("problem", problem.what()),
+          field("remedy", problem.remedy()));
+    }
+  }
+}

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.cairn.apiprotos.etcdserverpb.PutRequest;
+import io.cairn.apiprotos.etcdserverpb.RangeRequest;
+import io.cairn.apiprotos.etcdserverpb.WatchCreateRequest;
+import io.cairn.client.CairnClient;
+import io.cairn.client.Lock;
+import io.cairn.client.OutcomeUnknownException;
+import io.cairn.endtoend.Eventually;
+import io.cairn.endtoend.GrpcClient;
+import io.cairn.endtoend.WatchCall;
+import io.cairn.spi.store.Caller;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients leave a member that cannot serve, and operators can still inspect it. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+final class SickMemberIT {
+  private static final ByteString KEY = ByteString.copyFromUtf8("refused");
+  private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();
+  private static final RangeRequest GET = RangeRequest.newBuilder().setKey(KEY).build();
+
+  private Cluster cluster;
+
+  @BeforeAll
+  void start(@TempDir Path folder) throws Exception {
+    cluster = Cluster.start("sick-member", 3, folder);
+  }
+
+  @AfterAll
+  void stop() throws Exception {
+    cluster.close();
+  }
+
+  @Test
+  void memberThatIsCutOffSendsClientsAwayAndTakesThemBack() throws Exception {
+    ClusterMember sick = cluster.follower();
+    Eventually.holds("readiness", Cluster.PATIENCE, () -> get(sick, "/readyz").equals("ok\n"));
+    GrpcClient go = sick.client().withHeader("client-api-version", "3.7");
+    var health = sick.client().health().watch(HealthCheckRequest.getDefaultInstance());
+    assertThat(health.next().getStatus()).isEqualTo(ServingStatus.SERVING);
+    WatchCreateRequest watch = WatchCreateRequest.newBuilder().setKey(KEY).build();
+
+    try (WatchCall resuming = new WatchCall(go, watch);
+        WatchCall strict = new WatchCall(sick.client().withHeader("hasleader", "true"), watch)) {
+      assertThat(resuming.next(Cluster.PATIENCE)).isPresent();
+      assertThat(strict.next(Cluster.PATIENCE)).isPresent();
+      cluster
+          .links()
+          .between(
+              List.of(sick.name()),
+              cluster.without(sick).stream().map(ClusterMember::name).toList(),
+              new Link.Rule.Silent());
+
+      assertThat(health.next().getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
+      assertThatThrownBy(() -> resuming.next(Cluster.PATIENCE))
+          .hasMessageContaining("UNAVAILABLE: cairn:");
+      assertThatThrownBy(() -> strict.next(Cluster.PATIENCE))
+          .hasMessageContaining("etcdserver: no leader");
+      assertThatThrownBy(() -> go.kv().put(PUT))
+          .hasMessageStartingWith("DEADLINE_EXCEEDED: cairn:");
+      assertThatThrownBy(() -> go.kv().range(GET))
+          .hasMessageStartingWith("DEADLINE_EXCEEDED: cairn:");
+      assertThat(go.kv().range(GET.toBuilder().setSerializable(true).build()).getCount()).isZero();
+      assertThat(sick.status().getLeader()).isZero();
+      assertThat(get(sick, "/readyz")).contains("[-]linearizable_read");
+      assertThat(get(sick, "/readyz?exclude=linearizable_read")).isEqualTo("ok\n");
+      assertThat(get(sick, "/livez")).isEqualTo("ok\n");
+      assertThat(get(sick, "/metrics")).contains("\ncairn_serving 0");
+    } finally {
+      cluster.links().heal();
+    }
+
+    assertThat(health.next().getStatus()).isEqualTo(ServingStatus.SERVING);
+    assertThat(go.kv().range(GET).getCount()).as("the refused put").isZero();
+  }
+
+  @Test
+  void javaClientLeavesAFrozenMemberWithItsLockAndWithoutAwaitingItsTimeout() throws Exception {
+    try (CairnClient client =
+            CairnClient.builder()
+                .endpoints(String.join(",", cluster.endpoints()))
+                .timeout(Duration.ofHours(1))
+                .connect();
+        Lock lock = client.lock("frozen")) {
+      long id =
+          client
+              .store()
+              .maintenance()
+              .status(Caller.LOCAL)
+              .toCompletableFuture()
+              .join()
+              .header()
+              .memberId();
+      ClusterMember used =
+          cluster.members().stream().filter(member -> member.id() == id).findAny().orElseThrow();
+
+      used.pause();
+      try {
+        assertThat(client.async().put("stranded", ""))
+            .failsWithin(Cluster.PATIENCE)
+            .withThrowableThat()
+            .withCauseInstanceOf(OutcomeUnknownException.class);
+        assertThat(client.put("moved", "")).isPositive();
+        assertThat(lock.isHeld()).isTrue();
+      } finally {
+        used.resume();
+      }
+    }
+  }
+
+  private static String get(ClusterMember member, String path) throws Exception {
+    try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+      return http.send(
+              HttpRequest.newBuilder(URI.create(member.endpoint() + path)).build(),
+              HttpResponse.BodyHandlers.ofString())
+          .body();
+    }
+  }
+}
