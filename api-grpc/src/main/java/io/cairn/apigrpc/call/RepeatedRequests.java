@@ -10,8 +10,9 @@ import java.util.function.LongSupplier;
  * Recognizes refused requests that keep coming back, because their client has no other member.
  *
  * <p>etcd's Go client gives up after 100 attempts, which take 2.5 s. Such a request is better off
- * waiting for this member. The client does not number its attempts, but they share their
- * connection, content and deadline. A request that is mistaken for a repeat only waits as well.
+ * waiting for this member. The client does not number its attempts, but they share their connection
+ * and content, and each has less time left. New requests have their whole timeout. A request that
+ * is mistaken for a repeat only waits as well.
  *
  * <p>Nothing is computed or kept unless the member has just refused a request.
  */
@@ -19,15 +20,13 @@ import java.util.function.LongSupplier;
 public final class RepeatedRequests {
   private static final long MILLI = 1_000_000;
   private static final int ENTRIES_MAX = 8192;
-  private static final long MEMORY_NANOS = 3000 * MILLI;
+  private static final long MEMORY_NANOS = 10_000 * MILLI;
 
-  /** A client with other members does not choose this one so often, for so long. */
-  private static final int ATTEMPTS = 8;
+  /** A client with other members does not choose this one this often in a row. */
+  private static final int ATTEMPTS = 12;
 
-  private static final long ATTEMPTS_NANOS = 200 * MILLI;
-
-  /** The precision of a deadline, which varies with the time that an attempt travels. */
-  private static final long DEADLINE_STEP_NANOS = 50 * MILLI;
+  /** With one endpoint, the client pauses for 25 ms before each attempt. */
+  private static final long PAUSE_NANOS_MIN = 15 * MILLI;
 
   /** A later deadline probably belongs to a whole job, and does not identify a request. */
   private static final long TIMEOUT_NANOS_MAX = 120_000 * MILLI;
@@ -35,9 +34,9 @@ public final class RepeatedRequests {
   /** Without a deadline, only a short pause tells an attempt from a new and equal request. */
   private static final long PAUSE_NANOS_MAX = 100 * MILLI;
 
-  private record Key(String connection, int content, long deadline) {}
+  private record Key(String connection, int content) {}
 
-  private record Attempts(int count, long firstNanos, long lastNanos) {}
+  private record Attempts(int count, long timeoutNanos, long lastNanos) {}
 
   private final LongSupplier clock;
 
@@ -74,15 +73,17 @@ public final class RepeatedRequests {
       return false;
     }
     boolean hasDeadline = timeoutNanos <= TIMEOUT_NANOS_MAX;
-    Key key =
-        new Key(connection, content, hasDeadline ? (now + timeoutNanos) / DEADLINE_STEP_NANOS : 0);
-    Attempts before = requests.get(key);
-    Attempts attempts =
-        before != null && now - before.lastNanos <= (hasDeadline ? MEMORY_NANOS : PAUSE_NANOS_MAX)
-            ? new Attempts(before.count + 1, before.firstNanos, now)
-            : new Attempts(1, now, now);
+    Key key = new Key(connection, content);
+    Attempts attempts = requests.get(key);
+    if (attempts == null || now - attempts.lastNanos > (hasDeadline ? 10 : 1) * PAUSE_NANOS_MAX) {
+      attempts = new Attempts(1, timeoutNanos, now);
+    } else if ((hasDeadline ? attempts.timeoutNanos - timeoutNanos : now - attempts.lastNanos)
+        >= PAUSE_NANOS_MIN) {
+      // Of several equal requests, this follows the oldest.
+      attempts = new Attempts(attempts.count + 1, timeoutNanos, now);
+    }
     remember(requests, key, attempts);
-    boolean isRepeat = attempts.count >= ATTEMPTS && now - attempts.firstNanos >= ATTEMPTS_NANOS;
+    boolean isRepeat = attempts.count >= ATTEMPTS;
     if (isRepeat && hasDeadline) {
       remember(captives, connection, now);
     }

@@ -15,7 +15,7 @@ final class RepeatedRequestsTest {
 
   @Test
   void clientWithOneEndpointWaitsLongBeforeItsAttemptsAreUsedUp() {
-    assertThat(refusalsOf(25, () -> TIMEOUT - now)).isLessThan(10);
+    assertThat(refusalsOf(25, () -> TIMEOUT - now)).isLessThan(15);
 
     assertThat(repeats.arrived("a", 2, TIMEOUT)).as("its other requests").isTrue();
     assertThat(repeats.arrived("b", 1, TIMEOUT - now)).as("another client").isFalse();
@@ -23,7 +23,7 @@ final class RepeatedRequestsTest {
 
   @Test
   void requestWithoutADeadlineWaitsButSaysNothingOfItsConnection() {
-    assertThat(refusalsOf(25, () -> Long.MAX_VALUE)).isLessThan(10);
+    assertThat(refusalsOf(25, () -> Long.MAX_VALUE)).isLessThan(15);
 
     assertThat(repeats.isCaptive("a")).isFalse();
   }
@@ -38,7 +38,7 @@ final class RepeatedRequestsTest {
   void everythingIsForgottenWhenTheRefusalsEnd() {
     var _ = refusalsOf(25, () -> TIMEOUT - now);
 
-    now += 4000 * MILLI;
+    now += 11_000 * MILLI;
 
     assertThat(repeats.arrived("a", 1, TIMEOUT - now)).isFalse();
     assertThat(repeats.isActive()).isFalse();

@@ -76,4 +76,9 @@ public final class Peers {
     open.add(new Open(to, writer));
     return writer;
   }
+
+  /** Whether messages can be sent to {@code member} at the moment. */
+  public boolean isConnected(long member) {
+    return network.connectedNanos(member) != PeerNetwork.DISCONNECTED;
+  }
 }

@@ -45,6 +45,7 @@ public final class ProposalForwarder {
   private static final class Sent {
     final PendingProposal proposal;
     final long term;
+    final long deadline;
 
     /**
      * Whether this proposal may already have been applied unnoticed. The flag is set when an entry
@@ -53,7 +54,8 @@ public final class ProposalForwarder {
      */
     boolean uncertain;
 
-    Sent(PendingProposal proposal, long term) {
+    Sent(PendingProposal proposal, long term, long deadlineMin) {
+      this.deadline = proposal.isOver(deadlineMin) ? deadlineMin : proposal.deadline();
       this.proposal = proposal;
       this.term = term;
     }
@@ -99,15 +101,20 @@ public final class ProposalForwarder {
     return forwarded.member() == self && forwarded.boot() == boot;
   }
 
-  /** Forwards waiting proposals to the leader of {@code term} until the send window is full. */
-  public void send(Deque<PendingProposal> waiting, long leader, long term) {
+  /**
+   * Forwards waiting proposals to the leader of {@code term} until the send window is full. None of
+   * them times out before {@code deadlineMin}.
+   */
+  public void send(Deque<PendingProposal> waiting, long leader, long term, long deadlineMin) {
     if (windowTerm != term) {
       windowTerm = term;
       windowBytes = 0;
       windowCount = 0;
     }
-    while (!waiting.isEmpty() && windowOpen()) {
-      peers.send(leader, next(waiting));
+    // The leader's connection may return before this member's own. The network would drop the
+    // proposals meanwhile, and their outcome would be unknown.
+    while (!waiting.isEmpty() && windowOpen() && peers.isConnected(leader)) {
+      peers.send(leader, next(waiting, deadlineMin));
     }
   }
 
@@ -115,7 +122,7 @@ public final class ProposalForwarder {
     return windowCount < Scale.count(WINDOW_COUNT) && windowBytes < WINDOW_BYTES;
   }
 
-  private PeerMessage.Forward next(Deque<PendingProposal> waiting) {
+  private PeerMessage.Forward next(Deque<PendingProposal> waiting, long deadlineMin) {
     long first = nextSequence;
     List<PeerMessage.Item> items = new ArrayList<>();
     for (long bytes = 0;
@@ -126,7 +133,7 @@ public final class ProposalForwarder {
         break;
       }
       items.add(itemOf(proposal));
-      sent.put(nextSequence++, new Sent(proposal, windowTerm));
+      sent.put(nextSequence++, new Sent(proposal, windowTerm, deadlineMin));
       windowCount++;
       windowBytes += proposal.weight();
     }
@@ -232,7 +239,7 @@ public final class ProposalForwarder {
   public void expire(long now, Consumer<Object> expired) {
     for (Iterator<Sent> i = sent.values().iterator(); i.hasNext(); ) {
       Sent proposal = i.next();
-      if (proposal.proposal.isOver(now)) {
+      if (proposal.deadline - now <= 0) {
         i.remove();
         leaveWindow(proposal);
         expired.accept(proposal.proposal.origin());

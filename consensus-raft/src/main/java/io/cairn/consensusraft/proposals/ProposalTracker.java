@@ -209,7 +209,8 @@ public final class ProposalTracker {
     if (role.kind() == RoleKind.LEADER || role.leader() == 0) {
       return;
     }
-    proposalForwarder.send(waiting, role.leader(), role.term());
+    // A proposal that has long waited for a leader still needs time to learn its outcome.
+    proposalForwarder.send(waiting, role.leader(), role.term(), time.nanos() + timeoutNanos / 2);
   }
 
   /**

@@ -27,6 +27,7 @@ import io.cairn.virtualtime.VirtualNetwork;
 import io.cairn.virtualtime.VirtualTime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class ProposalTrackerTest {
@@ -37,14 +38,21 @@ final class ProposalTrackerTest {
   private final RaftCore core =
       RaftCore.start(freshMember(1, votersOf(1, 2, 3)), Settings.of(10), world.newRng());
   private final Inbox inbox = new Inbox(new ManualLane(), () -> {}, 1 << 20, 100);
+  private final VirtualNetwork network = new VirtualNetwork();
   private final ProposalTracker own =
       new ProposalTracker(
           core,
           inbox,
-          new Peers(new VirtualNetwork().endpoint(1), new FrameCodec.Sender(1, 0, BOOT, 0)),
+          new Peers(network.endpoint(1), new FrameCodec.Sender(1, 0, BOOT, 0)),
           world,
           BOOT,
           TIMEOUT);
+
+  @BeforeEach
+  void connect() {
+    var _ = network.endpoint(2);
+    network.connectAll();
+  }
 
   private Command taken(String text) {
     Command command = new Command(text);
@@ -209,6 +217,29 @@ final class ProposalTrackerTest {
     own.expire(firstDeadline);
 
     assertThat(command.dropped).as("it counts as a new one").isNull();
+  }
+
+  @Test
+  void proposalIsNotForwardedWithoutAConnection() {
+    follow(3);
+    network.isolate(2);
+    Command kept = sent("a");
+
+    own.expire(world.nanos() + TIMEOUT);
+
+    assertThat(kept.dropped).isEqualTo(DropReason.NO_LEADER);
+  }
+
+  @Test
+  void proposalThatIsForwardedLateHasTimeToLearnItsOutcome() {
+    Command late = sent("a");
+    world.passMillis(6_900);
+    follow(3);
+
+    world.passMillis(1_000);
+    own.expire(world.nanos());
+
+    assertThat(own.originOf(entry(4, 3, new Forwarded(1, BOOT, 1)))).isSameAs(late);
   }
 
   @Test

@@ -147,7 +147,9 @@ public final class AvailabilityMonitor {
                 current.abandonsWrites() ? timeout + ELECTION : TIMEOUTS_WHILE_SERVING * timeout);
     ConsensusStatus status = context.consensus().status();
     observeProgress();
-    leaderless = member.leadership().leader() == 0 ? leaderless + 1 : 0;
+    // A stuck state machine does not learn of a new leader.
+    boolean isOutdated = away > 0 && member.leadership().leader() != status.leadership().leader();
+    leaderless = member.leadership().leader() == 0 || isOutdated ? leaderless + 1 : 0;
     // The engine is expected to lag by its flush interval.
     long overdue = unflushed - ticksOf(context.options().flush().millis());
     List<Long> voters = status.configuration().voters();

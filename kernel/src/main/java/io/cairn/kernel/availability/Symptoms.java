@@ -63,14 +63,20 @@ record Symptoms(
 
   Availability decide() {
     if (away > 0 ? mayReturn() : !mustLeave()) {
-      return new Availability(lesserObstacle(), false, leaderless >= LASTING);
+      return new Availability(
+          lesserObstacle(),
+          false,
+          leaderless >= LASTING,
+          leaderless < LASTING && unreached < ELECTION);
     }
     // A member that only lags completes its writes and delivers its events.
     long stuck = Math.min(away, Math.min(reads.waited, unapplied));
+    boolean hasPeers = peers.isMajority || peers.serving > 0;
     return new Availability(
-        peers.isMajority || peers.serving > 0 ? Obstacle.BEHIND : Obstacle.ISOLATED,
+        hasPeers ? Obstacle.BEHIND : Obstacle.ISOLATED,
         stuck >= ELECTION,
-        stuck >= 2 * ELECTION || leaderless >= LASTING);
+        stuck >= 2 * ELECTION || leaderless >= LASTING,
+        hasPeers && leaderless == 0 && unreached < ELECTION);
   }
 
   private boolean isSick() {

@@ -14,9 +14,11 @@ import org.jspecify.annotations.Nullable;
  *     clients that can go elsewhere
  * @param lacksLeader whether the member has been out of step with a leader for longer than an
  *     ordinary election takes
+ * @param renews whether renewals can reach the leader, which they may from a member that is stuck
  */
-public record Availability(Obstacle obstacle, boolean abandonsWrites, boolean lacksLeader) {
-  public static final Availability FULL = new Availability(Obstacle.NONE, false, false);
+public record Availability(
+    Obstacle obstacle, boolean abandonsWrites, boolean lacksLeader, boolean renews) {
+  public static final Availability FULL = new Availability(Obstacle.NONE, false, false, true);
 
   /** What keeps a member from serving. */
   public enum Obstacle {
@@ -60,7 +62,7 @@ public record Availability(Obstacle obstacle, boolean abandonsWrites, boolean la
 
   /** Returns the reason to end a stream of renewals, or null. */
   public @Nullable Reason endOfRenewals(Caller caller) {
-    return endOfStream(caller, !isServing() || obstacle == Obstacle.UNREACHABLE_LEADER);
+    return renews ? null : endOfStream(caller, true);
   }
 
   private @Nullable Reason endOfStream(Caller caller, boolean isHindered) {

@@ -7,6 +7,8 @@ import io.cairn.kernel.availability.Symptoms.Peers;
 import io.cairn.kernel.availability.Symptoms.Reads;
 import io.cairn.kernel.request.Availability;
 import io.cairn.kernel.request.Availability.Obstacle;
+import io.cairn.spi.store.Caller;
+import io.cairn.spi.store.Reason;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,20 +54,30 @@ final class SymptomsTest {
   @Test
   void writesAndWatchesAreGivenUpLaterAndOnlyWithoutProgress() {
     assertThat(waiting(19, 19, SILENT, 9).decide())
-        .isEqualTo(new Availability(Obstacle.ISOLATED, false, false));
+        .isEqualTo(new Availability(Obstacle.ISOLATED, false, false, false));
     assertThat(waiting(20, 20, SILENT, 10).decide())
-        .isEqualTo(new Availability(Obstacle.ISOLATED, true, false));
+        .isEqualTo(new Availability(Obstacle.ISOLATED, true, false, false));
     assertThat(waiting(30, 30, SILENT, 20).decide())
-        .isEqualTo(new Availability(Obstacle.ISOLATED, true, true));
+        .isEqualTo(new Availability(Obstacle.ISOLATED, true, true, false));
     assertThat(waiting(60, 0, SERVING, 30).decide())
-        .isEqualTo(new Availability(Obstacle.BEHIND, false, false));
+        .isEqualTo(new Availability(Obstacle.BEHIND, false, false, true));
+  }
+
+  @Test
+  void stuckMemberStillForwardsRenewals() {
+    Caller strict = new Caller(null, null, true, false, Caller.Call.ENDLESS);
+
+    Availability stuck = waiting(60, 60, SERVING, 50).decide();
+
+    assertThat(stuck.endOfWatch(strict)).isEqualTo(new Reason.NoLeader());
+    assertThat(stuck.endOfRenewals(strict)).isNull();
   }
 
   @Test
   void leaderIsLackingAfterThreeElectionTimeouts() {
     assertThat(Symptoms.withoutAlternative(29).decide()).isEqualTo(Availability.FULL);
     assertThat(Symptoms.withoutAlternative(30).decide())
-        .isEqualTo(new Availability(Obstacle.NONE, false, true));
+        .isEqualTo(new Availability(Obstacle.NONE, false, true, false));
   }
 
   private static Symptoms waiting(long waited, long unapplied, Peers peers, long away) {

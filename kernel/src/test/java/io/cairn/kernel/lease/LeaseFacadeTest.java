@@ -443,13 +443,15 @@ final class LeaseFacadeTest {
       assertThat(ends).isEmpty();
 
       world.follow(5, 0);
-      world.memberStatus.availability(new Availability(Availability.Obstacle.NONE, false, true));
+      world.memberStatus.availability(
+          new Availability(Availability.Obstacle.NONE, false, true, false));
       world.time.passMillis(1);
 
       assertThat(ends).containsOnly(new Reason.NoLeader());
     }
     ends.clear();
-    world.memberStatus.availability(new Availability(Availability.Obstacle.ISOLATED, true, true));
+    world.memberStatus.availability(
+        new Availability(Availability.Obstacle.ISOLATED, true, true, false));
     world.time.passMillis(5_000);
     assertThat(ends).as("after it was closed").isEmpty();
   }
