@@ -13,6 +13,7 @@ import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValueFormat;
+import io.cairn.spi.store.LongRangeResult;
 import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.RangeStream;
@@ -25,13 +26,18 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Streams a key range in parts, which are all read at the same revision. As in etcd, the number of
- * keys in each part depends on the size of the previous part. A part is read while the previous one
- * is sent.
+ * Streams a key range in parts, which are all read at the same revision. As in etcd, the first part
+ * has ten keys, and the number doubles from part to part. A part also ends with the record that
+ * fills it, so that its memory is bounded whatever the sizes of the records are. A part is read
+ * while the previous one is sent.
  */
 @OnLane("caller")
 final class RangePages implements RangeStream {
   private static final int FIRST_PART_KEYS = 10;
+
+  /** Bounds the objects of a part, which for tiny records take more memory than their bytes. */
+  private static final int PART_KEYS_MAX = 16_384;
+
   static final ResponseHeader NO_HEADER = ResponseHeader.ofRevision(0);
 
   /**
@@ -54,7 +60,7 @@ final class RangePages implements RangeStream {
   private final Caller caller;
   private final RangeRequest request;
   private final MemberStatus memberStatus;
-  private final int maxRequestBytes;
+  private final int partBytes;
   // This field needs no lock, because the caller requests only one part at a time.
   private Place place;
   // The memory reserved for the previous part of the response. Only one thread uses this field at a
@@ -77,7 +83,7 @@ final class RangePages implements RangeStream {
     this.caller = caller;
     this.request = request;
     this.memberStatus = memberStatus;
-    this.maxRequestBytes = maxRequestBytes;
+    this.partBytes = Math.clamp(maxRequestBytes, 1, Scale.bytes(LongRangeResult.PART_BYTES));
     long left = request.limit() > 0 ? request.limit() : Long.MAX_VALUE;
     this.place = new Place(request.range().key(), Scale.count(FIRST_PART_KEYS), left, 0, -1);
   }
@@ -150,7 +156,7 @@ final class RangePages implements RangeStream {
     }
     RangeResult part =
         new RangeReader(view.keys(), rest(request, from.key(), keys), at)
-            .readPart(NO_HEADER, records);
+            .readPart(NO_HEADER, records, partBytes);
     if (part == null) {
       return null;
     }
@@ -163,23 +169,12 @@ final class RangePages implements RangeStream {
     Place after =
         new Place(
             KeyValueFormat.key(kvs.getLast()).successor(),
-            nextPartKeys(from.partKeys(), kvs),
+            Math.min(2 * from.partKeys(), PART_KEYS_MAX),
             left,
             latest,
             count);
     return new Step(
         new Part(new RangeResult(NO_HEADER, kvs, false, 0), false), after, records.taken());
-  }
-
-  private long nextPartKeys(long keys, List<Bytes> kvs) {
-    long bytes = 0;
-    for (Bytes kv : kvs) {
-      bytes += kv.length();
-    }
-    if (bytes < maxRequestBytes / 2) {
-      return keys * 2;
-    }
-    return bytes > 2L * maxRequestBytes ? Math.max(1, keys / 2) : keys;
   }
 
   /**

@@ -132,16 +132,17 @@ public final class RangeReader {
   }
 
   /**
-   * Reads keys in key order, without filters, until the request's limit is reached. The result says
-   * whether more keys follow, but does not count the keys of the range.
+   * Reads keys in key order, without filters, until it reaches the request's limit or has collected
+   * {@code bytesMin} bytes. The result says whether more keys follow, but does not count the keys
+   * of the range.
    *
    * @return null if {@code source} aborted the read
    */
-  public @Nullable RangeResult readPart(ResponseHeader header, RecordSource source) {
+  public @Nullable RangeResult readPart(ResponseHeader header, RecordSource source, long bytesMin) {
     Collector out = new Collector(source, (int) Math.min(limit, Scale.count(CHUNK)));
     IndexCursor cursor = index.scan(range, revision);
     boolean more = cursor.next();
-    while (more && out.size < limit) {
+    while (more && out.size < limit && out.bytes < bytesMin) {
       if (!out.add(cursor)) {
         return null;
       }

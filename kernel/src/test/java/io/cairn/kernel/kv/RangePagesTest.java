@@ -49,14 +49,15 @@ final class RangePagesTest {
   }
 
   @Test
-  void partsShrinkWhenTheyAreLarge() {
-    put(30, MEGABYTE);
+  void partsEndByBytesWhenLargeValuesFollowSmallOnes() {
+    put(200, 300_000);
+    put(150, 10);
 
-    List<Part> parts = parts(stream(Caller.LOCAL, all(0, 0)));
+    List<Part> parts = parts(stream(NarrowCall.withoutLine(2 * MEGABYTE).caller(), all(0, 0)));
 
-    assertThat(parts.stream().map(part -> part.result().kvs().size()))
-        .startsWith(10, 5, 2)
-        .allMatch(size -> size > 0);
+    assertThat(parts).allMatch(part -> bytes(part) < MEGABYTE + 300_100);
+    assertThat(parts.stream().flatMap(part -> part.result().kvs().stream()).toList())
+        .isEqualTo(world.done(world.kernel().kv().range(Caller.LOCAL, all(0, 0))).kvs());
   }
 
   @Test
@@ -151,14 +152,14 @@ final class RangePagesTest {
   }
 
   @Test
-  void streamTakesRoomForOnePartAtATime() {
+  void streamTakesRoomForTwoPartsAtATime() {
     put(40, MEGABYTE);
     NarrowCall call = NarrowCall.withoutLine(12 * MEGABYTE);
 
     List<Part> parts = parts(stream(call.caller(), all(0, 0)));
 
     assertThat(parts.stream().mapToInt(part -> part.result().kvs().size()).sum()).isEqualTo(40);
-    assertThat(call.most).isBetween(9L * MEGABYTE, 12L * MEGABYTE);
+    assertThat(call.most).isBetween((long) MEGABYTE, 2L * MEGABYTE);
     assertThat(call.taken).as("the last part, until the call ends").isLessThan(call.most);
   }
 
