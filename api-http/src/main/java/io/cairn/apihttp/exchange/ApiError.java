@@ -38,6 +38,11 @@ public record ApiError(Status.Code code, String message) {
           Status.Code.UNAVAILABLE,
           GatewayServices.textOf(new StoreException(new Reason.ClientMemoryExhausted())));
 
+  public static final ApiError RESPONSES_EXHAUSTED =
+      new ApiError(
+          Status.Code.RESOURCE_EXHAUSTED,
+          GatewayServices.textOf(new StoreException(new Reason.ResponsesExhausted())));
+
   static final ApiError FOREIGN_ORIGIN =
       new ApiError(
           Status.Code.PERMISSION_DENIED,
@@ -77,7 +82,7 @@ public record ApiError(Status.Code code, String message) {
   public static ApiError responseTooLarge(long bytes, int bytesMax) {
     return new ApiError(
         Status.Code.RESOURCE_EXHAUSTED,
-        "the response has %d bytes, and /kv sends at most %d; set a lower limit, or use /v3/kv/range"
+        "the response has %d bytes, and /kv sends at most %d; use /v3/kv/range"
             .formatted(bytes, bytesMax));
   }
 

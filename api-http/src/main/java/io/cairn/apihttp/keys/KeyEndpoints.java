@@ -64,7 +64,7 @@ public final class KeyEndpoints {
         : run(
             request,
             response,
-            calls -> calls.range(query.page()),
+            calls -> calls.page(query.page()),
             page ->
                 texts.send(
                     page.getSerializedSize(),

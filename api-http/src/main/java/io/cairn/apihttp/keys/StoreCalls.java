@@ -56,6 +56,9 @@ final class StoreCalls implements Exchange {
 
   private boolean completed;
 
+  /** Whether the last call failed because of the size of its response. */
+  private boolean wasTooLarge;
+
   StoreCalls(GatewayServices services, HttpRequest request, HttpResponder response) {
     this.services = services;
     this.response = response;
@@ -84,6 +87,7 @@ final class StoreCalls implements Exchange {
     if (definition == null) {
       throw new IllegalArgumentException("no method '" + method + "'");
     }
+    wasTooLarge = false;
     // A call that revokes a lease can start after the HTTP request has completed. Do not charge
     // memory for such a call, because the charge would never be released.
     if (!completed && !requestCharge.tryAdd(2L * request.getSerializedSize())) {
@@ -97,6 +101,19 @@ final class StoreCalls implements Exchange {
 
   CompletableFuture<RangeResponse> range(RangeRequest request) {
     return call("etcdserverpb.KV/Range", request, RangeResponse.getDefaultInstance());
+  }
+
+  /** Reads the first keys of a range: fewer than its limit, if that many are too large. */
+  CompletableFuture<RangeResponse> page(RangeRequest request) {
+    return range(request)
+        .exceptionallyCompose(failure -> {
+          if (!wasTooLarge || completed || request.getLimit() <= 1) {
+            return CompletableFuture.failedFuture(failure);
+          }
+          // The next call would otherwise wait for the memory of this one.
+          releaseResults();
+          return page(request.toBuilder().setLimit(Math.ceilDiv(request.getLimit(), 4)).build());
+        });
   }
 
   CompletableFuture<TxnResponse> txn(TxnRequest request) {
@@ -114,6 +131,10 @@ final class StoreCalls implements Exchange {
   @Override
   public void completed() {
     completed = true;
+    releaseResults();
+  }
+
+  private void releaseResults() {
     responded.forEach(call -> call.listener.onComplete());
     responded.clear();
   }
@@ -187,6 +208,7 @@ final class StoreCalls implements Exchange {
         } else {
           responded.add(this);
         }
+        wasTooLarge = tooLarge != null || ApiError.of(status).equals(ApiError.RESPONSES_EXHAUSTED);
         if (tooLarge != null) {
           result.completeExceptionally(new ApiError.Failure(tooLarge));
         } else if (status.isOk()) {

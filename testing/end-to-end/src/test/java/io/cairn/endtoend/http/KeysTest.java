@@ -201,18 +201,17 @@ final class KeysTest {
 
   /** The server holds several copies of a response in memory while writing it. */
   @Test
-  void listThatIsTooLargeIsRefused() throws Exception {
+  void pageThatWouldBeTooLargeHasFewerKeys() throws Exception {
     String value = "v".repeat(1 << 20);
     for (int i = 0; i < 9; i++) {
       server.put("/kv/large/" + i, value);
     }
 
-    HttpResponse<String> all = server.get("/kv?prefix=large/");
-    HttpResponse<String> page = server.get("/kv?prefix=large/&limit=2");
+    HttpResponse<String> page = server.get("/kv?prefix=large/");
 
-    assertThat(all.statusCode()).isEqualTo(429);
-    assertThat(all.body()).contains("set a lower limit");
     assertThat(page.statusCode()).isEqualTo(200);
+    assertThat(page.body().length()).isLessThan(8 << 20);
+    assertThat(page.body().replace(value, "")).contains("large/0", "\"next\"", "limit=100");
   }
 
   @Test
