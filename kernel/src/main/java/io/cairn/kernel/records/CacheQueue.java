@@ -12,28 +12,24 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue of segments, and a table of their records. Eviction is first in, first out, with a second
- * chance: a sweep of the oldest segment moves the records that have been read to the end.
- *
- * <p>Entries that point into swept segments stay in the table, because removing them would cost
- * more than all other work. New entries overwrite them, and a crowded table is rebuilt.
+ * A queue of segments, and the tables of their records. Eviction is first in, first out, with a
+ * second chance: a sweep of the oldest segment moves the records that have been read to the end.
  *
  * <p><b>Threads.</b> Lookups take no lock, and may miss a record during a change. The other methods
- * hold a lock while they copy a record, sweep a segment or rebuild the table.
+ * hold a lock while they copy a record, sweep a segment or rebuild one small table.
  */
 @ThreadSafe
 final class CacheQueue implements AutoCloseable {
-  private static final int SLOTS_MIN = 16;
   private static final VarHandle RING = MethodHandles.arrayElementVarHandle(CacheSegment[].class);
 
   private final int segmentBytes;
   private final SpareMemory heap;
   private final TimeSource time;
+  private final CacheTables tables = new CacheTables(this::segmentOf);
 
-  // These three are written under the lock, and read without it. The ring holds the segments by
+  // These two are written under the lock, and read without it. The ring holds the segments by
   // number.
   private volatile @Nullable CacheSegment[] ring = new CacheSegment[1];
-  private volatile CacheSlots slots = new CacheSlots(SLOTS_MIN);
   private volatile long bytes;
 
   // Guarded by this.
@@ -49,7 +45,7 @@ final class CacheQueue implements AutoCloseable {
     this.time = time;
   }
 
-  /** The memory of the segments and the table; 0 if the queue is empty. */
+  /** The memory of the segments and the tables; 0 if the queue is empty. */
   long bytes() {
     return bytes;
   }
@@ -72,11 +68,11 @@ final class CacheQueue implements AutoCloseable {
     if (bytes == 0) {
       return;
     }
-    CacheSlots table = slots;
     long[] entries = new long[count];
     try {
       for (int i = 0; i < count; i++) {
-        entries[i] = into[i] == null ? table.firstCandidate(CacheSlots.hash(mains[i], subs[i])) : 0;
+        long hash = CacheSlots.hash(mains[i], subs[i]);
+        entries[i] = into[i] == null ? tables.tableOf(hash).firstCandidate(hash) : 0;
       }
       for (int i = 0; i < count; i++) {
         if (entries[i] != 0 && holderOf(entries[i], mains[i], subs[i]) == null) {
@@ -118,6 +114,8 @@ final class CacheQueue implements AutoCloseable {
     if (entryOf(main, sub) != 0) {
       return;
     }
+    // The limit may have fallen by gigabytes. That excess is left to trim(), which works in steps.
+    long bytesMax = Math.max(limitBytes, bytes);
     if (!newestFits(size)) {
       if (bytes + segmentBytes <= limitBytes) {
         add(newSegment(null));
@@ -133,7 +131,7 @@ final class CacheQueue implements AutoCloseable {
         newest.markRead(at);
       }
     }
-    while (bytes > limitBytes) {
+    while (bytes > bytesMax) {
       sweep(false, false);
     }
   }
@@ -167,7 +165,7 @@ final class CacheQueue implements AutoCloseable {
   }
 
   private synchronized void reportReads(CacheSegment segment, Receiver receiver) {
-    if (segments.contains(segment) && segment.hasBeenRead()) {
+    if (!segment.isRetired() && segment.hasBeenRead()) {
       for (int at = 0; at < segment.used(); at += segment.sizeAt(at)) {
         if (segment.isWanted(at)) {
           receiver.accept(
@@ -179,21 +177,28 @@ final class CacheQueue implements AutoCloseable {
   }
 
   /** Whether a third of the records have been replaced. */
-  synchronized boolean isWasteful() {
-    return 3L * segments.stream().mapToInt(CacheSegment::replacedRecords).sum() > records;
+  boolean isWasteful() {
+    long replaced = 0;
+    for (CacheSegment segment : ring) {
+      replaced += segment == null ? 0 : segment.replacedRecords();
+    }
+    synchronized (this) {
+      return 3 * replaced > records;
+    }
   }
 
   @Override
   public synchronized void close() {
     bytes = 0;
+    segments.forEach(CacheSegment::retire);
     segments.forEach(CacheSegment::free);
     segments.clear();
-    slots.close();
+    tables.close();
   }
 
   private long entryOf(long main, int sub) {
-    CacheSlots table = slots;
     long hash = CacheSlots.hash(main, sub);
+    CacheSlots table = tables.tableOf(hash);
     for (int i = table.home(hash); ; i = table.next(i)) {
       long entry = table.get(i);
       if (entry == 0 || (CacheSlots.mayBe(entry, hash) && holderOf(entry, main, sub) != null)) {
@@ -256,13 +261,9 @@ final class CacheQueue implements AutoCloseable {
     }
     if (!hasSuccessor && keepsMemory) {
       add(newSegment(swept));
-    } else if (!hasSuccessor) {
-
-      if (records < slots.count() / 16) {
-        rebuildTable();
-      }
-      countBytes();
     }
+    tables.shrink(records);
+    countBytes();
     swept.free();
   }
 
@@ -281,9 +282,7 @@ final class CacheQueue implements AutoCloseable {
   }
 
   private void add(CacheSegment segment) {
-    if (segment.number % (CacheSlots.SEGMENT_MASK / 2) == 0) {
-      rebuildTable(); // No stale entry may last until its number is used again.
-    }
+    tables.purgeBefore(segment.number);
     nextNumber = (segment.number + 1) & CacheSlots.SEGMENT_MASK;
     if (segments.size() == ring.length) {
       @Nullable CacheSegment[] larger = new CacheSegment[2 * ring.length];
@@ -296,42 +295,15 @@ final class CacheQueue implements AutoCloseable {
   }
 
   private void enter(CacheSegment segment, int at) {
-    records++;
-    CacheSlots table = slots;
-    if (table.isCrowded()) {
-      rebuildTable();
-      return;
-    }
-    long hash = segment.hashAt(at);
-    int i = table.home(hash);
-    while (segmentOf(table.get(i)) != null) {
-      i = table.next(i);
-    }
-    table.set(i, hash, segment.number, at);
-  }
-
-  /** Enters all records into a table that is then at most half full. */
-  private void rebuildTable() {
-    CacheSlots old = slots;
-    int count = Math.max(SLOTS_MIN, 4 * Integer.highestOneBit(records));
-    boolean isKept = count == old.count() || 2 * count == old.count();
-    CacheSlots table = isKept ? old : new CacheSlots(count);
-    if (isKept) {
-      table.clear();
-    }
-    for (CacheSegment segment : segments) {
-      for (int at = 0; at < segment.used(); at += segment.sizeAt(at)) {
-        table.add(segment.hashAt(at), segment.number, at);
-      }
-    }
-    slots = table;
-    if (!isKept) {
-      old.close();
-    }
+    tables.enter(segment, at, ++records);
     countBytes();
   }
 
   private void countBytes() {
-    bytes = segments.isEmpty() ? 0 : (long) segments.size() * segmentBytes + slots.bytes();
+    long counted = segments.isEmpty() ? 0 : (long) segments.size() * segmentBytes + tables.bytes();
+    if (counted
+        != bytes) { // Each lookup reads this field, and a write evicts it from their caches.
+      bytes = counted;
+    }
   }
 }

@@ -183,6 +183,10 @@ final class CacheSegment {
     return at;
   }
 
+  boolean isRetired() {
+    return isRetired;
+  }
+
   void retire() {
     isRetired = true;
     VarHandle.storeStoreFence();

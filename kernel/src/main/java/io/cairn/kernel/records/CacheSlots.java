@@ -9,8 +9,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.VarHandle;
 
 /**
- * The table of a {@link CacheQueue}: open addressing with linear probing over words outside the
- * heap.
+ * One of the {@link CacheTables}: open addressing with linear probing over words outside the heap.
  *
  * <p>An entry is one word: an in-use bit and 15 bits of the hash, the number of a segment (24
  * bits), the offset in that segment (24 bits). 0 means empty. Entries are never removed. An entry
@@ -29,7 +28,6 @@ final class CacheSlots implements AutoCloseable {
   private static final int LINE_BITS = 3;
   private static final int LINE_WORDS = 1 << LINE_BITS;
   private static final int IN_LINE = LINE_WORDS - 1;
-  private static final long CLEARED_BYTES = 1 << 20;
   private static final long MARK = 1L << 63;
   private static final long HASH_BITS = 0xffffL << 48;
   private static final VarHandle WORD = JAVA_LONG.varHandle();
@@ -49,6 +47,10 @@ final class CacheSlots implements AutoCloseable {
 
   int count() {
     return mask + 1;
+  }
+
+  int used() {
+    return used;
   }
 
   /** Whether the table is so full that probing becomes slow. */
@@ -140,11 +142,7 @@ final class CacheSlots implements AutoCloseable {
   }
 
   void clear() {
-    // Clear the table in pieces. A garbage collection has to wait until fill() returns, so a single
-    // long call would stall all threads.
-    for (long at = 0; at < words.byteSize(); at += CLEARED_BYTES) {
-      words.asSlice(at, Math.min(CLEARED_BYTES, words.byteSize() - at)).fill((byte) 0);
-    }
+    words.fill((byte) 0);
     used = 0;
   }
 

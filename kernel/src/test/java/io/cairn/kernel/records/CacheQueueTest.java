@@ -83,6 +83,35 @@ final class CacheQueueTest {
   }
 
   @Test
+  void recordsAreFoundAfterTheirTablesSplitAndMerge() {
+    int count = 100_000;
+    LongStream.range(0, count)
+        .forEach(
+            main -> queue.insert(main, 0, Bytes.of(new byte[16]), Long.MAX_VALUE, false, false));
+    assertThat(LongStream.range(0, count))
+        .allMatch(main -> queue.find(main, 0, main % 10 == 0) != null);
+    time.passMillis(1);
+
+    trim(Long.MAX_VALUE, time.nanos());
+
+    assertThat(LongStream.range(0, count).filter(main -> queue.find(main, 0, false) != null))
+        .hasSize(count / 10)
+        .allMatch(main -> main % 10 == 0);
+  }
+
+  @Test
+  void insertionDoesNotSweepTheExcessOverALoweredLimit() {
+    Bytes record = Bytes.of(new byte[1000]);
+    LongStream.range(0, 400)
+        .forEach(main -> queue.insert(main, 0, record, Long.MAX_VALUE, false, false));
+    long bytes = queue.bytes();
+
+    queue.insert(400, 0, record, 4 * SEGMENT, true, false);
+
+    assertThat(queue.bytes()).isBetween(bytes - 2 * SEGMENT, bytes);
+  }
+
+  @Test
   void fullQueueEvictsOnlyIfAllowed() {
     Bytes record = Bytes.of(new byte[1000]);
     LongStream.range(0, 100)
@@ -127,7 +156,10 @@ final class CacheQueueTest {
           });
       while (!reader.isDone()) {
         long main = newest.incrementAndGet();
-        queue.insert(main, 0, record(main, 0), main % 5000 == 0 ? 0 : 3 * SEGMENT, true, false);
+        queue.insert(main, 0, record(main, 0), 3 * SEGMENT, true, false);
+        if (main % 5000 == 0) {
+          trim(0, time.nanos());
+        }
       }
       reader.get();
     }

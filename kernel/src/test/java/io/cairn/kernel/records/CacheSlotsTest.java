@@ -42,7 +42,7 @@ final class CacheSlotsTest {
   }
 
   @Test
-  void clearingEmptiesATableOfSeveralPieces() {
+  void clearingEmptiesATable() {
     try (CacheSlots large = new CacheSlots(1 << 19)) {
       IntStream.range(0, 100_000).forEach(main -> large.add(CacheSlots.hash(main, 0), 1, 0));
 
