@@ -52,9 +52,7 @@ record ImageHeader(
   static ImageHeader read(DiskFile file) throws IOException {
     byte[] bytes = new byte[BYTES];
     ByteBuffer in = ByteBuffer.wrap(bytes);
-    if (file.read(0, in) < BYTES
-        || in.flip().getLong() != MAGIC
-        || in.getInt() != LeafEncoder.VERSION) {
+    if (file.read(0, in) < BYTES || in.flip().getLong() != MAGIC || !isSupported(in.getInt())) {
       throw new IOException("this release does not support the format of the file");
     }
     ImageHeader header =
@@ -106,6 +104,10 @@ record ImageHeader(
       }
       return (int) crc.getValue();
     }
+  }
+
+  private static boolean isSupported(int version) {
+    return version >= LeafEncoder.VERSION_MIN && version <= LeafEncoder.VERSION;
   }
 
   private static int checksumOf(byte[] header) {

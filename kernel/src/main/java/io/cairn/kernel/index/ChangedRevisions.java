@@ -33,7 +33,7 @@ final class ChangedRevisions {
    */
   long @Nullable [] of(IndexCursor keys) {
     while (keys.nextRow()) {
-      if (++steps > stepsMax || !addChanges(keys.newestChange(), keys.history())) {
+      if (++steps > stepsMax || !addChanges(keys)) {
         return null;
       }
     }
@@ -47,14 +47,20 @@ final class ChangedRevisions {
     return Arrays.copyOf(found, distinct);
   }
 
-  private boolean addChanges(long newest, int history) {
+  private boolean addChanges(IndexCursor key) {
+    long newest = key.newestChange();
     if (newest < from) {
       return true;
     }
     if (newest <= to) {
       add(newest);
     }
-    int id = HistoryPages.seek(slab, history, to);
+    DeletedPut put = key.deletedPut();
+    if (put != null && put.record().modRevision() >= from && put.record().modRevision() <= to) {
+      add(put.record().modRevision());
+      return ++steps <= stepsMax;
+    }
+    int id = HistoryPages.seek(slab, key.history(), to);
     while (id != 0 && HistoryPages.main(slab, id) >= from) {
       if (++steps > stepsMax) {
         return false;

@@ -164,6 +164,9 @@ public final class IndexCompaction {
       if (tombstone && mod < compactRevision) {
         return true;
       }
+      if (mod == compactRevision && Page.isFolded(s, b, row)) {
+        return true;
+      }
       int link = Page.link(s, b, row);
       if (link != 0 && trims(link, mod <= compactRevision)) {
         return true;
@@ -228,7 +231,14 @@ public final class IndexCompaction {
   private boolean compactRow(int i, DroppedRecords sink) {
     int link = rows.link[i];
     boolean superseded = rows.mod[i] <= compactRevision;
-    if (link != 0 && trims(link, superseded)) {
+    DeletedPut put = DeletedPut.of(rows, i);
+    if (put != null) {
+      if (superseded) {
+        dropped++;
+        sink.dropped(put.record().modRevision(), put.record().sub(), false);
+        rows.setColumns(i, 0, rows.mod[i], 0, rows.sub[i], 0, 0, 0);
+      }
+    } else if (link != 0 && trims(link, superseded)) {
       split(link, superseded);
       rows.link[i] = rewriteChain(sink);
     }

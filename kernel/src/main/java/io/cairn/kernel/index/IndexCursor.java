@@ -5,6 +5,7 @@ import io.cairn.spi.environment.InvariantViolation;
 import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.KeyRange;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Walks the keys of a range in ascending order, as they were at a revision.
@@ -39,8 +40,8 @@ public final class IndexCursor {
   private int sub;
   private long version;
 
-  /** The history record that the cursor has read, or 0 if it has read the row itself. */
-  private int older;
+  /** The {@link RecordSize} of the older record that was read, or -1 for the newest record. */
+  private long olderSize = -1;
 
   IndexCursor(PageSlab slab, int root, KeyRange range, long revision) {
     this(slab, root, range, revision, 0);
@@ -122,6 +123,11 @@ public final class IndexCursor {
     return Page.link(memory, base, Page.row(memory, base, index));
   }
 
+  /** Returns the current key's only older change, if it is folded into the row. */
+  @Nullable DeletedPut deletedPut() {
+    return DeletedPut.of(memory, base, Page.row(memory, base, index));
+  }
+
   private boolean read(long row) {
     main = Page.mod(memory, base, row);
     version = Page.version(memory, base, row);
@@ -131,8 +137,17 @@ public final class IndexCursor {
       }
       create = Page.create(memory, base, row);
       sub = Page.sub(memory, base, row);
-      older = 0;
+      olderSize = -1;
       return true;
+    }
+    DeletedPut put = deletedPut();
+    if (put != null) {
+      version = put.record().version();
+      main = put.record().modRevision();
+      create = put.record().createRevision();
+      sub = put.record().sub();
+      olderSize = put.size();
+      return main <= revision;
     }
     int id = HistoryPages.seek(slab, Page.link(memory, base, row), revision);
     if (id == 0) {
@@ -142,7 +157,7 @@ public final class IndexCursor {
     main = HistoryPages.main(slab, id);
     create = HistoryPages.create(slab, id);
     sub = HistoryPages.sub(slab, id);
-    older = id;
+    olderSize = HistoryPages.size(slab, id);
     return version != 0;
   }
 
@@ -248,6 +263,10 @@ public final class IndexCursor {
   /** Visits all records of the current key, newest first. */
   public void forEachChange(ChangeVisitor visitor) {
     visitor.visit(newestChange(), Page.version(memory, base, Page.row(memory, base, index)) == 0);
+    DeletedPut put = deletedPut();
+    if (put != null) {
+      visitor.visit(put.record().modRevision(), false);
+    }
     for (int id = history(); id != 0; id = HistoryPages.link(slab, id)) {
       visitor.visit(HistoryPages.main(slab, id), HistoryPages.version(slab, id) == 0);
     }
@@ -260,6 +279,10 @@ public final class IndexCursor {
     boolean exists = Page.version(memory, base, row) != 0;
     long records = exists ? 0 : 1;
     long valueBytes = 0;
+    if (Page.isFolded(memory, base, row)) {
+      records++;
+      valueBytes += Page.valueLength(memory, base, row);
+    }
     for (int id = history(); id != 0; id = HistoryPages.link(slab, id)) {
       records++;
       valueBytes += RecordSize.valueLength(HistoryPages.size(slab, id));
@@ -271,9 +294,7 @@ public final class IndexCursor {
   }
 
   private long size() {
-    return older == 0
-        ? Page.recordSize(memory, base, Page.row(memory, base, index))
-        : HistoryPages.size(slab, older);
+    return olderSize < 0 ? Page.recordSize(memory, base, Page.row(memory, base, index)) : olderSize;
   }
 
   private int keyLength() {

@@ -181,15 +181,17 @@ public final class IndexLoader {
       int i = out.count - 1;
       if (i >= 0 && compareKeys(slab, out, i, cursor.rows, cursor.row) == 0) {
         freeTail(cursor.tailPage());
-        int older =
-            history.push(
-                out.create[i],
-                out.mod[i],
-                out.version[i],
-                out.sub[i],
-                RecordSize.of(out.valueLength[i], out.lease[i]),
-                out.link[i]);
-        cursor.copyColumns(out, i, stack(older, cursor.rows.link[cursor.row]));
+        PageRows in = cursor.rows;
+        int j = cursor.row;
+        DeletedPut put = DeletedPut.of(in, j);
+        if (put != null) {
+          int older = put.push(history, pushRow(history, out, i));
+          out.setColumns(i, 0, in.mod[j], 0, in.sub[j], 0, 0, older);
+        } else if (in.version[j] == 0 && in.link[j] == 0) {
+          delete(history, out, i, in.mod[j], in.sub[j]);
+        } else {
+          cursor.copyColumns(out, i, stack(pushRow(history, out, i), in.link[j]));
+        }
         return;
       }
       if (i >= 0) {
@@ -236,6 +238,33 @@ public final class IndexLoader {
         page = following;
       }
     }
+  }
+
+  /** Replaces the record of a row with a tombstone. */
+  private static void delete(HistoryPages history, PageRows rows, int i, long main, int sub) {
+    long create = rows.create[i];
+    int length = rows.valueLength[i];
+    long code = DeletedPut.UNFOLDED;
+    if (rows.version[i] != 0 && rows.link[i] == 0) {
+      var put = new KeyRecord(create, rows.mod[i], rows.sub[i], rows.version[i]);
+      code = new DeletedPut(put, RecordSize.of(length, rows.lease[i])).code(sub);
+    }
+    if (code == DeletedPut.UNFOLDED) {
+      rows.setColumns(i, 0, main, 0, sub, 0, 0, pushRow(history, rows, i));
+    } else {
+      rows.setColumns(i, create, main, 0, sub, length, code >>> Integer.SIZE, (int) code);
+    }
+  }
+
+  /** Moves the records of a row into its history chain, and returns the head of the chain. */
+  private static int pushRow(HistoryPages history, PageRows rows, int i) {
+    DeletedPut put = DeletedPut.of(rows, i);
+    if (put != null) {
+      return history.push(0, rows.mod[i], 0, rows.sub[i], 0, put.push(history, 0));
+    }
+    long size = RecordSize.of(rows.valueLength[i], rows.lease[i]);
+    return history.push(
+        rows.create[i], rows.mod[i], rows.version[i], rows.sub[i], size, rows.link[i]);
   }
 
   /**
@@ -374,34 +403,23 @@ public final class IndexLoader {
      */
     private int packKey(LoadRun run, PagePacker packer, int first) {
       int record = run.order[first];
-      int link = 0;
-      int next = first + 1;
-      while (next < run.count && run.sameKey(record, run.order[next])) {
-        link =
-            history.push(
-                run.create[record],
-                run.mod[record],
-                run.version[record],
-                run.sub[record],
-                RecordSize.of(run.valueLength[record], run.lease[record]),
-                link);
-        record = run.order[next++];
-      }
       int head = Math.min(run.length[record], Page.HEAD_MAX);
       int tail = run.length[record] - head;
       int tailPage =
           tail == 0 ? 0 : OverflowKeys.write(slab, run.keys, run.at[record] + head, tail);
       PageRows out = packer.rows();
       out.insert(out.count, run.keys, run.at[record], head, tailPage, tail);
-      out.setColumns(
-          out.count - 1,
-          run.create[record],
-          run.mod[record],
-          run.version[record],
-          run.sub[record],
-          run.valueLength[record],
-          run.lease[record],
-          link);
+      int i = out.count - 1;
+      run.copyColumns(record, out, i, 0);
+      int next = first + 1;
+      while (next < run.count && run.sameKey(record, run.order[next])) {
+        record = run.order[next++];
+        if (run.version[record] == 0) {
+          delete(history, out, i, run.mod[record], run.sub[record]);
+        } else {
+          run.copyColumns(record, out, i, pushRow(history, out, i));
+        }
+      }
       packer.added();
       return next;
     }

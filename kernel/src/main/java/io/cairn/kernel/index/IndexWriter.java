@@ -149,9 +149,23 @@ public final class IndexWriter implements IndexReader {
     long row = Page.row(s, b, i);
     KeyRecord before = Tree.record(s, b, row);
     leased.move(key, Page.lease(s, b, row), 0);
-    int older = supersede(s, b, row, main, sub);
     editor.addAlive(-1);
-    editor.update(i, 0, main, 0, sub, 0, 0, older);
+    long code =
+        Page.link(s, b, row) == 0
+            ? new DeletedPut(before, Page.recordSize(s, b, row)).code(sub)
+            : DeletedPut.UNFOLDED;
+    boolean isWidened;
+    if (code == DeletedPut.UNFOLDED) {
+      isWidened = editor.update(i, 0, main, 0, sub, 0, 0, supersede(s, b, row, main, sub));
+    } else {
+      checkOrder(s, b, row, main, sub);
+      long create = before.createRevision();
+      int length = Page.valueLength(s, b, row);
+      isWidened = editor.update(i, create, main, 0, sub, length, code >>> Integer.SIZE, (int) code);
+    }
+    if (isWidened && DeletedPut.isOfLargeRevision(sub)) {
+      editor.fillLeavesBefore(array, key.offset(), key.length());
+    }
     return before;
   }
 
@@ -170,10 +184,13 @@ public final class IndexWriter implements IndexReader {
    * row.
    */
   private int supersede(PageMemory s, long b, long row, long main, int sub) {
+    checkOrder(s, b, row, main, sub);
     long mod = Page.mod(s, b, row);
     int oldSub = Page.sub(s, b, row);
-    InvariantViolation.check(
-        mod < main || (mod == main && oldSub < sub), "the revisions of a key increase");
+    DeletedPut put = DeletedPut.of(s, b, row);
+    if (put != null) {
+      return history.push(0, mod, 0, oldSub, 0, put.push(history, 0));
+    }
     return history.push(
         Page.create(s, b, row),
         mod,
@@ -181,6 +198,13 @@ public final class IndexWriter implements IndexReader {
         oldSub,
         Page.recordSize(s, b, row),
         Page.link(s, b, row));
+  }
+
+  private static void checkOrder(PageMemory s, long b, long row, long main, int sub) {
+    long mod = Page.mod(s, b, row);
+    InvariantViolation.check(
+        mod < main || (mod == main && Page.sub(s, b, row) < sub),
+        "the revisions of a key increase");
   }
 
   /**

@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A long-lived view would retain every page that the writer replaces. Each piece is therefore
  * read from the latest state, and different leaves may reflect different revisions. The index must
- * not be compacted between the first piece and the last. Without compaction a leaf may split, but
- * it never merges with another, and history records and the tails of long keys stay where they are.
- * So the position of the encoder is valid in every later state.
+ * not be compacted between the first piece and the last. Without compaction, history records and
+ * the tails of long keys stay where they are. So the position of the encoder is valid in every
+ * later state. Rows may move between leaves, and those that have been encoded are left out.
  *
  * <p>The encoding is a sequence of items, none of which spans two pieces. A leaf is followed by the
  * items of its rows, in the order of the rows: first the tail of a long key, then the history.
@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 @OnLane("owner")
 public final class LeafEncoder {
   /** The version of the encoding. It also covers the layout of {@link Page}. */
-  public static final int VERSION = 2;
+  public static final int VERSION = 3;
+
+  /** The oldest version that can be decoded. It differs only in having no {@link DeletedPut}. */
+  public static final int VERSION_MIN = 2;
 
   /** The maximum size of one encoded item: a leaf, a page of a long key, or a history record. */
   public static final int ITEM_BYTES_MAX = Page.SIZE;
@@ -77,7 +80,7 @@ public final class LeafEncoder {
         tailBytes = PageKeys.tailLength(leaf, 0, row);
         chain = Page.link(leaf, 0, row);
       } else if (fence != null) {
-        encodeLeaf(Tree.place(slab, view.root().page(), fence), out);
+        encodeLeaf(view, fence, out);
       } else {
         return false;
       }
@@ -85,8 +88,16 @@ public final class LeafEncoder {
     return true;
   }
 
-  private void encodeLeaf(Tree.Place place, ByteBuffer out) {
+  private void encodeLeaf(IndexView view, Bytes from, ByteBuffer out) {
+    Tree.Place place = Tree.place(slab, view.root().page(), from);
     slab.memory(place.leaf()).copy(PageSlab.base(place.leaf()), leaf, 0, Page.SIZE);
+    int found = PageKeys.find(slab, leaf, 0, from.array(), from.offset(), from.length());
+    int encoded = found >= 0 ? found : -found - 1;
+    if (encoded > 0) {
+      PageRows rows = new PageRows(false);
+      rows.load(leaf, 0);
+      rows.write(encoded, rows.count, leaf, 0, Page.epoch(leaf, 0));
+    }
     fence = place.fence();
     nextRow = 0;
     int count = Page.count(leaf, 0);

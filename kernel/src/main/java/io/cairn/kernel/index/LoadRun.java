@@ -102,6 +102,18 @@ final class LoadRun {
     lease = Arrays.copyOf(lease, size);
   }
 
+  void copyColumns(int record, PageRows target, int i, int link) {
+    target.setColumns(
+        i,
+        create[record],
+        mod[record],
+        version[record],
+        sub[record],
+        valueLength[record],
+        lease[record],
+        link);
+  }
+
   boolean sameKey(int i, int j) {
     return length[i] == length[j]
         && Arrays.equals(keys, at[i], at[i] + length[i], keys, at[j], at[j] + length[j]);

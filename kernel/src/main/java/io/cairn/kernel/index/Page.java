@@ -25,7 +25,7 @@ package io.cairn.kernel.index;
  *   <tr><th>leaf</th><td>create revision, modification revision (main), version, sub, length of the
  *     value, lease, history link. Each column is as wide as the page's
  *     largest number needs, 0 bytes if all are 0.
- *     A version of 0 marks a tombstone.</td></tr>
+ *     A version of 0 marks a tombstone, whose unused columns may hold a {@link DeletedPut}.</td></tr>
  *   <tr><th>inner</th><td>child page (4), number of live keys below it (8). A row's key is the
  *     smallest that may be found below the child; the first row has none.</td></tr>
  * </table>
@@ -221,12 +221,27 @@ final class Page {
     return RecordSize.of(valueLength(s, b, row), lease(s, b, row));
   }
 
+  /** Whether the row is a tombstone with a {@link DeletedPut}. Such a row has no history chain. */
+  static boolean isFolded(PageMemory s, long b, long row) {
+    return version(s, b, row) == 0 && create(s, b, row) != 0;
+  }
+
   static long lease(PageMemory s, long b, long row) {
+    long column = leaseColumn(s, b, row);
+    return column == 0 || isFolded(s, b, row) ? 0 : column;
+  }
+
+  static long leaseColumn(PageMemory s, long b, long row) {
     int width = leaseWidth(s, b);
     return width == 0 ? 0 : word(s, row + rowSize(s, b) - linkWidth(s, b) - width, width);
   }
 
   static int link(PageMemory s, long b, long row) {
+    int column = linkColumn(s, b, row);
+    return column == 0 || isFolded(s, b, row) ? 0 : column;
+  }
+
+  static int linkColumn(PageMemory s, long b, long row) {
     return linkWidth(s, b) == 0 ? 0 : s.getInt(row + rowSize(s, b) - 4L);
   }
 

@@ -259,6 +259,23 @@ final class PageRows {
         links == 0 ? 0 : 4);
   }
 
+  /**
+   * Returns the end of the longest sequence of rows that begins at {@code from} and fits a page.
+   */
+  int endOfPage(int from) {
+    int low = from;
+    int high = count;
+    while (low < high) {
+      int middle = (low + high + 1) >>> 1;
+      if (size(from, middle) <= Page.CAPACITY) {
+        low = middle;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return low;
+  }
+
   /** Writes the rows into a page. The rows must fit. */
   void write(int from, int to, PageMemory s, long b, long epoch) {
     image.pack(this, from, to, epoch, s, b);

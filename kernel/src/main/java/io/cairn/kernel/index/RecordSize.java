@@ -13,7 +13,15 @@ final class RecordSize {
   private RecordSize() {}
 
   static long of(int valueLength, long lease) {
-    return (long) valueLength << LEASE_BITS | numberField(lease);
+    return ofLengths(valueLength, numberField(lease));
+  }
+
+  static long ofLengths(int valueLength, int leaseLength) {
+    return (long) valueLength << LEASE_BITS | leaseLength;
+  }
+
+  static int leaseLength(long size) {
+    return (int) size & ((1 << LEASE_BITS) - 1);
   }
 
   static int valueLength(long size) {
@@ -29,7 +37,7 @@ final class RecordSize {
         + numberField(version)
         + numberField(valueLength(size))
         + valueLength(size)
-        + (int) (size & ((1 << LEASE_BITS) - 1));
+        + leaseLength(size);
   }
 
   private static int numberField(long number) {

@@ -29,6 +29,10 @@ final class Tree {
     }
     long row = Page.row(s, b, i);
     if (Page.mod(s, b, row) > revision) {
+      DeletedPut put = DeletedPut.of(s, b, row);
+      if (put != null) {
+        return put.record().modRevision() <= revision ? put.record() : null;
+      }
       return HistoryPages.find(slab, Page.link(s, b, row), revision);
     }
     return Page.version(s, b, row) == 0 ? null : record(s, b, row);

@@ -26,6 +26,11 @@ final class TreeEditor {
 
   private static final int MERGE_MAX = Page.CAPACITY * 17 / 20;
 
+  /** Covers the parts of a leaf that has split, and the partly filled leaf before them. */
+  private static final int FILLED_AT_ONCE = 4;
+
+  private static final int FULL_FROM = Page.CAPACITY * 49 / 50;
+
   private final PageSlab slab;
   private final Reclamation reclamation;
   private final int[] path = new int[DEPTH_MAX];
@@ -92,20 +97,84 @@ final class TreeEditor {
   /**
    * Sets the columns of row {@code i} in the current leaf. This may invalidate the saved path to
    * the leaf.
+   *
+   * @return whether a column had to be widened, which may have split the leaf
    */
-  void update(
+  boolean update(
       int i, long create, long mod, long version, int sub, int valueLength, long lease, int link) {
     int leaf = path[depth];
     PageMemory s = memory(leaf);
     long b = base(leaf);
     if (Page.columnsHold(s, b, mod, version, sub, valueLength, lease, link)) {
       Page.setColumns(s, b, Page.row(s, b, i), create, mod, version, sub, valueLength, lease, link);
-      return;
+      return false;
     }
     leafRows.clear();
     leafRows.load(s, b);
     leafRows.setColumns(i, create, mod, version, sub, valueLength, lease, link);
     pack(depth, leafRows, -1);
+    return true;
+  }
+
+  /**
+   * Packs the last leaves before that of {@code key} into as few pages as possible, if this batch
+   * has written them. A large deletion widens the rows of each leaf that it passes, and would
+   * otherwise leave two pages for each full one. This invalidates the saved path to the leaf.
+   */
+  void fillLeavesBefore(byte[] key, int at, int length) {
+    descend(key, at, length);
+    if (depth == 0) {
+      return;
+    }
+    int to = slot[depth - 1];
+    int from = to;
+    for (int i = to - 1; i >= Math.max(0, to - FILLED_AT_ONCE) && isOwn(sibling(i)); i--) {
+      if (Page.used(memory(sibling(i)), base(sibling(i))) < FULL_FROM) {
+        from = i;
+      }
+    }
+    if (to - from > 1) {
+      fillLeaves(from, to);
+    }
+  }
+
+  /** Child {@code i} of the current leaf's parent. */
+  private int sibling(int i) {
+    PageMemory s = memory(path[depth - 1]);
+    return Page.child(s, Page.row(s, base(path[depth - 1]), i));
+  }
+
+  private void fillLeaves(int from, int to) {
+    PageRows above = new PageRows(true);
+    above.load(memory(path[depth - 1]), base(path[depth - 1]));
+    int first = above.link[from];
+    leafRows.clear();
+    leafRows.load(memory(first), base(first));
+    for (int i = from + 1; i < to; i++) {
+      int leaf = above.link[from + 1];
+      leafRows.load(memory(leaf), base(leaf));
+      discard(leaf);
+      discardTail(above.tailPage[from + 1]);
+      above.remove(from + 1);
+    }
+    int end = fill(first, 0);
+    above.setChild(from, first, Tree.alive(slab, first));
+    PageRows further = new PageRows(true);
+    while (end < leafRows.count) {
+      int leaf = slab.allocate();
+      further.addSeparator(slab, leafRows, end);
+      end = fill(leaf, end);
+      further.setChild(further.count - 1, leaf, Tree.alive(slab, leaf));
+    }
+    addChildren(above, from + 1, further);
+    pack(depth - 1, above, -1);
+  }
+
+  /** Writes as many of {@link #leafRows} as fit, and returns the first row that is left. */
+  private int fill(int leaf, int from) {
+    int to = leafRows.endOfPage(from);
+    leafRows.write(from, to, memory(leaf), base(leaf), reclamation.batch());
+    return to;
   }
 
   /**
@@ -330,20 +399,23 @@ final class TreeEditor {
    * copy replaces it.
    */
   private int own(int page) {
-    long batch = reclamation.batch();
-    if (Page.epoch(memory(page), base(page)) == batch) {
+    if (isOwn(page)) {
       return page;
     }
     int copy = slab.allocate();
     slab.copy(page, copy);
-    Page.setEpoch(memory(copy), base(copy), batch);
+    Page.setEpoch(memory(copy), base(copy), reclamation.batch());
     reclamation.retire(page);
     return copy;
   }
 
+  private boolean isOwn(int page) {
+    return Page.epoch(memory(page), base(page)) == reclamation.batch();
+  }
+
   /** Discards a page of the tree. A page that was never published is freed at once. */
   private void discard(int page) {
-    if (Page.epoch(memory(page), base(page)) == reclamation.batch()) {
+    if (isOwn(page)) {
       slab.free(page);
     } else {
       reclamation.retire(page);

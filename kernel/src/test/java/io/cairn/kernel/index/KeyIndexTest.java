@@ -63,8 +63,24 @@ final class KeyIndexTest {
               .isEqualTo(model.put(key, revision, sub, lease));
         }
       }
+      if (random.nextInt(100) == 0) {
+        deleteMost(keys.range());
+      }
       if (random.nextInt(30) == 0) {
         end(LEASES[random.nextInt(LEASES.length)]);
+      }
+    }
+
+    /** Deletes most keys of a range, as the last changes of a large revision. */
+    private void deleteMost(KeyRange range) {
+      revision++;
+      int sub = 1 << random.nextInt(8, 30);
+      for (Map.Entry<Bytes, KeyRecord> each : model.scan(range, IndexReader.LATEST)) {
+        if (random.nextInt(10) > 0) {
+          assertThat(index.writer().tombstone(each.getKey(), revision, sub))
+              .isEqualTo(model.tombstone(each.getKey(), revision, sub));
+          sub++;
+        }
       }
     }
 

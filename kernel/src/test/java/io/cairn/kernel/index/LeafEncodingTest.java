@@ -19,6 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class LeafEncodingTest {
   private record Change(Bytes key, long main, int sub, boolean tombstone, long lease) {
@@ -57,6 +58,34 @@ final class LeafEncodingTest {
 
     Queue<ByteBuffer> pieces = encode(() -> write(random, random.nextInt(8)));
     write(random, 50);
+
+    checkCopy(pieces);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 5, 9})
+  void rowsThatALargeDeletionMovesBetweenLeavesAreEncodedOnce(int piecesBefore) throws IOException {
+    revision++;
+    for (int i = 0; i < 4000; i++) {
+      Bytes key = Bytes.utf8("key-" + (10_000 + i));
+      new Change(key, revision, i, false, 0).applyTo(original.writer());
+      changes.add(new Change(key, revision + 1, i, true, 0));
+    }
+    var _ = original.writer().publish(revision);
+    int[] encoded = {0};
+
+    Queue<ByteBuffer> pieces =
+        encode(() -> {
+          if (++encoded[0] == piecesBefore) {
+            changes.forEach(change -> change.applyTo(original.writer()));
+            var _ = original.writer().publish(++revision);
+          }
+        });
+
+    checkCopy(pieces);
+  }
+
+  private void checkCopy(Queue<ByteBuffer> pieces) throws IOException {
     LeafDecoder.decode(copy, pieces::poll);
     for (Change change : changes) {
       if (!copy.writer().hasReached(change.key(), change.main(), change.sub())) {
@@ -90,7 +119,7 @@ final class LeafEncodingTest {
 
     encode(() -> {}).forEach(crc::update);
 
-    assertThat(Map.of(LeafEncoder.VERSION, crc.getValue())).isEqualTo(Map.of(2, 1033396022L));
+    assertThat(Map.of(LeafEncoder.VERSION, crc.getValue())).isEqualTo(Map.of(3, 452662842L));
   }
 
   private Queue<ByteBuffer> encode(Runnable betweenPieces) {
@@ -139,6 +168,11 @@ final class LeafEncodingTest {
       while (rows.nextRow()) {
         records.add(List.of(rows.key(), rows.lease(), rows.newestChange(), rows.footprint()));
         records.add(Optional.ofNullable(view.get(rows.key(), IndexReader.LATEST)));
+        DeletedPut put = rows.deletedPut();
+        if (put != null) {
+          records.add(put.record());
+          records.add(put.size());
+        }
         for (int id = rows.history(); id != 0; id = HistoryPages.link(index.slab(), id)) {
           records.add(HistoryPages.record(index.slab(), id));
           records.add(HistoryPages.size(index.slab(), id));
