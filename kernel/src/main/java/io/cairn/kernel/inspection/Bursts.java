@@ -8,99 +8,145 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 
 /**
- * Groups revisions that arrive in any order, in bounded memory. Whenever there are too many groups,
- * those with the shortest pause between them are joined.
+ * Groups revisions into bursts, in bounded memory, so that a large change stands out from the
+ * routine around it. Revisions may arrive in any order if the large ones are {@linkplain #expect
+ * announced}.
  */
 @OnLane("owner")
-final class Bursts {
+public final class Bursts {
+  /** A revision with this many changes is a burst of its own, unless its neighbours equal it. */
+  static final int LARGE = 8;
+
   private static final int GROUPS_MAX = 2048;
 
   /** A shorter pause does not show in the seconds of a {@link RevisionClock}. */
   private static final long PAUSE_MILLIS_MIN = 1500;
+
+  /** Where times are unknown, this many revisions count as a pause. */
+  private static final long PAUSE_REVISIONS = 100;
 
   private static final Comparator<Gap> SHORTEST_FIRST =
       Comparator.comparingLong(Gap::pauses).thenComparingLong(Gap::revisions);
 
   private static final class Group {
     final long first;
-    final Bytes key;
+    Bytes key = Bytes.EMPTY;
     long last;
-    long changes = 1;
+    long changes;
 
-    Group(long revision, Bytes key) {
+    /** The changes of its largest revision. */
+    long peak;
+
+    Group(long revision) {
       this.first = revision;
       this.last = revision;
-      this.key = key;
+    }
+
+    /** One large request weighs more than as many changes in small ones. */
+    long weight() {
+      return changes * peak;
     }
   }
 
-  /** The distance from a group to the one before it, in time and in revisions. */
-  private record Gap(Group later, long pauses, long revisions) {}
+  /**
+   * The distance from a group to the one before it, in time and in revisions.
+   *
+   * @param contrast the size of the large revision that closing the gap would hide, or 0
+   * @param weight that of the heavier group
+   */
+  private record Gap(Group later, long pauses, long revisions, long contrast, long weight) {}
 
-  private final RevisionClock clock;
+  private final LongUnaryOperator ageMillis;
   private final TreeMap<Long, Group> groups = new TreeMap<>();
 
-  Bursts(RevisionClock clock) {
-    this.clock = clock;
+  /** Takes the age of each revision, which may be {@link RevisionClock#UNKNOWN}. */
+  public Bursts(LongUnaryOperator ageMillis) {
+    this.ageMillis = ageMillis;
   }
 
-  void add(long revision, Supplier<Bytes> key) {
-    Map.Entry<Long, Group> around = groups.floorEntry(revision);
-    if (around != null && revision <= around.getValue().last) {
-      around.getValue().changes++;
-      return;
+  /** Keeps a revision apart until its changes arrive. Call this before {@link #add}. */
+  void expect(long revision, long changes) {
+    groups.computeIfAbsent(revision, Group::new).peak = changes;
+  }
+
+  public void add(long revision, Supplier<Bytes> key) {
+    Group group = groupOf(revision);
+    if (group.key.isEmpty()) {
+      group.key = key.get();
     }
-    groups.put(revision, new Group(revision, key.get()));
-    if (groups.size() == GROUPS_MAX) {
-      gaps().subList(0, GROUPS_MAX / 2).forEach(this::close);
+    group.changes++;
+    if (group.first == group.last) {
+      group.peak = Math.max(group.peak, group.changes);
     }
   }
 
   /** Returns at most {@code countMax} bursts, newest first. */
-  List<Changes.Burst> list(int countMax) {
+  public List<Changes.Burst> list(int countMax) {
     if (groups.size() > countMax) {
-      // Gaps that are alike are closed together, so that one loop of a client stays one burst.
-      List<Gap> gaps = gaps();
-      Gap longest = gaps.get(groups.size() - countMax - 1);
-      for (Gap gap : gaps) {
-        if (SHORTEST_FIRST.compare(gap, longest) <= 0) {
-          close(gap);
-        }
-      }
+      // One loop of a client is one burst, even if that leaves rows unused.
+      gaps().stream().filter(gap -> gap.pauses() == 0 && gap.contrast() == 0).forEach(this::close);
+      reduceTo(countMax, Comparator.comparingLong(Gap::weight));
     }
     return groups.reversed().values().stream()
         .map(group ->
             new Changes.Burst(
                 group.first,
                 group.last,
-                clock.ageMillis(group.first),
-                clock.ageMillis(group.last),
+                ageMillis.applyAsLong(group.first),
+                ageMillis.applyAsLong(group.last),
                 group.changes,
                 group.key))
         .toList();
+  }
+
+  private Group groupOf(long revision) {
+    Map.Entry<Long, Group> around = groups.floorEntry(revision);
+    if (around != null && revision <= around.getValue().last) {
+      return around.getValue();
+    }
+    if (groups.size() < GROUPS_MAX) {
+      return groups.computeIfAbsent(revision, Group::new);
+    }
+    reduceTo(GROUPS_MAX / 2, Comparator.comparingLong(Gap::contrast));
+    return groupOf(revision);
+  }
+
+  private void reduceTo(int count, Comparator<Gap> order) {
+    gaps().stream()
+        .sorted(order.thenComparing(SHORTEST_FIRST))
+        .limit(Math.max(0, groups.size() - count))
+        .forEach(this::close);
   }
 
   private List<Gap> gaps() {
     List<Group> all = List.copyOf(groups.values());
     List<Gap> gaps = new ArrayList<>();
     for (int i = 1; i < all.size(); i++) {
-      long from = all.get(i - 1).last;
-      long to = all.get(i).first;
-      long fromAge = clock.ageMillis(from);
-      long toAge = clock.ageMillis(to);
-      long pauses =
-          toAge == RevisionClock.UNKNOWN
-              ? 0
-              : fromAge == RevisionClock.UNKNOWN
-                  ? Long.MAX_VALUE
-                  : (fromAge - toAge) / PAUSE_MILLIS_MIN;
-      gaps.add(new Gap(all.get(i), pauses, to - from));
+      Group earlier = all.get(i - 1);
+      Group later = all.get(i);
+      long peak = Math.max(earlier.peak, later.peak);
+      gaps.add(
+          new Gap(
+              later,
+              pauses(earlier.last, later.first),
+              later.first - earlier.last,
+              peak < LARGE || earlier.peak == later.peak ? 0 : peak,
+              Math.max(earlier.weight(), later.weight())));
     }
-    gaps.sort(SHORTEST_FIRST);
     return gaps;
+  }
+
+  private long pauses(long from, long to) {
+    long fromAge = ageMillis.applyAsLong(from);
+    long toAge = ageMillis.applyAsLong(to);
+    if (toAge == RevisionClock.UNKNOWN) {
+      return (to - from) / PAUSE_REVISIONS;
+    }
+    return fromAge == RevisionClock.UNKNOWN ? Long.MAX_VALUE : (fromAge - toAge) / PAUSE_MILLIS_MIN;
   }
 
   private void close(Gap gap) {
@@ -109,5 +155,6 @@ final class Bursts {
     Group earlier = groups.lowerEntry(later.first).getValue();
     earlier.last = later.last;
     earlier.changes += later.changes;
+    earlier.peak = Math.max(earlier.peak, later.peak);
   }
 }

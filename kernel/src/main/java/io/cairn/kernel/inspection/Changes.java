@@ -41,8 +41,17 @@ public record Changes(long revision, long oldestRevision, List<Burst> deletions,
   public static Changes read(
       StateView view, KeyRange range, long revisionMax, int burstsMax, RevisionClock clock) {
     long oldest = Math.max(1, view.state().compactRevision());
-    Bursts deletions = new Bursts(clock);
-    Bursts puts = new Bursts(clock);
+    Bursts deletions = new Bursts(clock::ageMillis);
+    Bursts puts = new Bursts(clock::ageMillis);
+    LargeRevisions large = new LargeRevisions();
+    for (IndexCursor all = view.keys().scan(range, IndexReader.LATEST); all.nextRow(); ) {
+      all.forEachChange((revision, isDeletion) -> {
+        if (isDeletion && revision > oldest && revision <= revisionMax) {
+          large.add(revision);
+        }
+      });
+    }
+    large.announceTo(deletions);
     IndexCursor rows = view.keys().scan(range, IndexReader.LATEST);
     Supplier<Bytes> key = () -> FootprintReader.truncated(rows.key());
     while (rows.nextRow()) {

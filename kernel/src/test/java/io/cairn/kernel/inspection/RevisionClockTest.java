@@ -51,7 +51,7 @@ final class RevisionClockTest {
       time.passMillis(revision == 5000 ? 60_000 : 1);
       clock.reached(revision);
     }
-    Bursts bursts = new Bursts(clock);
+    Bursts bursts = new Bursts(clock::ageMillis);
     List<Long> revisions = new ArrayList<>(LongStream.rangeClosed(11, 20_000).boxed().toList());
     Collections.shuffle(revisions, new Random(1));
 
