@@ -171,6 +171,26 @@ public final class ArchiveReader {
   }
 
   /**
+   * Passes on the unbroken history around the revision {@code through}, whatever the cluster has
+   * compacted, and returns its last revision. It begins at or before {@code from} if it can. A
+   * damaged object is not bypassed, because the visitor has seen the records before it.
+   */
+  public long history(long from, long through, HistoryVisitor visitor) throws IOException {
+    Point needed = atRevision(Math.min(through, newest().revision()));
+    List<Segment> bases = timeline.listBases();
+    int early = (int) bases.stream().filter(base -> base.to().revision() <= from).count();
+    for (Segment base : bases.subList(Math.max(0, early - 1), bases.size())) {
+      for (int search = 0; search < SEARCHES && base.to().isWithin(newest()); search++) {
+        Chain chain = Chain.plan(timeline, base.to(), newest(), damage::isUsable);
+        if (chain.end().revision() >= needed.revision()) {
+          return replay(new Plan(base, chain)).passTo(visitor);
+        }
+      }
+    }
+    throw failure(needed);
+  }
+
+  /**
    * Verifies every object of the timeline, and returns a description of each damaged one ({@link
    * #damage}). The {@code catalog} provides the total for the progress.
    */

@@ -64,6 +64,7 @@ final class Replay {
   private long revision;
   private long millis;
   private long compactRevision = -1;
+  private @Nullable HistoryVisitor visitor;
 
   Replay(
       Timeline timeline,
@@ -91,6 +92,17 @@ final class Replay {
     } catch (IllegalArgumentException e) {
       throw DamagedObjectException.malformed(timeline.path(segment.name()), e);
     }
+  }
+
+  /** Makes the whole pass, and returns its last revision. */
+  long passTo(HistoryVisitor target) throws IOException {
+    visitor = target;
+    target.begin(revision);
+    while (next()) {
+      target.visit(HistoryVisitor.decode(at, record));
+    }
+    target.reached(revision, millis);
+    return revision;
   }
 
   RevisionKey at() {
@@ -248,6 +260,9 @@ final class Replay {
       pendingRows.forEach(this::apply);
       compactRevision = reached.compactRevision();
       millis = reached.millis();
+      if (visitor != null) {
+        visitor.reached(revision, millis);
+      }
     }
     pendingRows.clear();
     if (point.equals(segment.to())) {
