@@ -165,7 +165,16 @@ final class ChangeFeed {
       // Progress notifications advance the position while the keys do not change. It might
       // otherwise be compacted when the feed has to resume.
       open.create(
-          new WatchRequest(range.key(), range.end(), start, true, false, false, true, 0, false));
+          new WatchRequest(
+              range.key(),
+              range.end(),
+              start,
+              true,
+              false,
+              false,
+              !session.watchesInBulk(),
+              0,
+              false));
     }
     return open;
   }
@@ -232,6 +241,12 @@ final class ChangeFeed {
               changes.add(change);
             }
           });
+    }
+    if (events.fragment() && !changes.isEmpty() && session.watchesInBulk()) {
+      // The last change stays behind, as the sign of an unfinished revision.
+      nextRevision = changes.getLast().revision();
+      partial = new ArrayList<>(List.of(changes.removeLast()));
+      return changes;
     }
     if (changes.isEmpty()
         || (events.fragment() && changes.getFirst().revision() == changes.getLast().revision())) {

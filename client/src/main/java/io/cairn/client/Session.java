@@ -86,6 +86,11 @@ final class Session {
     return store instanceof RemoteStore;
   }
 
+  /** See {@link RemoteStore#watchInBulk}. */
+  boolean watchesInBulk() {
+    return store instanceof RemoteStore remote && remote.watchesInBulk();
+  }
+
   /** See {@link RemoteStore#omitsDeletions}. */
   boolean omitsDeletions() {
     return store instanceof RemoteStore remote && remote.omitsDeletions();

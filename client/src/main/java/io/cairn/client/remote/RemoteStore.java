@@ -39,6 +39,9 @@ public final class RemoteStore implements StoreService, AutoCloseable {
   private final Connection connection;
   private final Renewer renewer;
 
+  // A tool sets this before it starts a watch, whose threads read it.
+  private volatile boolean watchesInBulk;
+
   /** Begins to connect. Requests wait for the connection. */
   public RemoteStore(Settings settings) {
     connection = new Connection(settings);
@@ -106,6 +109,18 @@ public final class RemoteStore implements StoreService, AutoCloseable {
   /** Returns a service whose watchers share their streams with each other, and with no others. */
   public SharedWatches newSharedWatches() {
     return new SharedWatches(connection);
+  }
+
+  /**
+   * Lets the client's watches read revisions that are larger than the heap. Their changes then lack
+   * the previous entries, and part of a revision may be repeated after an interruption.
+   */
+  public void watchInBulk() {
+    watchesInBulk = true;
+  }
+
+  public boolean watchesInBulk() {
+    return watchesInBulk;
   }
 
   /** Opens the stream of renewals ahead of time, so that no renewal has to wait for a free one. */
