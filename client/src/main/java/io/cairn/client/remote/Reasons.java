@@ -175,6 +175,10 @@ final class Reasons {
     if (TOO_LARGE_TO_FORWARD.matcher(text).lookingAt()) {
       return new Reason.RequestTooLarge();
     }
+    // Only the lack of one of etcd's services shows that the endpoint is not a member.
+    if (text.startsWith("unknown service cairn.")) {
+      return new Reason.NotBuiltIn(text);
+    }
     if (status.getCause() != null || text.contains("HTTP") || text.startsWith("unknown service")) {
       return null;
     }

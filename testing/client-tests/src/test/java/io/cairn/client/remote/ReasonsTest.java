@@ -32,6 +32,16 @@ final class ReasonsTest {
     assertThat(Reasons.ofWatcher(StatusMapping.watchCancelReason(reason))).isEqualTo(reason);
   }
 
+  @Test
+  void etcdLacksOnlyCairnsOwnService() {
+    String unknown = "rpc error: code = Unimplemented desc = unknown service ";
+
+    assertThat(Reasons.ofWatcher(unknown + "cairn.Inspection"))
+        .isInstanceOf(Reason.NotBuiltIn.class);
+    assertThat(Reasons.ofWatcher(unknown + "etcdserverpb.KV"))
+        .isNotInstanceOf(Reason.NotBuiltIn.class);
+  }
+
   /** The status travels as text, because the client has its own copy of gRPC's classes. */
   private static Reason received(Reason sent) {
     Status status = StatusMapping.of(sent);
