@@ -30,6 +30,7 @@ public final class Lease implements AutoCloseable {
   private final Duration ttl;
   private final long validNanos;
 
+  private final boolean isRevokedWhenLost;
   private final Session.Resource resource = this::abort;
 
   /**
@@ -59,7 +60,9 @@ public final class Lease implements AutoCloseable {
   private long renewalNanos;
   private int failures;
 
-  private Lease(Session session, LeaseService.Granted granted, long sentNanos) {
+  private Lease(
+      Session session, LeaseService.Granted granted, long sentNanos, boolean isRevokedWhenLost) {
+    this.isRevokedWhenLost = isRevokedWhenLost;
     this.session = session;
     this.id = granted.id();
     this.ttl = Duration.ofSeconds(granted.ttlSeconds());
@@ -80,8 +83,17 @@ public final class Lease implements AutoCloseable {
   }
 
   static Lease keptAlive(Session session, Duration ttl) {
+    return start(session, ttl, true);
+  }
+
+  /** Grants a lease whose loss leaves its keys until it expires. The caller must close it. */
+  static Lease lingering(Session session, Duration ttl) {
+    return start(session, ttl, false);
+  }
+
+  private static Lease start(Session session, Duration ttl, boolean isRevokedWhenLost) {
     long sentNanos = System.nanoTime();
-    Lease lease = new Lease(session, grant(session, ttl), sentNanos);
+    Lease lease = new Lease(session, grant(session, ttl), sentNanos, isRevokedWhenLost);
     if (lease.remainingNanos() < lease.validNanos / 2) {
       // The grant has waited for a member. A renewal shows how much time the lease really has.
       long renewedNanos = System.nanoTime();
@@ -122,7 +134,7 @@ public final class Lease implements AutoCloseable {
       String cause = problem;
       logLoss("no renewal was confirmed in time" + (cause == null ? "" : " (" + cause + ")"));
       // The holder keeps the last tenth of the TTL to stop its work.
-      session.timer().schedule(validNanos / 9, this::revoke);
+      session.timer().schedule(validNanos / 9, this::afterLoss);
     }
     return !lost.isDone();
   }
@@ -156,6 +168,12 @@ public final class Lease implements AutoCloseable {
   void lose(String why) {
     if (lost.complete(null)) {
       logLoss(why);
+      afterLoss();
+    }
+  }
+
+  private void afterLoss() {
+    if (isRevokedWhenLost) {
       revoke();
     }
   }

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A key that exists while this process runs, such as the address of a service. The key is attached
  * to a {@link Lease}. If the lease is lost or the key is deleted, the registration is away, and
- * writes the key again as soon as it can.
+ * writes the key again as soon as it can. If the store still has the key, it moves to the new lease
+ * without a deletion.
  *
  * <p>A new registration takes the key from whoever has it. A registration that returns never does;
  * it stays away until the key is free. A restarted process therefore replaces its predecessor, and
@@ -42,6 +43,9 @@ public final class Registration implements AutoCloseable {
   /** The last lease with which the key was written and watched. */
   private volatile Lease confirmed;
 
+  /** The lease that last had the key. It is not revoked while it has it, even if it is lost. */
+  private volatile Lease holder;
+
   /** The last call of the listener. Only the timer thread uses this. */
   private CompletableFuture<Void> told = CompletableFuture.completedFuture(null);
 
@@ -61,8 +65,9 @@ public final class Registration implements AutoCloseable {
     this.value = value;
     this.ttl = ttl;
     this.listener = Objects.requireNonNull(listener);
-    this.lease = Lease.keptAlive(session, ttl);
+    this.lease = Lease.lingering(session, ttl);
     this.confirmed = lease;
+    this.holder = lease;
     try {
       var unused = write(List.of());
     } catch (CairnException e) {
@@ -85,7 +90,7 @@ public final class Registration implements AutoCloseable {
   public void close() {
     isClosed = true;
     lease.close();
-    confirmed.close();
+    holder.close();
   }
 
   private boolean hasEnded() {
@@ -100,6 +105,7 @@ public final class Registration implements AutoCloseable {
         .succeeded()) {
       return false;
     }
+    handOver();
     KeyMonitor.guard(
         session,
         lease,
@@ -107,6 +113,15 @@ public final class Registration implements AutoCloseable {
         entry -> entry.lease() == id && Bytes.of(entry.valueBytes()).equals(value));
     confirmed = lease;
     return true;
+  }
+
+  /** Notes that the key has the newest lease. */
+  private void handOver() {
+    Lease former = holder;
+    holder = lease;
+    if (former.id() != holder.id()) {
+      former.close();
+    }
   }
 
   private void awaitLoss() {
@@ -158,13 +173,20 @@ public final class Registration implements AutoCloseable {
   /** The write is guarded, so that it does no harm however late it arrives. */
   private boolean tryReturn() {
     Optional<Entry> found = session.get(key);
-    if (found
-        .filter(entry -> entry.lease() != confirmed.id() && entry.lease() != lease.id())
-        .isPresent()) {
-      return false;
+    long owner = found.map(Entry::lease).orElse(0L);
+    if (owner == lease.id()) {
+      handOver();
+    } else if (owner != holder.id()) {
+      holder.close();
+      if (found.isPresent()) {
+        return false;
+      }
     }
     if (!lease.isAlive()) {
-      lease = Lease.keptAlive(session, ttl);
+      if (owner != lease.id()) {
+        lease.close();
+      }
+      lease = Lease.lingering(session, ttl);
     }
     if (isClosed) {
       lease.close();

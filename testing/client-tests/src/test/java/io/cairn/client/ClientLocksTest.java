@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.junit.CairnStore;
 import io.cairn.junit.TestStore;
+import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.StoreService;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -46,6 +47,29 @@ final class ClientLocksTest extends LocksContract {
 
     lease.lost().join();
     assertThat(lease.isAlive()).isFalse();
+  }
+
+  @Test
+  void registrationReturnsFromAnOutageWithoutADeletion(@CairnStore(members = 3) TestStore store) {
+    CairnClient consumer = store.newClient(2);
+    Registration service = store.newClient(1).register("k", "v", Duration.ofSeconds(2));
+    Entry first = consumer.get("k").orElseThrow();
+
+    store.partition(1);
+    Await.until(() -> !service.isPresent());
+    store.heal();
+    Await.until(service::isPresent);
+
+    assertThat(consumer.get("k").map(Entry::createRevision)).hasValue(first.createRevision());
+    Await.until(() ->
+        consumer
+                .store()
+                .lease()
+                .timeToLive(Caller.LOCAL, first.lease(), false)
+                .toCompletableFuture()
+                .join()
+                .ttlSeconds()
+            < 0);
   }
 
   @Test

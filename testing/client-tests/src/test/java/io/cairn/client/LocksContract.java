@@ -135,8 +135,10 @@ abstract class LocksContract {
 
     cairn.delete("k");
     assertThat(List.of(notices.take(), notices.take())).containsExactly(false, true);
+    long created = cairn.get("k").orElseThrow().createRevision();
     cairn.update("k", _ -> "changed, with the same lease");
     assertThat(List.of(notices.take(), notices.take())).containsExactly(false, true);
+    assertThat(cairn.get("k").map(Entry::createRevision)).hasValue(created);
     try (Registration successor = cairn.register("k", "new", TTL)) {
       assertThat(notices.take()).isFalse();
       assertThat(List.of(old.isPresent(), successor.isPresent())).containsExactly(false, true);
