@@ -50,14 +50,39 @@ record Meter(
     return response;
   }
 
+  /** Only a successful login names its user, because a refused name may be a mistyped password. */
+  <R> CompletionStage<R> measureLogin(
+      Caller caller, String user, long begunNanos, CompletionStage<R> response) {
+    var _ =
+        response.whenComplete((result, failure) ->
+            ended(
+                caller,
+                failure == null ? user : null,
+                Summary.of(Kind.LOGIN),
+                begunNanos,
+                result,
+                failure));
+    return response;
+  }
+
   long now() {
     return time.nanos();
   }
 
   /** Counts a request, or a further part of its response if it has no operations. */
-  @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
   void ended(
       Caller caller,
+      Summary request,
+      long begunNanos,
+      @Nullable Object response,
+      @Nullable Throwable failure) {
+    ended(caller, null, request, begunNanos, response, failure);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Only Caller.LOCAL stands for the process itself.
+  private void ended(
+      Caller caller,
+      @Nullable String loggedIn,
       Summary request,
       long begunNanos,
       @Nullable Object response,
@@ -71,7 +96,7 @@ record Meter(
     boolean isRejected =
         failure != null
             && StoreFutures.unwrapped(failure).reason() instanceof Reason.InvalidAuthToken;
-    String user = isRejected ? "" : userOf(caller);
+    String user = loggedIn != null ? truncated(loggedIn) : isRejected ? "" : userOf(caller);
     String address = caller.call().remoteAddress();
     counters.add(
         new Served(
@@ -113,6 +138,10 @@ record Meter(
           access.authenticator().identify(caller, view).toCompletableFuture();
       name = identity.state() == Future.State.SUCCESS ? identity.resultNow().user() : name;
     }
+    return truncated(name);
+  }
+
+  private static String truncated(String name) {
     return name.length() > USER_CHARS_MAX ? name.substring(0, USER_CHARS_MAX) : name;
   }
 

@@ -13,11 +13,11 @@ import java.util.concurrent.CompletionStage;
 record MeteredAuth(AuthService auth, Meter meter) implements AuthService {
   @Override
   public CompletionStage<AuthResult> execute(Caller caller, AuthRequest request) {
-    return meter.measure(
-        caller,
-        Summary.of(request instanceof AuthRequest.Authenticate ? Kind.LOGIN : Kind.AUTH),
-        meter.now(),
-        auth.execute(caller, request));
+    long begunNanos = meter.now();
+    CompletionStage<AuthResult> response = auth.execute(caller, request);
+    return request instanceof AuthRequest.Authenticate login
+        ? meter.measureLogin(caller, login.name(), begunNanos, response)
+        : meter.measure(caller, Summary.of(Kind.AUTH), begunNanos, response);
   }
 
   @Override
