@@ -94,7 +94,8 @@ public final class Follower {
         """
           1. Stop every member of the source. Until then it serves stale reads and renews leases.
           2. Then point the clients at the target, or restart the target on the source's addresses.
-        To keep a way back, restart the source on private addresses, and follow in the other direction.
+        To keep a way back, restart the source on ports that neither cluster has ever advertised,
+        and follow in the other direction.
         """);
     if (settings.awaitsStop()) {
       awaitStop(switched);

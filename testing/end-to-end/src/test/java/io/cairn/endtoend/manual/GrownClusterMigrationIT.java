@@ -22,7 +22,7 @@ final class GrownClusterMigrationIT {
   void etcdTakesOverFromADeadCairn() throws Exception {
     ManualPage page = moveInAndFollowBack(1);
 
-    machines.add("until etcdctl --endpoints $private get on-cairn | grep written; do sleep; done");
+    machines.add("until etcdctl --endpoints $back get on-cairn | grep written; do sleep; done");
     machines.add("lose m1; lose m2; lose m3; interrupt_tool");
     machines.addMigration(page, "When Cairn is dead");
 
@@ -51,6 +51,8 @@ final class GrownClusterMigrationIT {
     machines.add("note after-switch");
     machines.addMigration(page, "Go back");
     machines.add("await_line lag-ms; erase back; note on-cairn");
+    // A client that refreshed its member list during the switch knows the private ports.
+    machines.add("if timeout 5 etcdctl --endpoints $private put stray write; then exit 1; fi");
     return page;
   }
 

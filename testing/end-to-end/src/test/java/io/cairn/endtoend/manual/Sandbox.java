@@ -37,7 +37,7 @@ final class Sandbox {
     long number = ProcessHandle.current().pid() % PROCESS_NUMBERS;
     String network = "127." + (2 + number / IN_ONE_BYTE) + "." + (1 + number % IN_ONE_BYTE) + ".";
     places.put("10.0.0.", network);
-    for (String port : List.of(":12379", ":12380", ":2379", ":2380", ":2381")) {
+    for (String port : List.of(":12379", ":12380", ":22379", ":2379", ":2380", ":2381")) {
       places.put(port, ":" + ServerProcess.freePort(InetAddress.getLoopbackAddress()));
     }
   }
