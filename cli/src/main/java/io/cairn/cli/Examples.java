@@ -35,7 +35,7 @@ final class Examples {
               "snapshot from-kine kine.db --from http://10.0.0.1:2379"),
           new Example("Find the clients with the most requests", "top --sort requests"),
           new Example("Find what fills a backup", "du /registry/ --backup backup.db"),
-          new Example("Preview the return of deleted keys", "undo /config/ --rev 1873001"),
+          new Example("Preview the return of deleted keys", "undo /config/ --deleted 1873002"),
           new Example("Reclaim a stopped member's free space", "defrag --data-dir default.etcd"),
           new Example(
               "Create a CA and certificates for a member and a client",

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.cli.Cairnutl;
 import io.cairn.cli.command.Terminal;
+import io.cairn.client.CairnClient;
+import io.cairn.client.Keys;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.DeleteRequest;
@@ -153,6 +155,63 @@ final class ArchiveCommandsTest {
     Run run = run(arguments);
     assertThat(run.exitCode()).as(run.out()).isNotZero();
     return run.err();
+  }
+
+  @Test
+  void undoListsAndRestoresADeletionAndNamesAnotherClustersArchive() throws Exception {
+    try (EmbeddedServer other =
+        EmbeddedServer.start(
+            "--data-dir=" + directory.resolve("other"),
+            "--backend=memory",
+            "--initial-cluster-token=other",
+            "--log-level=fatal")) {
+      String url = "--archive-url=" + archive.toUri();
+      String endpoints = "--endpoints=" + other.clientUrl();
+
+      Run list = ok("undo", "/app/", url, endpoints);
+      Run state = ok("undo", "/app/", url, endpoints, "--rev=3");
+      Run written =
+          ok(
+              "undo",
+              "/app/",
+              url,
+              endpoints,
+              "--deleted=4",
+              "--apply",
+              "--record=" + directory.resolve("record"));
+
+      assertThat(list.out()).contains("--deleted 4\n").doesNotContain("unknown");
+      assertThat(List.of(list, state, written))
+          .allMatch(run -> run.err().contains("another cluster"));
+      assertThat(other.client().list(Keys.prefix("/app/")).toMap())
+          .isEqualTo(Map.of("/app/a", "one"));
+    }
+  }
+
+  @Test
+  void undoReadsADeletionThatTheClusterHasCompacted() throws Exception {
+    Path own = Files.createDirectory(directory.resolve("own"));
+    try (EmbeddedServer server = start(directory.resolve("data"), own)) {
+      awaitBases(own, 1);
+      CairnClient store = server.client();
+      store.put("/app/a", "one");
+      store.delete("/app/a");
+      store.compact(store.put("/other", "one"));
+      store.put("/other", "two");
+      await(() ->
+          files(own).stream().anyMatch(file -> file.toString().matches(".*deltas/\\d+-5-.*")));
+
+      Run preview =
+          ok(
+              "undo",
+              "/app/",
+              "--deleted=3",
+              "--archive-url=" + own.toUri(),
+              "--endpoints=" + server.clientUrl());
+
+      assertThat(preview.out()).contains("to restore: 1");
+      assertThat(preview.err()).doesNotContain("another cluster", "Warning");
+    }
   }
 
   @Test

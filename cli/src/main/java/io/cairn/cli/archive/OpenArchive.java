@@ -98,12 +98,22 @@ public final class OpenArchive implements AutoCloseable {
     long read(RestoreSource state) throws IOException;
   }
 
+  /** Reads a history, and returns its last revision. */
+  @FunctionalInterface
+  public interface HistoryWork {
+    long read(ArchiveReader reader) throws IOException;
+  }
+
   /**
    * Passes the state that {@code --at} or {@code --rev} selects to {@code work}, without its
    * history.
    */
   public static long readState(
-      ParseResult arguments, BackendSource source, Terminal terminal, StateWork work)
+      ParseResult arguments,
+      BackendSource source,
+      Terminal terminal,
+      long clusterId,
+      StateWork work)
       throws ToolException {
     long[] revision = new long[1];
     with(
@@ -111,13 +121,34 @@ public final class OpenArchive implements AutoCloseable {
         source,
         terminal,
         archive -> {
-          ArchiveReader reader = archive.reader(archive.timeline());
+          ArchiveReader reader = archive.readerFor(clusterId);
           Point point = archive.select(reader, Selectors.AT).point();
           archive.progress.plan(2);
           try (ArchivedState state = archive.step("verifying", () -> reader.open(point))) {
             revision[0] = archive.step("reading", () -> work.read(state.withoutHistory()));
           }
           archive.reportDamage(reader);
+        });
+    return revision[0];
+  }
+
+  /** Runs {@link ArchiveReader#history} on behalf of the cluster {@code clusterId}. */
+  public static long readHistory(
+      ParseResult arguments,
+      BackendSource source,
+      Terminal terminal,
+      long clusterId,
+      HistoryWork work)
+      throws ToolException {
+    long[] revision = new long[1];
+    with(
+        arguments,
+        source,
+        terminal,
+        archive -> {
+          ArchiveReader reader = archive.readerFor(clusterId);
+          archive.progress.plan(1);
+          revision[0] = archive.step("reading", () -> work.read(reader));
         });
     return revision[0];
   }
@@ -297,6 +328,19 @@ public final class OpenArchive implements AutoCloseable {
   public void close() {
     downloads.shutdown();
     archive.store().close();
+  }
+
+  /** Another cluster's archive is not refused, because a restored cluster has a new ID. */
+  private ArchiveReader readerFor(long clusterId) throws IOException, ToolException {
+    Timeline timeline = timeline();
+    String writer = timeline.name().substring(0, timeline.name().indexOf('-'));
+    if (!writer.equals(Long.toHexString(clusterId))) {
+      log.warn(
+          "the archive belongs to another cluster; check --archive-url and --endpoints",
+          field("archive-cluster-id", writer),
+          field("cluster-id", Long.toHexString(clusterId)));
+    }
+    return reader(timeline);
   }
 
   private String newestOf(List<String> names) throws IOException {

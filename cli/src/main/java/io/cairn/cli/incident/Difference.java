@@ -9,6 +9,7 @@ import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.KeyValue;
 import io.cairn.spi.store.Operation;
 import io.cairn.spi.store.PutRequest;
+import io.cairn.spi.store.RangeRequest;
 import io.cairn.spi.store.TxnRequest;
 import java.util.Iterator;
 import java.util.List;
@@ -41,7 +42,7 @@ record Difference(Bytes key, @Nullable KeyValue former, @Nullable KeyValue seen)
         visitor.visit(new Difference(seen.key(), null, seen));
         seen = next(seenKeys);
       } else {
-        if (!former.value().equals(seen.value()) || former.lease() != seen.lease()) {
+        if (!haveSameContent(former, seen)) {
           visitor.visit(new Difference(seen.key(), former, seen));
         }
         former = next(formerKeys);
@@ -83,41 +84,39 @@ record Difference(Bytes key, @Nullable KeyValue former, @Nullable KeyValue seen)
     return lease != 0 && key.toUtf8().endsWith("/" + Long.toHexString(lease));
   }
 
-  /** The transaction that undoes the difference if the key is still as the preview has seen it. */
+  /** The revision that the key must still have, or 0 if it must be absent. */
+  long guard() {
+    return seen == null ? 0 : seen.modRevision();
+  }
+
+  /** The version that undoing the difference gives the key, or 0 if that deletes it. */
+  long nextVersion() {
+    return former == null ? 0 : seen == null ? 1 : seen.version() + 1;
+  }
+
+  /** Whether the key needs no write, given its {@code current} record. */
+  boolean isUndone(@Nullable KeyValue current) {
+    return former == null ? current == null : current != null && haveSameContent(former, current);
+  }
+
+  /** The transaction that undoes the difference, or reads the key if its guard fails. */
   TxnRequest write() {
     Operation write =
         former == null
             ? new DeleteRequest(KeyRange.single(key), false)
             : new PutRequest(key, former.value(), former.lease(), false, false, false);
+    var unchanged =
+        new Compare(
+            Compare.Result.EQUAL,
+            Compare.Target.MOD,
+            KeyRange.single(key),
+            new Compare.Operand.Numeric(Compare.Target.MOD, guard()));
     return new TxnRequest(
-        List.of(is(Compare.Target.MOD, seen == null ? 0 : seen.modRevision())),
-        List.of(write),
-        List.of());
+        List.of(unchanged), List.of(write), List.of(RangeRequest.of(KeyRange.single(key))));
   }
 
-  /** The transaction that succeeds if the difference has been undone already. */
-  TxnRequest check() {
-    return new TxnRequest(hasContent(former), List.of(), List.of());
-  }
-
-  private List<Compare> hasContent(@Nullable KeyValue kv) {
-    return kv == null
-        ? List.of(is(Compare.Target.MOD, 0))
-        : List.of(
-            is(Compare.Target.LEASE, kv.lease()),
-            new Compare(
-                Compare.Result.EQUAL,
-                Compare.Target.VALUE,
-                KeyRange.single(key),
-                new Compare.Operand.Value(kv.value())));
-  }
-
-  private Compare is(Compare.Target target, long value) {
-    return new Compare(
-        Compare.Result.EQUAL,
-        target,
-        KeyRange.single(key),
-        new Compare.Operand.Numeric(target, value));
+  private static boolean haveSameContent(KeyValue one, KeyValue other) {
+    return one.value().equals(other.value()) && one.lease() == other.lease();
   }
 
   private static @Nullable KeyValue next(Iterator<KeyValue> keys) {

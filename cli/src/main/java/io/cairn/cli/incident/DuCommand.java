@@ -135,8 +135,8 @@ public final class DuCommand implements Command {
       report
           .out()
           .printf(
-              "%n%s is history. Only a compaction frees it; --auto-compaction-retention makes the"
-                  + " members compact.%n",
+              "%n%s is history. Only a compaction frees it, and ends the undo of those changes;"
+                  + " --auto-compaction-retention makes the members compact.%n",
               percent(total.historyBytes(), total.bytes()));
     }
   }

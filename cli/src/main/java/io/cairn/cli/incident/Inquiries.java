@@ -27,7 +27,8 @@ final class Inquiries {
         case Reason.NotBuiltIn _ ->
             new ToolException(
                 "the endpoint is etcd, a proxy of etcd or an older release of Cairn; with those,"
-                    + " only 'du --backup' and 'undo' with --rev, --backup or an archive work",
+                    + " only 'du --backup' and 'undo' with --deleted, --rev, --backup or an archive"
+                    + " work",
                 e);
         case Reason.PermissionDenied _ ->
             new ToolException(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.incident;
 
-/** What an undo does with a key. */
+/** What an undo does with a key, or what it warns of. */
 enum Outcome {
   RESTORE("Deleted keys to restore", "Deleted keys restored"),
   REVERT("Changed keys to revert", "Changed keys reverted"),
@@ -11,8 +11,14 @@ enum Outcome {
   KEPT_NEW("New keys, kept without --remove-new"),
   LEASE_ENDED("Skipped, because their lease has ended"),
   LOCK("Skipped, because they are named after their lease, like the keys of a lock or an election"),
-  CONFLICT("Skipped, because they changed after the revision of --until"),
+  CONFLICT("Skipped, because they have changed since"),
   FOREIGN("Skipped, because their last change has a revision that --reverse does not name"),
+  DELETED_LATER("Not restored, because later revisions deleted them"),
+  MISSED("Not restored, because they were created after that state; --deleted restores them"),
+  OUTDATED("Warning: these had a newer value when they were deleted, which --deleted restores"),
+  OPAQUE("Warning: these are encrypted or CBOR, so it is unknown whether they were terminating"),
+  STILL_TERMINATING("Warning: Kubernetes is still deleting these, and what they own or contain"),
+  TERMINATING("Refused, because they were terminating, and Kubernetes would delete them again"),
   REFUSED("Refused by the cluster");
 
   final String planned;

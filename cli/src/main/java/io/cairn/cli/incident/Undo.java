@@ -7,128 +7,64 @@ import io.cairn.spi.environment.OnLane;
 import io.cairn.spi.store.Bytes;
 import io.cairn.spi.store.Caller;
 import io.cairn.spi.store.KeyValue;
-import io.cairn.spi.store.LeaseService;
-import io.cairn.spi.store.Operation;
+import io.cairn.spi.store.KeyValueFormat;
+import io.cairn.spi.store.RangeResult;
 import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.Refusal;
 import io.cairn.spi.store.StoreService;
-import io.cairn.spi.store.TxnRequest;
 import io.cairn.spi.store.TxnResult;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
-import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Undoes differences in batches, or only counts them for a preview. Each key has a nested
- * transaction with its own guard, so one conflict does not hold up a batch.
+ * Undoes differences, or only counts them for a preview. Each key has a transaction and a revision
+ * of its own: Kubernetes resumes a watch after the revision of its last event, and would miss the
+ * other keys of that revision.
  */
 @OnLane("caller")
 final class Undo {
-  /** Both limits are below the defaults of a member. A batch that is refused is halved. */
-  private static final int BATCH_KEYS = 100;
-
-  private static final int BATCH_BYTES = 512 << 10;
-
-  /** The keys with one outcome: their number, and the first of them. */
-  static final class Tally {
-    long count;
-    final List<Bytes> keys = new ArrayList<>();
-  }
+  private static final int BATCH_BYTES = 4 << 20;
 
   private final StoreService store;
-  private final Set<Outcome> actions;
   private final boolean writes;
-  private final long listedMax;
-  private final LongConsumer whenWritten;
-  private final Map<Outcome, Tally> tallies = new EnumMap<>(Outcome.class);
-  private final List<Difference> batch = new ArrayList<>();
+  private final Pacer pacer;
+  private final Tallies tallies;
+  private final @Nullable RunRecord record;
   private final Revisions revisions = new Revisions();
-  private final NavigableMap<Long, Long> otherRevisions = new TreeMap<>();
-  private long batchBytes;
+  private final List<Difference> batch = new ArrayList<>();
 
+  /** The keys of the batch that an earlier request may have written. */
+  private final Set<Bytes> uncertain = new HashSet<>();
+
+  private long batchBytes;
   private @Nullable String firstRefusal;
 
+  /** A preview and a reversal have no {@code record}. */
   Undo(
       StoreService store,
-      Set<Outcome> actions,
       boolean writes,
-      long listedMax,
-      LongConsumer whenWritten) {
+      Pacer pacer,
+      Tallies tallies,
+      @Nullable RunRecord record) {
     this.store = store;
-    this.actions = actions;
     this.writes = writes;
-    this.listedMax = listedMax;
-    this.whenWritten = whenWritten;
+    this.pacer = pacer;
+    this.tallies = tallies;
+    this.record = record;
   }
 
-  /**
-   * Undoes the differences. No guard can tell that an absent key {@code wasDeletedLater} once more.
-   */
-  void run(Iterable<KeyValue> former, Iterable<KeyValue> seen, Predicate<Bytes> wasDeletedLater)
-      throws ToolException {
-    Difference.forEach(
-        former.iterator(),
-        seen.iterator(),
-        difference -> {
-          if (!actions.contains(difference.action())) {
-            count(
-                difference,
-                difference.action() == Outcome.REMOVE ? Outcome.KEPT_NEW : Outcome.KEPT_CHANGED);
-          } else if (difference.action() == Outcome.RESTORE
-              && wasDeletedLater.test(difference.key())) {
-            count(difference, Outcome.CONFLICT);
-          } else {
-            add(difference);
-          }
-        });
+  void run(Planner.Plan plan) throws ToolException {
+    plan.steps().forEach(this::add);
     flush();
-  }
-
-  /** Takes back what {@link #run} has {@code written}, given the last change of each key. */
-  void reverse(
-      Iterable<KeyValue> former, Iterable<KeyValue> seen, SavedKeys changes, Revisions written)
-      throws ToolException {
-    Difference.forEach(
-        former.iterator(),
-        seen.iterator(),
-        difference -> {
-          long revision = changes.find(difference.key()).map(KeyValue::modRevision).orElse(0L);
-          if (written.contains(revision)) {
-            add(difference.reversed(revision));
-          } else if (revision != 0 && actions.contains(difference.action())) {
-            count(difference, Outcome.FOREIGN);
-            otherRevisions.merge(revision, 1L, Long::sum);
-            if (otherRevisions.size() > listedMax) {
-              otherRevisions.pollLastEntry();
-            }
-          }
-        });
-    flush();
-  }
-
-  /** The first revisions of the keys that {@link #reverse} has skipped, with the number of keys. */
-  Map<Long, Long> otherRevisions() {
-    return otherRevisions;
   }
 
   Revisions revisions() {
     return revisions;
-  }
-
-  Map<Outcome, Tally> tallies() {
-    return tallies;
   }
 
   Optional<String> firstRefusal() {
@@ -136,131 +72,119 @@ final class Undo {
   }
 
   private void add(Difference difference) throws ToolException {
-    if (batch.size() == BATCH_KEYS || batchBytes + difference.bytes() > BATCH_BYTES) {
+    if (batch.size() >= pacer.window() || batchBytes + difference.bytes() > BATCH_BYTES) {
       flush();
+    }
+    RunRecord.Write earlier =
+        record == null ? null : record.findEarlier(difference.key()).orElse(null);
+    if (earlier != null) {
+      if (earlier.revision() != RunRecord.UNKNOWN) {
+        // A client has deleted the restored key, and a compaction has hidden that.
+        tallies.count(difference.key(), Outcome.CONFLICT);
+        return;
+      }
+      uncertain.add(difference.key());
     }
     batch.add(difference);
     batchBytes += difference.bytes();
   }
 
   private void flush() throws ToolException {
-    Set<Long> ended = endedLeases();
-    List<Difference> due = new ArrayList<>();
-    for (Difference each : batch) {
-      if (ended.contains(each.lease())) {
-        count(each, Outcome.LEASE_ENDED);
-      } else if (each.isLock()) {
-        count(each, Outcome.LOCK);
-      } else if (writes) {
-        due.add(each);
-      } else {
-        count(each, each.action());
+    if (writes) {
+      batch.forEach(each -> note(each, RunRecord.UNKNOWN));
+      if (record != null) {
+        record.save();
       }
+      pacer.send(batch, each -> store.kv().txn(Caller.LOCAL, each.write()), this::receive);
+    } else {
+      Set<Long> ended = endedLeases();
+      batch.forEach(each ->
+          tallies.count(
+              each.key(), ended.contains(each.lease()) ? Outcome.LEASE_ENDED : each.action()));
     }
     batch.clear();
+    uncertain.clear();
     batchBytes = 0;
-    if (!due.isEmpty()) {
-      write(due);
-    }
   }
 
   private Set<Long> endedLeases() throws ToolException {
-    Map<Long, CompletionStage<LeaseService.TimeToLive>> asked = new LinkedHashMap<>();
-    batch.stream()
-        .map(Difference::lease)
-        .filter(lease -> lease != 0)
-        .distinct()
-        .forEach(lease -> asked.put(lease, store.lease().timeToLive(Caller.LOCAL, lease, false)));
     Set<Long> ended = new HashSet<>();
-    for (var each : asked.entrySet()) {
-      if (Responses.await(each.getValue()).ttlSeconds() < 0) {
-        ended.add(each.getKey());
-      }
-    }
+    pacer.send(
+        batch.stream().map(Difference::lease).filter(lease -> lease != 0).distinct().toList(),
+        lease -> store.lease().timeToLive(Caller.LOCAL, lease, false),
+        (lease, response) -> {
+          if (Responses.await(response).ttlSeconds() < 0) {
+            ended.add(lease);
+          }
+        });
     return ended;
   }
 
-  private void write(List<Difference> keys) throws ToolException {
-    TxnResult written;
+  private void receive(Difference difference, CompletionStage<TxnResult> response)
+      throws ToolException {
+    TxnResult result;
     try {
-      written = send(keys, Difference::write);
+      result = Responses.await(response);
     } catch (ToolException failure) {
-      refused(keys, failure);
+      failed(difference, failure);
       return;
     }
-    List<Difference> unwritten = new ArrayList<>();
-    for (int i = 0; i < keys.size(); i++) {
-      if (succeeded(written, i, keys)) {
-        count(keys.get(i), keys.get(i).action());
-
-      } else {
-        unwritten.add(keys.get(i));
-      }
+    if (result.succeeded()) {
+      written(difference, result.header().revision());
+      return;
     }
-    if (unwritten.size() < keys.size()) {
-      revisions.add(written.header().revision());
-      whenWritten.accept(written.header().revision());
-    }
-    if (!unwritten.isEmpty()) {
-      TxnResult checked = send(unwritten, Difference::check);
-      for (int i = 0; i < unwritten.size(); i++) {
-        count(
-            unwritten.get(i),
-            succeeded(checked, i, unwritten) ? Outcome.ALREADY_DONE : Outcome.CONFLICT);
-      }
-    }
-  }
-
-  /** Narrows a refusal down to its keys, or stops the run if other keys would fare no better. */
-  private void refused(List<Difference> keys, ToolException failure) throws ToolException {
-    boolean concernsKeys =
-        switch (failure.refusal()) {
-          case Reason.TooManyOperations _,
-              Reason.RequestTooLarge _,
-              Reason.LeaseNotFound _,
-              Reason.PermissionDenied _ ->
-              true;
-          case Reason.Refused(Refusal code, String _) ->
-              code == Refusal.INVALID_ARGUMENT
-                  || code == Refusal.FAILED_PRECONDITION
-                  || code == Refusal.PERMISSION_DENIED;
-          case null, default -> false;
-        };
-    if (!concernsKeys) {
-      throw failure;
-    }
-    if (keys.size() > 1) {
-      write(keys.subList(0, keys.size() / 2));
-      write(keys.subList(keys.size() / 2, keys.size()));
-    } else if (failure.refusal() instanceof Reason.LeaseNotFound) {
-      count(keys.getFirst(), Outcome.LEASE_ENDED);
+    List<Bytes> found = ((RangeResult) result.results().getFirst()).kvs();
+    KeyValue current = found.isEmpty() ? null : KeyValueFormat.decode(found.getFirst());
+    if (!difference.isUndone(current)) {
+      skipped(difference, Outcome.CONFLICT);
+    } else if (current != null
+        && uncertain.contains(difference.key())
+        && current.version() == difference.nextVersion()) {
+      written(difference, current.modRevision());
     } else {
-      count(keys.getFirst(), Outcome.REFUSED);
-      firstRefusal = firstRefusal == null ? failure.getMessage() : firstRefusal;
+      skipped(difference, Outcome.ALREADY_DONE);
     }
   }
 
-  private TxnResult send(List<Difference> keys, Function<Difference, TxnRequest> request)
-      throws ToolException {
-    return Responses.await(
-        store
-            .kv()
-            .txn(
-                Caller.LOCAL,
-                keys.size() == 1
-                    ? request.apply(keys.getFirst())
-                    : new TxnRequest(
-                        List.of(), keys.stream().<Operation>map(request).toList(), List.of())));
+  /** Skips the key, or throws if other keys would fare no better. */
+  private void failed(Difference difference, ToolException failure) throws ToolException {
+    switch (failure.refusal()) {
+      case Reason.LeaseNotFound _ -> skipped(difference, Outcome.LEASE_ENDED);
+      case Reason.RequestTooLarge _, Reason.PermissionDenied _ -> refused(difference, failure);
+      case Reason.Refused(Refusal code, String _)
+          when code == Refusal.INVALID_ARGUMENT
+              || code == Refusal.FAILED_PRECONDITION
+              || code == Refusal.PERMISSION_DENIED ->
+          refused(difference, failure);
+      case Reason.TimedOut _, Reason.ResponsesExhausted _, Reason.ClientMemoryExhausted _ -> {
+        uncertain.add(difference.key());
+        throw failure;
+      }
+      case null, default -> throw failure;
+    }
   }
 
-  private static boolean succeeded(TxnResult result, int i, List<Difference> keys) {
-    return (keys.size() == 1 ? result : (TxnResult) result.results().get(i)).succeeded();
+  private void refused(Difference difference, ToolException failure) {
+    skipped(difference, Outcome.REFUSED);
+    firstRefusal = firstRefusal == null ? failure.getMessage() : firstRefusal;
   }
 
-  private void count(Difference difference, Outcome outcome) {
-    Tally tally = tallies.computeIfAbsent(outcome, _ -> new Tally());
-    if (tally.count++ < listedMax) {
-      tally.keys.add(difference.key().compact());
+  private void written(Difference difference, long revision) {
+    tallies.count(difference.key(), difference.action());
+    revisions.add(revision);
+    note(difference, revision);
+  }
+
+  private void skipped(Difference difference, Outcome outcome) {
+    tallies.count(difference.key(), outcome);
+    if (!uncertain.contains(difference.key())) {
+      note(difference, RunRecord.UNWRITTEN);
+    }
+  }
+
+  private void note(Difference difference, long revision) {
+    if (record != null) {
+      record.add(RunRecord.Write.of(difference, revision));
     }
   }
 }

@@ -1,6 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package io.cairn.cli.incident;
 
+import static io.cairn.cli.incident.UndoOptions.APPLY;
+import static io.cairn.cli.incident.UndoOptions.ARCHIVE;
+import static io.cairn.cli.incident.UndoOptions.AT;
+import static io.cairn.cli.incident.UndoOptions.BACKUP;
+import static io.cairn.cli.incident.UndoOptions.DELETED;
+import static io.cairn.cli.incident.UndoOptions.LIMIT;
+import static io.cairn.cli.incident.UndoOptions.LIMIT_DEFAULT;
+import static io.cairn.cli.incident.UndoOptions.RECORD;
+import static io.cairn.cli.incident.UndoOptions.REV;
+import static io.cairn.cli.incident.UndoOptions.REVERSE;
+import static io.cairn.cli.incident.UndoOptions.UNTIL;
+
 import io.cairn.cli.archive.OpenArchive;
 import io.cairn.cli.archive.TimeArgument;
 import io.cairn.cli.command.BackendSource;
@@ -10,7 +22,6 @@ import io.cairn.cli.command.SharedOptions;
 import io.cairn.cli.command.Terminal;
 import io.cairn.cli.command.ToolException;
 import io.cairn.cli.inspection.Question;
-import io.cairn.cli.snapshot.BackupFile;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.environment.FileFailure;
@@ -19,37 +30,19 @@ import io.cairn.kernel.inspection.Changes;
 import io.cairn.kernel.inspection.RevisionClock;
 import io.cairn.spi.store.KeyRange;
 import io.cairn.spi.store.Reason;
-import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.EnumSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code cairnutl undo}: lists the changes of a prefix, and puts its keys back as they were. */
+/** {@code cairnutl undo}: lists the changes of a prefix, and takes them back. */
 public final class UndoCommand implements Command {
-  private static final String REV = "--rev";
-  private static final String AT = "--at";
-  private static final String UNTIL = "--until";
-  private static final String APPLY = "--apply";
-  private static final String BACKUP = "--backup";
-  private static final String ARCHIVE = "--archive-url";
-  private static final String MATCH = "--match";
-  private static final String REVERT_CHANGED = "--revert-changed";
-  private static final String REMOVE_NEW = "--remove-new";
-  private static final String REVERSE = "--reverse";
-  private static final String LIMIT = "--limit";
-  private static final int LIMIT_DEFAULT = 10;
-
   private final BackendSource backends;
 
   private UndoCommand(BackendSource backends) {
@@ -62,236 +55,207 @@ public final class UndoCommand implements Command {
             .describedAs(
                 "Lists the changes of a prefix, and puts keys back as they were. It writes only"
                     + " with --apply.");
-    return OpenArchive.addOptions(EtcdctlOptions.addTo(undo), arguments)
-        .addPositional(
-            PositionalParamSpec.builder()
-                .paramLabel("PREFIX")
-                .type(String.class)
-                .required(true)
-                .description("The keys; '' selects all.")
-                .build())
-        .addOption(SharedOptions.text(REV, "N", "Go back to this revision."))
-        .addOption(
-            SharedOptions.text(
-                AT, "TIME", "Go back to this time, such as '2026-12-26 14:05' or '10m ago'."))
-        .addOption(
-            SharedOptions.text(
-                BACKUP, "FILE", "Go back to the state in this backup of Cairn or etcd."))
-        .addOption(
-            SharedOptions.text(
-                UNTIL,
-                "N|now",
-                "Undo only the changes up to this revision, which the preview names."))
-        .addOption(
-            SharedOptions.text(MATCH, "REGEX", "Take only the keys in which this pattern occurs."))
-        .addOption(
-            SharedOptions.toggle(REVERT_CHANGED, "Also give changed keys their former values."))
-        .addOption(
-            SharedOptions.toggle(REMOVE_NEW, "Also delete the keys that did not exist then."))
-        .addOption(
-            SharedOptions.text(
-                REVERSE,
-                "REVISIONS",
-                "Take back the undo that had the same options and wrote these revisions."))
-        .addOption(SharedOptions.toggle(APPLY, "Write, instead of showing a preview."))
-        .addOption(
-            SharedOptions.text(
-                LIMIT, "N", "The rows of each list; default " + LIMIT_DEFAULT + "."));
+    OpenArchive.addOptions(EtcdctlOptions.addTo(undo), arguments);
+    // A member's environment names its archive, so the variable alone must not select it.
+    undo.remove(undo.findOption(ARCHIVE));
+    undo.addOption(
+        SharedOptions.text(
+            ARCHIVE,
+            "URL",
+            "Read this archive. The options of archive plugins and their environment variables are"
+                + " accepted too."));
+    return UndoOptions.addTo(undo);
   }
 
   @Override
   public void run(ParseResult arguments, Terminal terminal) throws ToolException {
-    UndoReport report = new UndoReport(Report.of(arguments, terminal));
-    StateReader keys = new StateReader(Inquiries.prefix(arguments), pattern(arguments));
-    check(arguments);
-    try (CairnClient client = new EtcdctlOptions(arguments).connect()) {
-      if (hasAny(arguments, REV, AT, BACKUP, ARCHIVE)) {
-        undo(client, keys, arguments, terminal, report);
+    var options = new UndoOptions(arguments);
+    Selection keys = options.selection();
+    var report =
+        new UndoReport(
+            Report.of(arguments, terminal),
+            terminal.err(),
+            options,
+            NextCommand.of(keys.prefix(), arguments));
+    options.check();
+    try (Scratch scratch = new Scratch();
+        CairnClient client = new EtcdctlOptions(arguments).connect()) {
+      var cluster = new ClusterHistory(client, keys);
+      History source = cluster;
+      if (options.has(BACKUP)) {
+        source = new History.OfBackup(options.text(BACKUP), keys);
+      } else if (options.has(ARCHIVE)) {
+        source =
+            new History.OfArchive(
+                arguments, backends, terminal, cluster.header().clusterId(), keys);
+      }
+      if (options.lists()) {
+        list(source, cluster, options, report);
       } else {
-        report.list(
-            Inquiries.ask(
-                client,
-                new Question.History(
-                    KeyRange.prefix(keys.prefix()),
-                    revision(arguments, UNTIL),
-                    Inquiries.count(arguments, LIMIT, LIMIT_DEFAULT, Changes.BURSTS_MAX)),
-                Changes.class));
+        var tallies = new Tallies(keys, SharedOptions.number(arguments, LIMIT, LIMIT_DEFAULT));
+        undo(new Planner(source, cluster, scratch, tallies, terminal.err()), options, report);
       }
-    }
-  }
-
-  private static void check(ParseResult arguments) throws ToolException {
-    refuse(
-        hasAny(arguments, REV) && hasAny(arguments, AT), "--at and --rev are mutually exclusive");
-    refuse(
-        hasAny(arguments, BACKUP) && hasAny(arguments, ARCHIVE),
-        "--backup and --archive-url are mutually exclusive");
-    refuse(
-        hasAny(arguments, BACKUP) && hasAny(arguments, AT),
-        "a backup has no times; leave out --at, or use --rev");
-    refuse(
-        !hasAny(arguments, REV, AT, BACKUP)
-            && hasAny(arguments, APPLY, MATCH, REVERSE, REVERT_CHANGED, REMOVE_NEW, ARCHIVE),
-        "name the state to go back to with --rev, --at or --backup; with only a prefix, the command"
-            + " lists the changes");
-    refuse(
-        arguments.matchedOptionValue(APPLY, false) && !hasAny(arguments, UNTIL),
-        "--apply needs the --until that a preview names, so run the command without --apply first;"
-            + " '--until now' does without a preview");
-    long until = revision(arguments, UNTIL);
-    refuse(
-        hasAny(arguments, REVERSE) && until == 0,
-        "--reverse needs the --rev and --until that the undo has printed");
-    refuse(
-        !hasAny(arguments, BACKUP, ARCHIVE) && until != 0 && until < revision(arguments, REV),
-        "--until must not be before --rev");
-  }
-
-  private void undo(
-      CairnClient client,
-      StateReader keys,
-      ParseResult arguments,
-      Terminal terminal,
-      UndoReport report)
-      throws ToolException {
-    Set<Outcome> actions = EnumSet.of(Outcome.RESTORE);
-    if (arguments.matchedOptionValue(REVERT_CHANGED, false)) {
-      actions.add(Outcome.REVERT);
-    }
-    if (arguments.matchedOptionValue(REMOVE_NEW, false)) {
-      actions.add(Outcome.REMOVE);
-    }
-    boolean writes = arguments.matchedOptionValue(APPLY, false);
-    Undo undo =
-        new Undo(
-            client.store(),
-            actions,
-            writes,
-            SharedOptions.number(arguments, LIMIT, LIMIT_DEFAULT),
-            // A run that is killed must have left its revisions, for --reverse.
-            revision -> {
-              terminal.err().print(revision + ",");
-              terminal.err().flush();
-            });
-    Path scratch =
-        Path.of(System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
-    try (SavedKeys former = new SavedKeys(scratch);
-        SavedKeys seen = new SavedKeys(scratch);
-        SavedKeys changed = new SavedKeys(scratch)) {
-      long revision = readFormer(client, keys, arguments, terminal, former);
-      boolean isReverse = hasAny(arguments, REVERSE);
-      long until =
-          read(
-              client,
-              keys,
-              revision(arguments, UNTIL),
-              seen,
-              isReverse ? "the undo can no longer be reversed" : "preview again without --until");
-      var run =
-          new UndoReport.Run(
-              revision,
-              until,
-              writes,
-              hasAny(arguments, AT),
-              arguments.matchedOptionValue(REVERSE, ""));
-      if (writes) {
-        terminal
-            .err()
-            .printf(
-                "Writing. After an interruption, repeat the command %s%nRevisions written: ",
-                run.repetition());
-      }
-      try {
-        if (revision(arguments, UNTIL) != 0) {
-          keys.changedAfter(client, until, changed);
-        }
-        if (isReverse) {
-          undo.reverse(former, seen, changed, Revisions.parse(run.reversed()));
-        } else {
-          undo.run(
-              former,
-              seen,
-              key -> changed.find(key).filter(last -> last.version() == 0).isPresent());
-        }
-      } catch (CairnException e) {
-        throw new ToolException(e.getMessage(), e);
-      } catch (ToolException e) {
-        if (!writes) {
-          throw e;
-        }
-        terminal.err().println();
-        report.result(undo, run, false);
-        throw incomplete(e, run, hasAny(arguments, BACKUP, ARCHIVE));
-      }
-      if (writes) {
-        terminal.err().println();
-      }
-      report.result(undo, run, true);
-    } catch (IOException | UncheckedIOException e) {
+    } catch (CairnException e) {
+      throw new ToolException(
+          e.reason() instanceof Reason.Compacted
+              ? "a compaction has interrupted the command; repeat it"
+              : e.getMessage(),
+          e);
+    } catch (UncheckedIOException e) {
       throw new ToolException(
           "cannot keep a copy of the keys in '%s': %s; set TMPDIR to a writable directory with free space"
               .formatted(
-                  scratch,
-                  FileFailure.describe(
-                      e instanceof UncheckedIOException unchecked
-                          ? Objects.requireNonNull(unchecked.getCause())
-                          : (IOException) e)),
+                  Scratch.directory(), FileFailure.describe(Objects.requireNonNull(e.getCause()))),
           e);
     }
+  }
+
+  private static void list(
+      History source, ClusterHistory cluster, UndoOptions options, UndoReport report)
+      throws ToolException {
+    int rows = Inquiries.count(options.arguments(), LIMIT, LIMIT_DEFAULT, Changes.BURSTS_MAX);
+    long until = options.revision(UNTIL) == 0 ? Long.MAX_VALUE : options.revision(UNTIL);
+    Selection keys = cluster.keys();
+    if (source.equals(cluster) && keys.isWholePrefix()) {
+      var question = new Question.History(KeyRange.prefix(keys.prefix()), until, rows);
+      report.list(Inquiries.ask(cluster.client(), question, Changes.class), null);
+    } else {
+      var list = new ChangeList(keys, until);
+      Changes found = list.changes(source.replay(0, until, list), rows);
+      if (source.equals(cluster)) {
+        found =
+            new Changes(
+                found.revision(),
+                found.oldestRevision(),
+                dated(found.deletions(), cluster.client()),
+                dated(found.puts(), cluster.client()));
+      }
+      report.list(found, list.namespaceDeletion().orElse(null));
+    }
+  }
+
+  /** Adds the times, which a watch does not report. */
+  private static List<Changes.Burst> dated(List<Changes.Burst> rows, CairnClient client)
+      throws ToolException {
+    List<Changes.Burst> dated = new ArrayList<>();
+    for (Changes.Burst row : rows) {
+      long lastAge = Inquiries.ask(client, new Question.Age(row.lastRevision()), Long.class);
+      long firstAge = Inquiries.ask(client, new Question.Age(row.firstRevision()), Long.class);
+      dated.add(
+          new Changes.Burst(
+              row.firstRevision(),
+              row.lastRevision(),
+              firstAge,
+              lastAge,
+              row.changes(),
+              row.key()));
+    }
+    return dated;
+  }
+
+  private static void undo(Planner planner, UndoOptions options, UndoReport report)
+      throws ToolException {
+    if (options.reversesRecord()) {
+      Span span =
+          options.deleted().orElse(new Span(options.revision(REV) + 1, options.revision(UNTIL)));
+      Path path = Path.of(options.text(REVERSE));
+      try (RunRecord record = open(path, planner, span.last())) {
+        execute(
+            planner, planner.ofRecord(record, span.first() - 1, span.last()), report, null, null);
+      }
+      return;
+    }
+    Planner.Plan plan = plan(planner, options);
+    if (options.has(REVERSE)) {
+      execute(planner, plan, report, null, null);
+      return;
+    }
+    Path path =
+        options.has(RECORD) ? Path.of(options.text(RECORD)).toAbsolutePath() : RunRecord.newPath();
+    try (RunRecord record = options.isSet(APPLY) ? open(path, planner, plan.until()) : null) {
+      execute(planner, plan, report, path, record);
+    }
+  }
+
+  private static Planner.Plan plan(Planner planner, UndoOptions options) throws ToolException {
+    if (options.has(DELETED)) {
+      return planner.ofDeletions(options.deleted().orElseThrow());
+    }
+    long revision =
+        options.has(AT) && !options.has(ARCHIVE)
+            ? revisionAt(planner.cluster().client(), TimeArgument.of(options.arguments(), AT))
+            : options.revision(REV);
+    long until = options.revision(UNTIL);
+    return options.has(REVERSE)
+        ? planner.ofRevisions(
+            Revisions.parse(options.text(REVERSE)), revision, until, options.actions())
+        : planner.ofState(revision, until, options.actions());
+  }
+
+  /** The title leaves out the source, so that a run can continue from a copy after a compaction. */
+  private static RunRecord open(Path path, Planner planner, long until) throws ToolException {
+    String title =
+        "cairnutl undo in cluster %x up to revision %s"
+            .formatted(planner.cluster().header().clusterId(), until);
+    return RunRecord.open(path, title, planner.scratch());
+  }
+
+  private static void execute(
+      Planner planner,
+      Planner.Plan plan,
+      UndoReport report,
+      @Nullable Path path,
+      @Nullable RunRecord record)
+      throws ToolException {
+    UndoOptions options = report.options();
+    boolean writes = options.isSet(APPLY);
+    var undo =
+        new Undo(
+            planner.cluster().client().store(),
+            writes,
+            new Pacer(planner.err()),
+            planner.tallies(),
+            record);
+    var run =
+        new UndoReport.Run(
+            plan.revision(), plan.until(), path, planner.tallies(), undo.revisions());
+    report.begin(run);
+    try {
+      undo.run(plan);
+    } catch (ToolException e) {
+      if (!writes) {
+        throw e;
+      }
+      report.result(run, false);
+      throw incomplete(e, plan, options);
+    }
+    report.result(run, true);
     if (undo.firstRefusal().isPresent()) {
       throw new ToolException(
           "the cluster has refused some keys: " + Printable.of(undo.firstRefusal().get()));
     }
+    if (writes && planner.tallies().hasAny(Outcome.TERMINATING)) {
+      throw new ToolException("some objects were terminating, and have not been restored");
+    }
   }
 
   private static ToolException incomplete(
-      ToolException failure, UndoReport.Run run, boolean hasCopy) {
+      ToolException failure, Planner.Plan plan, UndoOptions options) {
     // The usual remedy for a full store would destroy the keys that are to return.
-    if (!hasCopy
+    if (!options.has(BACKUP, ARCHIVE)
         && (failure.refusal() instanceof Reason.NoSpace
             || failure.refusal() instanceof Reason.IndexFull)) {
       return new ToolException(
           "the store is full, and a compaction would discard the former keys. First run 'cairnutl"
               + " snapshot save FILE' with one member in --endpoints. When that has succeeded, free"
-              + " space, and preview again with: --backup FILE --rev "
-              + run.revision(),
+              + " space, and "
+              + (options.has(DELETED)
+                  ? "continue with: --backup FILE"
+                  : "preview again with: --backup FILE --rev " + plan.revision()),
           failure);
     }
     return new ToolException(
-        failure.getMessage()
-            + "; the undo is incomplete, and one more batch may have been written. To continue it,"
-            + " repeat the command "
-            + run.repetition(),
-        failure);
-  }
-
-  /** Copies the state to go back to, and returns its revision. */
-  private long readFormer(
-      CairnClient client,
-      StateReader keys,
-      ParseResult arguments,
-      Terminal terminal,
-      SavedKeys target)
-      throws ToolException {
-    long named = revision(arguments, REV);
-    if (hasAny(arguments, BACKUP)) {
-      return BackupFile.read(
-          arguments.matchedOptionValue(BACKUP, ""),
-          backup -> keys.fromRecords(backup.content(), named, target));
-    }
-    if (hasAny(arguments, ARCHIVE)) {
-      return OpenArchive.readState(
-          arguments, backends, terminal, state -> keys.fromRecords(state, 0, target));
-    }
-    return read(
-        client,
-        keys,
-        named != 0 ? named : revisionAt(client, TimeArgument.of(arguments, AT)),
-        target,
-        "read it from a backup with --backup, or from the archive with --archive-url"
-            + (hasAny(arguments, REVERSE)
-                ? ". That helps only while the history has the revision of --until"
-                : ""));
+        Printable.of(String.valueOf(failure.getMessage())) + "; the undo is incomplete", failure);
   }
 
   private static long revisionAt(CairnClient client, Instant time) throws ToolException {
@@ -310,50 +274,5 @@ public final class UndoCommand implements Command {
               + " use a later time or --rev, or add --archive-url");
     }
     return revision;
-  }
-
-  private static long read(
-      CairnClient client, StateReader keys, long revision, SavedKeys target, String ifCompacted)
-      throws ToolException {
-    try {
-      return keys.fromCluster(client, revision, target);
-    } catch (CairnException e) {
-      throw new ToolException(
-          e.reason() instanceof Reason.Compacted
-              ? (revision == 0
-                  ? "a compaction has interrupted the command; repeat it"
-                  : "revision %d has been compacted; %s".formatted(revision, ifCompacted))
-              : e.getMessage(),
-          e);
-    }
-  }
-
-  /** Returns 0 for the newest revision. */
-  private static long revision(ParseResult arguments, String option) throws ToolException {
-    if (!hasAny(arguments, option)
-        || (option.equals(UNTIL) && arguments.matchedOptionValue(UNTIL, "").equals("now"))) {
-      return 0;
-    }
-    long revision = SharedOptions.number(arguments, option, 0);
-    refuse(revision == 0, option + " must be at least 1");
-    return revision;
-  }
-
-  private static Pattern pattern(ParseResult arguments) throws ToolException {
-    try {
-      return Pattern.compile(arguments.matchedOptionValue(MATCH, ""));
-    } catch (PatternSyntaxException e) {
-      throw new ToolException(MATCH + " is not a regular expression: " + e.getDescription(), e);
-    }
-  }
-
-  private static boolean hasAny(ParseResult arguments, String... options) {
-    return Stream.of(options).anyMatch(arguments::hasMatchedOption);
-  }
-
-  private static void refuse(boolean condition, String message) throws ToolException {
-    if (condition) {
-      throw new ToolException(message, ToolException.ARGUMENTS);
-    }
   }
 }

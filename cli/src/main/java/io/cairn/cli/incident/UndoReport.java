@@ -2,24 +2,46 @@
 package io.cairn.cli.incident;
 
 import static io.cairn.cli.incident.Report.number;
+import static io.cairn.cli.incident.UndoOptions.APPLY;
+import static io.cairn.cli.incident.UndoOptions.ARCHIVE;
+import static io.cairn.cli.incident.UndoOptions.AT;
+import static io.cairn.cli.incident.UndoOptions.BACKUP;
+import static io.cairn.cli.incident.UndoOptions.DELETED;
+import static io.cairn.cli.incident.UndoOptions.LIMIT;
+import static io.cairn.cli.incident.UndoOptions.LIST;
+import static io.cairn.cli.incident.UndoOptions.RECORD;
+import static io.cairn.cli.incident.UndoOptions.REV;
+import static io.cairn.cli.incident.UndoOptions.REVERSE;
+import static io.cairn.cli.incident.UndoOptions.UNTIL;
 
 import io.cairn.environment.Printable;
 import io.cairn.kernel.inspection.Changes;
 import io.cairn.kernel.inspection.RevisionClock;
+import io.cairn.spi.store.Bytes;
 import java.io.PrintStream;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The output of {@code cairnutl undo}. */
-record UndoReport(Report report) {
+/** The output of {@code cairnutl undo}. Each step ends with the next command. */
+record UndoReport(Report report, PrintStream err, UndoOptions options, NextCommand given) {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  /** A namespace of Kubernetes has fewer kinds of objects. A higher --limit raises this. */
+  private static final int FOLDERS_SHOWN = 50;
+
+  /** One run between two revisions. A reversal has no {@code record} of its own. */
+  record Run(
+      long revision, long until, @Nullable Path record, Tallies tallies, Revisions written) {}
 
   /** The result as JSON. */
   record Result(
@@ -27,9 +49,23 @@ record UndoReport(Report report) {
       long revision,
       long until,
       String written,
-      Map<String, Undo.Tally> outcomes) {}
+      @Nullable String record,
+      Map<String, Counted> outcomes) {}
 
-  void list(Changes changes) {
+  record Counted(long count, List<Bytes> keys, List<Folder> folders) {
+    static Counted of(Tallies.Tally tally) {
+      return new Counted(
+          tally.count,
+          tally.keys,
+          tally.folders.entrySet().stream()
+              .map(each -> new Folder(each.getKey(), each.getValue()))
+              .toList());
+    }
+  }
+
+  record Folder(Bytes prefix, long count) {}
+
+  void list(Changes changes, @Nullable Span namespaceDeletion) {
     if (report.isJson()) {
       report.json(changes);
       return;
@@ -39,16 +75,135 @@ record UndoReport(Report report) {
         "The history has the revisions %d to %d.%n", changes.oldestRevision(), changes.revision());
     table("Deletions", changes.deletions());
     table("Puts", changes.puts());
-    if (changes.deletions().isEmpty()) {
+    if (!changes.puts().isEmpty()) {
       out.println(
-          "\n"
-              + "It has no deletion with this prefix. For earlier ones, add --backup with a file"
-              + " from before the deletion, or --archive-url.");
+          "\nTo take back puts, add --revert-changed and the option in their column BEFORE.");
     }
-    if (!changes.deletions().isEmpty() || !changes.puts().isEmpty()) {
+    NextCommand next = given.without(LIST, UNTIL, LIMIT);
+    if (namespaceDeletion != null) {
+      offer(
+          "To preview the return of the namespace with its objects",
+          next.with(DELETED, namespaceDeletion));
+    } else if (!changes.deletions().isEmpty()) {
+      Changes.Burst row =
+          Collections.max(changes.deletions(), Comparator.comparingDouble(UndoReport::suddenness));
+      offer(
+          "To preview the return of a row's keys, name its revisions. For the row of "
+              + Report.counted(row.changes(), "deletion"),
+          next.with(DELETED, span(row)));
+    } else if (options.has(BACKUP)) {
+      offer("The backup has no deletion of these keys. To preview a return to its state", next);
+    } else {
       out.println(
-          "\nTo preview a return to the state before a row, add the option in its column BEFORE.");
+          "\nThe history has no deletion of these keys."
+              + (options.has(ARCHIVE)
+                  ? ""
+                  : " For earlier ones, add --archive-url URL, or --backup FILE --list."));
     }
+  }
+
+  /** A run that is killed must have printed how to go on. */
+  void begin(Run run) {
+    if (options.isSet(APPLY)) {
+      offer("Writing. To continue after an interruption", writing(run));
+      if (run.record() != null) {
+        offer(
+            "To preview taking back all that it has written",
+            pinned(run).with(REVERSE, run.record()));
+      }
+    }
+  }
+
+  void result(Run run, boolean isComplete) {
+    boolean applied = options.isSet(APPLY);
+    Tallies tallies = run.tallies();
+    if (report.isJson()) {
+      Map<String, Counted> named = new LinkedHashMap<>();
+      tallies.forEach((outcome, tally) ->
+          named.put(outcome.name().toLowerCase(Locale.ROOT), Counted.of(tally)));
+      String record = applied && run.record() != null ? run.record().toString() : null;
+      report.json(
+          new Result(
+              applied, run.revision(), run.until(), run.written().toString(), record, named));
+      return;
+    }
+    PrintStream out = report.out();
+    out.printf(
+        "%s%s %s%n",
+        applied ? "\n" : "Preview: ",
+        options.has(REVERSE) ? "Reversal of the undo" : "Undo",
+        options.has(DELETED)
+            ? "of the deletions at " + options.text(DELETED)
+            : "from revision %d back to revision %d".formatted(run.until(), run.revision()));
+    if (run.revision() > run.until()) {
+      out.println("The source is ahead of this cluster, so it may come from another one.");
+    }
+    tallies.forEach(
+        (outcome, tally) -> print(applied ? outcome.applied : outcome.planned, Counted.of(tally)));
+    if (tallies.hasAny(Outcome.TERMINATING)) {
+      out.println(
+          "\nTo restore terminating objects as they were before, "
+              + (options.has(DELETED)
+                  ? "read a longer history with --archive-url, or go back to an older --backup."
+                  : "use --deleted, or an earlier state."));
+    }
+    if (!isComplete) {
+      offer("To continue", writing(run));
+    } else if (!tallies.hasAny(Outcome.RESTORE, Outcome.REVERT, Outcome.REMOVE)) {
+      out.println("\nThere is nothing to write.");
+      if (tallies.hasAny(Outcome.CONFLICT) && !options.has(REVERSE, DELETED)) {
+        out.println("To undo the later changes too, preview again without --until.");
+      }
+    } else if (!applied) {
+      offer(
+          "Nothing was written. To write this"
+              + (options.has(UndoOptions.NAMESPACE)
+                  ? ", stop kube-controller-manager and run"
+                  : ""),
+          writing(run));
+    }
+  }
+
+  private void print(String heading, Counted counted) {
+    PrintStream out = report.out();
+    out.printf("%n%s: %s%n", heading, number(counted.count()));
+    counted.keys().forEach(key -> out.println("  " + Printable.of(key)));
+    long hidden = counted.count() - counted.keys().size();
+    if (hidden > 0) {
+      out.printf(
+          "  and %s more, which --limit %d lists. All of them by folder:%n",
+          number(hidden), counted.count());
+      int shown = Math.max(FOLDERS_SHOWN, counted.keys().size());
+      counted.folders().stream()
+          .limit(shown)
+          .forEach(folder ->
+              out.printf("  %9s  %s%n", number(folder.count()), Printable.of(folder.prefix())));
+      if (counted.folders().size() > shown) {
+        out.printf(
+            "  and %s in further folders%n",
+            number(counted.folders().stream().skip(shown).mapToLong(Folder::count).sum()));
+      }
+    }
+  }
+
+  /** The preview that selects the same keys whenever it runs. */
+  private NextCommand pinned(Run run) {
+    NextCommand command = given.without(APPLY, RECORD, AT);
+    return options.has(DELETED) || options.reversesRecord()
+        ? command
+        : command.with(REV, run.revision()).with(UNTIL, run.until());
+  }
+
+  private NextCommand writing(Run run) {
+    NextCommand command = pinned(run).with(APPLY);
+    return run.record() == null ? command : command.with(RECORD, run.record());
+  }
+
+  private void offer(String purpose, NextCommand command) {
+    PrintStream out = report.isJson() ? err : report.out();
+    // One write, so that no line of the client's log can split it.
+    out.print("%n%s:%n  %s%n".formatted(purpose, command));
+    out.flush();
   }
 
   private void table(String title, List<Changes.Burst> bursts) {
@@ -56,93 +211,28 @@ record UndoReport(Report report) {
     report.table(
         title,
         1,
-        List.of("COUNT", "BEFORE", "LAST REVISION", "BEGAN", "TOOK", "FOR EXAMPLE"),
+        List.of("COUNT", "BEFORE", "REVISIONS", "BEGAN", "TOOK", "FOR EXAMPLE"),
         bursts,
         burst -> {
           boolean isKnown = burst.firstAgeMillis() != RevisionClock.UNKNOWN;
           return List.of(
               number(burst.changes()),
               "--rev " + (burst.firstRevision() - 1),
-              Long.toString(burst.lastRevision()),
+              span(burst).toString(),
               isKnown ? TIME.format(now.minusMillis(burst.firstAgeMillis())) : "unknown",
               isKnown ? number((burst.firstAgeMillis() - burst.lastAgeMillis()) / 1000) + " s" : "",
               Printable.of(burst.key()));
         });
   }
 
-  /** One run between two revisions. */
-  record Run(long revision, long until, boolean writes, boolean isByTime, String reversed) {
-    boolean isReverse() {
-      return !reversed.isEmpty();
-    }
-
-    /** The words that follow "repeat the command", so that it selects the same keys. */
-    String repetition() {
-      return "%swith its other options and: --rev %d --until %d%s"
-          .formatted(
-              isByTime ? "without --at, but " : "",
-              revision,
-              until,
-              isReverse() ? " --reverse " + reversed : "");
-    }
+  /** An accident deletes many keys in few revisions. */
+  private static double suddenness(Changes.Burst burst) {
+    return (double) burst.changes()
+        * burst.changes()
+        / (burst.lastRevision() - burst.firstRevision() + 1);
   }
 
-  void result(Undo undo, Run run, boolean isComplete) {
-    boolean applied = run.writes();
-    Map<Outcome, Undo.Tally> tallies = undo.tallies();
-    if (report.isJson()) {
-      Map<String, Undo.Tally> named = new LinkedHashMap<>();
-      tallies.forEach(
-          (outcome, tally) -> named.put(outcome.name().toLowerCase(Locale.ROOT), tally));
-      report.json(
-          new Result(applied, run.revision(), run.until(), undo.revisions().toString(), named));
-      return;
-    }
-    PrintStream out = report.out();
-    out.printf(
-        "%s%s from revision %d back to revision %d%n",
-        applied ? "" : "Preview: ",
-        run.isReverse() ? "Reversal of the undo" : "Undo",
-        run.until(),
-        run.revision());
-    if (run.revision() > run.until()) {
-      out.println("The source is ahead of this cluster, so it may come from another one.");
-    }
-    tallies.forEach((outcome, tally) -> {
-      out.printf("%n%s: %s%n", applied ? outcome.applied : outcome.planned, number(tally.count));
-      tally.keys.forEach(key -> out.println("  " + Printable.of(key)));
-      if (tally.count > tally.keys.size()) {
-        out.printf(
-            "  and %s more, which a higher --limit lists%n",
-            number(tally.count - tally.keys.size()));
-      }
-    });
-    report.table(
-        "The first of those revisions; add one only if it is the last batch of an interrupted run",
-        2,
-        List.of("REVISION", "KEYS"),
-        List.copyOf(undo.otherRevisions().entrySet()),
-        row -> List.of(row.getKey().toString(), number(row.getValue())));
-    if (Stream.of(Outcome.RESTORE, Outcome.REVERT, Outcome.REMOVE)
-        .noneMatch(tallies::containsKey)) {
-      out.println(isComplete ? "\nThere is nothing to write." : "\nNo write was acknowledged.");
-      if (tallies.containsKey(Outcome.CONFLICT) && !run.isReverse()) {
-        out.println("To undo the later changes too, preview again without --until.");
-      }
-    } else if (!applied) {
-      out.printf(
-          "%nNothing was written. To write this, repeat the command %s --apply%n",
-          run.repetition());
-    } else if (!run.isReverse()) {
-      if (tallies.containsKey(Outcome.ALREADY_DONE)) {
-        out.printf(
-            "%nIf this run has continued another one, put that run's revisions first in"
-                + " --reverse.");
-      }
-      // One write, so that no line of the client's log can split it.
-      out.print(
-          "%nTo take this run back, repeat the command %s --reverse %s%n"
-              .formatted(run.repetition(), undo.revisions()));
-    }
+  private static Span span(Changes.Burst burst) {
+    return new Span(burst.firstRevision(), burst.lastRevision());
   }
 }

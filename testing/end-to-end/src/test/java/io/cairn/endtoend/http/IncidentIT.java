@@ -39,12 +39,10 @@ final class IncidentIT {
   @BeforeAll
   void start(@TempDir Path temporary) throws Exception {
     directory = temporary;
-    // The low limit makes the undo halve its batches.
     server =
         HttpServer.start(
             directory,
             "--bcrypt-cost=4",
-            "--max-txn-ops=40",
             "--warning-unary-request-duration=1ns",
             "--log-outputs=" + directory.resolve("log"));
     store = CairnClient.of(server.store());
@@ -69,7 +67,7 @@ final class IncidentIT {
     store.put("/a/new", "new");
 
     assertThat(run("undo /a/")).containsPattern("250 +--rev " + before + " ");
-    String apply = "undo /a/ " + advice(run("undo /a/ --rev " + before));
+    String apply = nextCommand(run("undo /a/ --rev " + before));
     store.put("/a/7", "later");
     store.delete("/a/changed");
     store.put("/a/9", "later");
@@ -77,7 +75,7 @@ final class IncidentIT {
     store.put("/a/6", "old");
     String result = run(apply);
 
-    assertThat(result).contains("restored: 247", "--until: 2\n", "/a/7\n", "/a/9\n");
+    assertThat(result).contains("restored: 247").endsWith("changed since: 2\n  /a/7\n  /a/9");
     assertThat(keys("/a/"))
         .hasSize(250)
         .containsEntry("/a/7", "later")
@@ -87,12 +85,65 @@ final class IncidentIT {
     store.put("/a/newer", "x");
     store.put("/a/8", "later");
     store.put("/a/5", "old");
-    assertThat(result).containsPattern("Revisions written: (\\d+,){7,}\n");
-    assertThat(run("undo /a/ " + advice(run("undo /a/ " + advice(result)))))
-        .doesNotContain("***")
-        .contains("does not name: 5\n")
-        .containsPattern("REVISION +KEYS");
+    assertThat(run(nextCommand(run(nextCommand(result)))))
+        .contains("removed: 245", "changed since: 2\n");
     assertThat(keys("/a/")).containsOnlyKeys("/a/5", "/a/6", "/a/7", "/a/8", "/a/new", "/a/newer");
+  }
+
+  @Test
+  void revisionsOfAnUndoReverseItWithoutItsRecord() throws Exception {
+    long before = store.put("/g/key", "x");
+    store.delete("/g/key");
+    String undo = "undo /g/ --apply --rev %d --until %d".formatted(before, before + 1);
+    assertThat(run(undo + " -w json")).contains("\"written\":\"" + (before + 2) + "\"");
+
+    assertThat(run(undo + " --reverse " + (before + 3))).contains("does not name: 1");
+    assertThat(run(undo + " --reverse " + (before + 2))).contains("removed: 1");
+
+    assertThat(keys("/g/")).isEmpty();
+  }
+
+  @Test
+  void printedCommandSurvivesTheShellAndHasNoPassword() throws Exception {
+    store.put("-it's$(echo)\u001b/key", "x");
+    store.delete(Keys.prefix("-it"));
+    String list =
+        run("undo \\x2dit's$(echo)\\x1b --match \u001b|' --user root:" + HttpServer.PASSWORD);
+
+    ServerProcess.Ended pasted =
+        ServerProcess.run(
+            directory,
+            Map.of(
+                "ETCDCTL_ENDPOINTS",
+                server.url(),
+                "ETCDCTL_PASSWORD",
+                HttpServer.PASSWORD,
+                "ETCDCTL_DIAL_TIMEOUT",
+                "1m"),
+            List.of(
+                "bash",
+                "-c",
+                "\"$0\"/" + list.substring(list.lastIndexOf("cairnutl")),
+                ServerProcess.launcher().resolveSibling("").toString()));
+
+    assertThat(list).doesNotContain(HttpServer.PASSWORD, "\u001b");
+    assertThat(pasted.lines()).contains("Deleted keys to restore: 1");
+  }
+
+  @Test
+  void deletionOfMoreThanTheToolsHeapIsRead() throws Exception {
+    try (HttpServer other =
+            HttpServer.start(
+                Files.createDirectory(directory.resolve("large")), "--backend=rocksdb");
+        CairnClient large = CairnClient.of(other.store())) {
+      // The keys alone are so long that their deletion arrives in fragments.
+      String tail = "k".repeat(150_000);
+      IntStream.range(0, 280).forEach(i -> large.put("/h/" + i + tail, new byte[1 << 20]));
+      large.delete(Keys.prefix("/h/"));
+
+      assertThat(run("undo /h/ --deleted 282 --limit 0 --user= --endpoints " + other.url()))
+          .contains("to restore: 280");
+    }
   }
 
   @Test
@@ -162,6 +213,7 @@ final class IncidentIT {
         .contains(" root@127.0.0.1\n");
     assertThat(Files.readString(directory.resolve("log")))
         .containsPattern("request stats.*127.0.0.1:.*\"user\":\"root\".*KV/Put.*/d/hot")
+        .containsPattern("request stats.*\"user\":\"root\".*Authenticate")
         .doesNotContain("confidential");
   }
 
@@ -221,6 +273,10 @@ final class IncidentIT {
     return store.list(Keys.prefix(prefix)).toMap();
   }
 
+  private static String nextCommand(String output) {
+    return output.substring(output.lastIndexOf("undo /")).lines().findFirst().orElseThrow();
+  }
+
   private static String advice(String output) {
     return output.substring(output.lastIndexOf(": ") + 2);
   }
@@ -240,6 +296,8 @@ final class IncidentIT {
                 server.url(),
                 "ETCDCTL_USER",
                 user + ":" + HttpServer.PASSWORD,
+                "TMPDIR",
+                directory.toString(),
                 "ETCDCTL_DIAL_TIMEOUT",
                 "1m"),
             command);

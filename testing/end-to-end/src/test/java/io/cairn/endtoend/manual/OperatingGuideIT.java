@@ -16,15 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
  * survivor.
  */
 final class OperatingGuideIT {
-  private static final String TEN_MINUTES_AGO = "--at '10m ago'";
-
-  /** Deletes a key once the archive has it at the revision {@code $kept}. */
+  /** Puts a key at the revision {@code $kept}, deletes it, and waits for the archive. */
   private static final String DELETION =
       """
       kept=$(etcdctl put /config/app precious -w json | jq .header.revision)
-      until cairnutl archive get /config/app --archive-url s3://backups/cluster-a | grep -q precious
-      do sleep 1; done
       etcdctl del /config/app
+      until cairnutl archive get /config/app --archive-url s3://backups/cluster-a --rev $((kept + 1))
+      do sleep 1; done
       """;
 
   @TempDir Path folder;
@@ -43,14 +41,14 @@ final class OperatingGuideIT {
         isMajorityLost = true;
       }
       String commands = block.commands();
-      if (commands.strip().equals("cairnutl undo /config/") || commands.contains(TEN_MINUTES_AGO)) {
+      if (commands.strip().equals("cairnutl undo /config/")
+          || commands.contains("undo /config/ --archive-url")) {
         machines.add(DELETION);
       }
       machines.addBlock(
           commands
-              .replace(TEN_MINUTES_AGO, "--rev $kept")
-              .replace("--rev 1873001", "--rev $kept")
-              .replace("--until 1873950", "--until now"));
+              .replace("--deleted 1873002", "--deleted $((kept + 1))")
+              .replace("/tmp/cairn-undo-", "cairn-undo-"));
     }
 
     List<String> printed =

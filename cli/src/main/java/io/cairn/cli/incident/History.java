@@ -1,0 +1,103 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.incident;
+
+import io.cairn.archive.replay.HistoryVisitor;
+import io.cairn.cli.archive.OpenArchive;
+import io.cairn.cli.command.BackendSource;
+import io.cairn.cli.command.Terminal;
+import io.cairn.cli.command.ToolException;
+import io.cairn.cli.snapshot.BackupFile;
+import io.cairn.kernel.records.RevisionKey;
+import io.cairn.restore.RestoreSource;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.KeyValue;
+import java.io.IOException;
+import java.util.function.Consumer;
+import picocli.CommandLine.ParseResult;
+
+/** A source of former keys: the cluster, a backup or the archive. */
+@OnLane("caller")
+interface History {
+  /** Copies the selected keys at a revision, or at the newest for 0, and returns that revision. */
+  long copyState(long revision, SavedKeys target) throws ToolException;
+
+  /**
+   * Passes on the records since {@code from}, or since the history begins if that is later, and
+   * returns the newest revision. The records may include keys that are not selected.
+   *
+   * @param through a revision that selects the part of a history that has gaps
+   */
+  long replay(long from, long through, HistoryVisitor visitor) throws ToolException;
+
+  record OfBackup(String file, Selection keys) implements History {
+    @Override
+    public long copyState(long revision, SavedKeys target) throws ToolException {
+      return BackupFile.read(file, backup -> copy(backup.content(), keys, revision, target));
+    }
+
+    @Override
+    public long replay(long from, long through, HistoryVisitor visitor) throws ToolException {
+      return BackupFile.read(
+          file,
+          backup -> {
+            RestoreSource content = backup.content();
+            visitor.begin(Math.max(1, content.compactRevision()));
+            return forEach(content, visitor::visit);
+          });
+    }
+  }
+
+  /** The archive takes the revision or the time of a state from the {@code arguments}. */
+  record OfArchive(
+      ParseResult arguments,
+      BackendSource backends,
+      Terminal terminal,
+      long clusterId,
+      Selection keys)
+      implements History {
+    @Override
+    public long copyState(long revision, SavedKeys target) throws ToolException {
+      return OpenArchive.readState(
+          arguments, backends, terminal, clusterId, state -> copy(state, keys, 0, target));
+    }
+
+    @Override
+    public long replay(long from, long through, HistoryVisitor visitor) throws ToolException {
+      return OpenArchive.readHistory(
+          arguments,
+          backends,
+          terminal,
+          clusterId,
+          reader -> reader.history(from, through, visitor));
+    }
+  }
+
+  private static long copy(RestoreSource source, Selection keys, long revision, SavedKeys target)
+      throws IOException {
+    long newest =
+        forEach(
+            source,
+            kv -> {
+              if ((revision == 0 || kv.modRevision() <= revision) && keys.contains(kv.key())) {
+                if (kv.version() == 0) {
+                  target.remove(kv.key());
+                } else {
+                  target.put(kv);
+                }
+              }
+            });
+    if (revision != 0 && (revision < source.compactRevision() || revision > newest)) {
+      throw new IOException(
+          "the backup has only the revisions %d to %d"
+              .formatted(Math.max(1, source.compactRevision()), newest));
+    }
+    return revision == 0 ? newest : revision;
+  }
+
+  private static long forEach(RestoreSource source, Consumer<KeyValue> action) throws IOException {
+    return Math.max(
+        source.compactRevision(),
+        source.history(
+            (at, record) -> action.accept(HistoryVisitor.decode(RevisionKey.parse(at), record))));
+  }
+}

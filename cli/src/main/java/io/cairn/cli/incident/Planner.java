@@ -1,0 +1,254 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.incident;
+
+import io.cairn.cli.command.ToolException;
+import io.cairn.client.CairnException;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyValue;
+import io.cairn.spi.store.Reason;
+import java.io.PrintStream;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.StreamSupport;
+
+/**
+ * Decides which keys an undo writes, and counts the others. It copies all that it needs before the
+ * first write, so that a compaction cannot stop the writes.
+ */
+record Planner(
+    History source, ClusterHistory cluster, Scratch scratch, Tallies tallies, PrintStream err) {
+  private static final String USE_A_COPY =
+      "read it from a backup with --backup, or from the archive with --archive-url";
+  private static final String IRREVERSIBLE = "the undo can no longer be reversed";
+
+  @FunctionalInterface
+  interface Steps {
+    void forEach(Difference.Visitor writer) throws ToolException;
+  }
+
+  /** The writes that undo changes after {@code revision} and up to {@code until}. */
+  record Plan(long revision, long until, Steps steps) {}
+
+  /** Plans the return of the keys that the revisions of {@code span} have deleted. */
+  Plan ofDeletions(Span span) throws ToolException {
+    SavedKeys current = readCurrent();
+    Deletions found = readDeletions(span, span.first() - 1);
+    return new Plan(
+        span.first() - 1,
+        span.last(),
+        writer -> {
+          for (KeyValue last : found.later()) {
+            if (last.version() == 0 && found.deleted().find(last.key()).isEmpty()) {
+              tallies.count(last.key(), Outcome.DELETED_LATER);
+            }
+          }
+          for (KeyValue former : found.deleted()) {
+            var difference = new Difference(former.key(), former, null);
+            if (admits(difference, current, found.later())) {
+              writer.visit(difference);
+            }
+          }
+        });
+  }
+
+  /** Plans the return from one state to another. A revision of 0 is the newest. */
+  Plan ofState(long wanted, long wantedUntil, Set<Outcome> actions) throws ToolException {
+    SavedKeys former = scratch.newKeys();
+    SavedKeys seen = scratch.newKeys();
+    long revision = copy(source, wanted, former, USE_A_COPY);
+    long until = copy(cluster, wantedUntil, seen, "preview again without --until");
+    SavedKeys current = readCurrent();
+    var between = new Deletions(cluster.keys(), new Span(revision + 1, until), scratch);
+    long oldest = cluster.oldestFrom(Math.min(revision, until));
+    warnOfGap(revision, oldest);
+    // Without the state at its beginning, this finds only the values that were put in between.
+    var _ = cluster.changesAfter(oldest, between::visit);
+    return new Plan(
+        revision,
+        until,
+        writer -> {
+          for (KeyValue last : between.deleted()) {
+            if (former.find(last.key()).isEmpty() && current.find(last.key()).isEmpty()) {
+              tallies.count(last.key(), Outcome.MISSED);
+            }
+          }
+          Difference.forEach(
+              former.iterator(),
+              seen.iterator(),
+              difference -> {
+                if (!actions.contains(difference.action())) {
+                  tallies.count(
+                      difference.key(),
+                      difference.action() == Outcome.REMOVE
+                          ? Outcome.KEPT_NEW
+                          : Outcome.KEPT_CHANGED);
+                } else if (admits(difference, current, between.later())) {
+                  between
+                      .deleted()
+                      .find(difference.key())
+                      .filter(last ->
+                          difference.action() == Outcome.RESTORE
+                              && !difference.isUndone(last)
+                              && !Kubernetes.isTerminating(last.value()))
+                      .ifPresent(last -> tallies.count(last.key(), Outcome.OUTDATED));
+                  writer.visit(difference);
+                }
+              });
+        });
+  }
+
+  /** Plans the reversal of the recorded runs. Taking back restored keys needs no history. */
+  Plan ofRecord(RunRecord record, long revision, long until) throws ToolException {
+    SavedKeys current = scratch.newKeys();
+    SavedKeys seen = scratch.newKeys();
+    var _ = cluster.copyState(0, current);
+    boolean needsHistory =
+        StreamSupport.stream(record.listEarlier().spliterator(), false)
+            .anyMatch(write -> write.guard() != 0);
+    SavedKeys later =
+        needsHistory ? changesAfter(copy(cluster, until, seen, IRREVERSIBLE)) : scratch.newKeys();
+    return new Plan(
+        revision,
+        until,
+        writer -> {
+          for (RunRecord.Write write : record.listEarlier()) {
+            Bytes key = write.key();
+            if (!cluster.keys().contains(key)) {
+              continue;
+            }
+            Optional<KeyValue> now = current.find(key);
+            var back = new Difference(key, seen.find(key).orElse(null), now.orElse(null));
+            if (back.isUndone(back.seen())) {
+              tallies.count(key, Outcome.ALREADY_DONE);
+            } else if (now.or(() -> later.find(key)).filter(write::made).isPresent()) {
+              writer.visit(back);
+            } else {
+              tallies.count(key, Outcome.CONFLICT);
+            }
+          }
+        });
+  }
+
+  /** Plans the reversal of a return to a state, given the revisions that it has {@code written}. */
+  Plan ofRevisions(Revisions written, long wanted, long until, Set<Outcome> actions)
+      throws ToolException {
+    SavedKeys former = scratch.newKeys();
+    SavedKeys seen = scratch.newKeys();
+    SavedKeys later = changesAfter(copy(cluster, until, seen, IRREVERSIBLE));
+    return new Plan(
+        copy(source, wanted, former, USE_A_COPY),
+        until,
+        writer ->
+            Difference.forEach(
+                former.iterator(),
+                seen.iterator(),
+                difference -> {
+                  long revision =
+                      later.find(difference.key()).map(KeyValue::modRevision).orElse(0L);
+                  if (written.contains(revision)) {
+                    writer.visit(difference.reversed(revision));
+                  } else if (revision != 0 && actions.contains(difference.action())) {
+                    tallies.count(difference.key(), Outcome.FOREIGN);
+                  }
+                }));
+  }
+
+  /**
+   * Whether the key is to be written. No guard can tell that an absent key changed {@code later}.
+   */
+  private boolean admits(Difference difference, SavedKeys current, SavedKeys later) {
+    Bytes key = difference.key();
+    KeyValue now = current.find(key).orElse(null);
+    KeyValue former = difference.former();
+    if (difference.isUndone(now)) {
+      tallies.count(key, Outcome.ALREADY_DONE);
+    } else if ((now == null ? 0 : now.modRevision()) != difference.guard()
+        || (now == null && later.find(key).isPresent())) {
+      tallies.count(key, Outcome.CONFLICT);
+    } else if (difference.isLock()) {
+      tallies.count(key, Outcome.LOCK);
+    } else if (former != null && Kubernetes.isTerminating(former.value())) {
+      tallies.count(key, Outcome.TERMINATING);
+    } else {
+      if (former != null && Kubernetes.isOpaque(former.value())) {
+        tallies.count(key, Outcome.OPAQUE);
+      }
+      return true;
+    }
+    return false;
+  }
+
+  private SavedKeys readCurrent() throws ToolException {
+    SavedKeys current = scratch.newKeys();
+    var _ = cluster.copyState(0, current);
+    for (KeyValue each : current) {
+      if (Kubernetes.isTerminating(each.value())) {
+        if (cluster.keys().isNamespace(each.key())) {
+          throw new ToolException(
+              "the namespace is still terminating, so Kubernetes would delete its objects again;"
+                  + " wait until it is gone, and list the changes again");
+        }
+        tallies.count(each.key(), Outcome.STILL_TERMINATING);
+      }
+    }
+    return current;
+  }
+
+  private Deletions readDeletions(Span span, long from) throws ToolException {
+    var found = new Deletions(cluster.keys(), span, scratch);
+    long newest = source.replay(from, span.last(), found);
+    if (span.last() > newest) {
+      throw new ToolException(
+          "the history ends at revision %d, before revision %d".formatted(newest, span.last())
+              + (source instanceof History.OfBackup
+                  ? "; to go back to the state of this backup, leave out --deleted"
+                  : ""));
+    }
+    // Revision 1 is the empty store.
+    if (found.oldest() >= Math.max(2, span.first())) {
+      throw compacted(
+          span.first() - 1,
+          source.equals(cluster) ? USE_A_COPY : "this source begins at revision " + found.oldest());
+    }
+    if (found.hasTerminating() && from > 0) {
+      return readDeletions(span, 0);
+    }
+    if (!source.equals(cluster)) {
+      long oldest = cluster.oldestFrom(newest);
+      warnOfGap(newest, oldest);
+      var _ = cluster.changesAfter(oldest, found::addLater);
+    }
+    return found;
+  }
+
+  private SavedKeys changesAfter(long revision) throws ToolException {
+    SavedKeys changes = scratch.newKeys();
+    var _ = cluster.changesAfter(revision, each -> changes.put(each.withValue(Bytes.EMPTY)));
+    return changes;
+  }
+
+  private void warnOfGap(long known, long oldest) {
+    if (oldest > known) {
+      err.printf(
+          "Warning: the cluster has compacted the revisions %s. A key returns even if they changed"
+              + " or deleted it.%n",
+          new Span(known + 1, oldest));
+    }
+  }
+
+  private static long copy(History history, long revision, SavedKeys target, String ifCompacted)
+      throws ToolException {
+    try {
+      return history.copyState(revision, target);
+    } catch (CairnException e) {
+      if (revision != 0 && e.reason() instanceof Reason.Compacted) {
+        throw compacted(revision, ifCompacted);
+      }
+      throw e;
+    }
+  }
+
+  private static ToolException compacted(long revision, String remedy) {
+    return new ToolException("revision %d has been compacted; %s".formatted(revision, remedy));
+  }
+}

@@ -1,0 +1,203 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.cli.incident;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.cairn.cli.command.ToolException;
+import io.cairn.environment.FileFailure;
+import io.cairn.spi.environment.OnLane;
+import io.cairn.spi.store.Bytes;
+import io.cairn.spi.store.KeyValue;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.EnumSet;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.StreamSupport;
+import java.util.zip.CRC32C;
+
+/**
+ * The file in which the runs of one undo note their writes, so that it can be reversed whole.
+ *
+ * <p>After a title, each line has a key in Base64 and the numbers of a {@link Write}. The last line
+ * of a key counts. A write is on disk as {@link #UNKNOWN} before it is sent. If its response is
+ * lost, its version and checksum identify it.
+ */
+@OnLane("caller")
+final class RunRecord implements AutoCloseable {
+  /** In place of a revision: the write may have been applied. */
+  static final long UNKNOWN = 0;
+
+  /** In place of a revision: the write has not been applied. */
+  static final long UNWRITTEN = -1;
+
+  /** A write that took a key from the revision {@code guard} to {@code version}; 0 means absent. */
+  record Write(Bytes key, long guard, long revision, long version, long checksum) {
+    static Write of(Difference difference, long revision) {
+      KeyValue former = difference.former();
+      return new Write(
+          difference.key(),
+          difference.guard(),
+          revision,
+          difference.nextVersion(),
+          former == null ? 0 : checksumOf(former));
+    }
+
+    /** Whether this write made {@code last}, which is a put or a deletion of its key. */
+    boolean made(KeyValue last) {
+      return revision == UNKNOWN
+          ? last.version() == version && (version == 0 || checksumOf(last) == checksum)
+          : last.modRevision() == revision;
+    }
+
+    private static long checksumOf(KeyValue kv) {
+      var checksum = new CRC32C();
+      checksum.update(kv.value().asByteBuffer());
+      return checksum.getValue() ^ kv.lease();
+    }
+  }
+
+  private final Path path;
+  private final FileChannel file;
+  private final StringBuilder unsaved = new StringBuilder();
+
+  /** The writes of earlier runs, each with its line as the value. */
+  private final SavedKeys earlier;
+
+  private RunRecord(Path path, FileChannel file, SavedKeys earlier) {
+    this.path = path;
+    this.file = file;
+    this.earlier = earlier;
+  }
+
+  /** Returns a name that other users of the directory cannot guess. */
+  static Path newPath() {
+    return Scratch.directory()
+        .toAbsolutePath()
+        .resolve("cairn-undo-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
+  }
+
+  /** Opens or creates the record of the undo that {@code title} describes. */
+  static RunRecord open(Path path, String title, Scratch scratch) throws ToolException {
+    try {
+      FileChannel file =
+          FileChannel.open(
+              path,
+              EnumSet.of(
+                  StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE),
+              PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      try {
+        if (file.tryLock() == null) {
+          throw new IOException("another run is using it");
+        }
+        RunRecord record = new RunRecord(path, file, scratch.newKeys());
+        record.load(title + "\n");
+        return record;
+      } catch (IOException | RuntimeException e) {
+        file.close();
+        throw e;
+      }
+    } catch (IOException e) {
+      throw failure(path, e);
+    }
+  }
+
+  /** The write of a key that an earlier run has applied, or may have. */
+  Optional<Write> findEarlier(Bytes key) {
+    return earlier.find(key).map(line -> parse(line.value().toUtf8()));
+  }
+
+  /** All that {@link #findEarlier} finds, in key order. */
+  Iterable<Write> listEarlier() {
+    return () ->
+        StreamSupport.stream(earlier.spliterator(), false)
+            .map(line -> parse(line.value().toUtf8()))
+            .iterator();
+  }
+
+  void add(Write write) {
+    unsaved.append(Base64.getEncoder().encodeToString(write.key().toByteArray()));
+    LongStream.of(write.guard(), write.revision(), write.version(), write.checksum())
+        .forEach(number -> unsaved.append(' ').append(number));
+    unsaved.append('\n');
+  }
+
+  /** Returns when all that was added is on disk. */
+  void save() throws ToolException {
+    ByteBuffer lines = ISO_8859_1.encode(unsaved.toString());
+    unsaved.setLength(0);
+    try {
+      while (lines.hasRemaining()) {
+        file.write(lines);
+      }
+      file.force(false);
+    } catch (IOException e) {
+      throw failure(path, e);
+    }
+  }
+
+  @Override
+  public void close() throws ToolException {
+    try (file) {
+      save();
+    } catch (IOException e) {
+      throw failure(path, e);
+    }
+  }
+
+  private void load(String title) throws IOException {
+    long size = file.size();
+    if (size == 0) {
+      unsaved.append(title);
+      return;
+    }
+    if (!new String(Channels.newInputStream(file).readNBytes(title.length()), ISO_8859_1)
+        .equals(title)) {
+      throw new IOException("it is not the record of this undo in this cluster");
+    }
+    var lines = new BufferedReader(Channels.newReader(file, ISO_8859_1));
+    long end = title.length();
+    // A crash can leave a last line without its end.
+    for (String line; (line = lines.readLine()) != null && end + line.length() < size; ) {
+      try {
+        Write write = parse(line);
+        if (write.revision() == UNWRITTEN) {
+          earlier.remove(write.key());
+        } else {
+          earlier.put(new KeyValue(write.key(), 0, 0, 0, Bytes.utf8(line), 0));
+        }
+      } catch (IllegalArgumentException e) {
+        throw new IOException("it is damaged at byte " + end, e);
+      }
+      end += line.length() + 1;
+    }
+    file.truncate(end).position(end);
+  }
+
+  private static Write parse(String line) {
+    String[] words = line.split(" ", -1);
+    if (words.length != 5) {
+      throw new IllegalArgumentException("a line must have five words");
+    }
+    return new Write(
+        Bytes.of(Base64.getDecoder().decode(words[0])),
+        Long.parseLong(words[1]),
+        Long.parseLong(words[2]),
+        Long.parseLong(words[3]),
+        Long.parseLong(words[4]));
+  }
+
+  private static ToolException failure(Path path, IOException cause) {
+    return new ToolException(
+        "cannot use the record '%s': %s".formatted(path, FileFailure.describe(cause)), cause);
+  }
+}

@@ -1,0 +1,276 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.Entry;
+import io.cairn.client.Keys;
+import io.cairn.client.Lease;
+import io.cairn.distribution.standard.StandardDistribution;
+import io.cairn.spi.store.Refusal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of an undo, which the command and the console must both follow. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class UndoRules {
+  private static final String JSON =
+      "{\"apiVersion\":\"v1\",\"kind\":\"K\",\"metadata\":{\"name\":\"n\"%s},\"spec\":{\"deletionTimestamp\":\"x\"}}";
+  static final String ALIVE = JSON.formatted("");
+  static final String TERMINATING =
+      JSON.formatted(",\"deletionTimestamp\":\"2026-01-01T00:00:00Z\"");
+  private static final String ALIVE_PROTOBUF = "k8s\0\022\005\012\003\012\001n";
+  private static final String TERMINATING_PROTOBUF =
+      "k8s\0\022\011\012\007\012\001n\112\002\010\001";
+
+  final WriteFaults faults = new WriteFaults();
+  HttpServer server;
+  CairnClient store;
+  Path directory;
+  String prefix;
+  private int tests;
+
+  /** Each of these methods returns what the operator then sees. */
+  abstract String previewDeletions(String revisions, String namespace) throws Exception;
+
+  abstract String previewState(long revision, boolean isExact) throws Exception;
+
+  abstract String write() throws Exception;
+
+  abstract String resume() throws Exception;
+
+  abstract String previewReversal() throws Exception;
+
+  @BeforeAll
+  void start(@TempDir Path temporary) throws Exception {
+    directory = temporary;
+    server = HttpServer.start(new StandardDistribution().with(faults), directory);
+    store = CairnClient.of(server.store());
+  }
+
+  @BeforeEach
+  void takeNewPrefix() {
+    faults.clear();
+    prefix = "/" + ++tests + "/";
+  }
+
+  @AfterAll
+  void stop() {
+    store.close();
+    server.close();
+  }
+
+  @Test
+  void eachKeyReturnsWithTheValueBeforeItsOwnDeletionAndNothingElseDoes() throws Exception {
+    put("old", "a", "b", "earlier", "later", "again", "back");
+    delete("earlier");
+    long first = delete("a");
+    put("new", "b", "c");
+    delete("b");
+    long last = delete("c");
+    put("new", "again", "back");
+    delete("again");
+    delete("later");
+
+    assertThat(previewDeletions(first + "-" + last, ""))
+        .contains("to restore: 3", "changed since: 2", "later revisions deleted them: 1");
+    write();
+
+    assertThat(keys()).isEqualTo(Map.of("a", "old", "b", "new", "c", "new", "back", "new"));
+  }
+
+  @Test
+  void keysAreCountedByFolderAndGetRevisionsOfTheirOwn() throws Exception {
+    fill();
+    put("x", "tokens/one");
+
+    assertThat(previewAccident())
+        .containsPattern("40 +" + prefix + "routes/\\s+1 +" + prefix + "tokens/");
+    write();
+
+    assertThat(store.list(Keys.prefix(prefix)))
+        .extracting(Entry::modRevision)
+        .hasSize(41)
+        .doesNotHaveDuplicates();
+  }
+
+  @Test
+  void returnToAStateNamesWhatItMissesOrOutdates() throws Exception {
+    long before = put("old", "a", "b");
+    put("new", "b", "c");
+    delete("");
+
+    assertThat(previewState(before, false))
+        .containsPattern("created after.*: 1\\s+" + prefix + "c")
+        .containsPattern("newer value.*: 1\\s+" + prefix + "b");
+    write();
+
+    assertThat(keys()).isEqualTo(Map.of("a", "old", "b", "old"));
+  }
+
+  @Test
+  void exactReturnToAStateIsReversedExceptForLaterChanges() throws Exception {
+    long before = put("old", "deleted", "changed");
+    delete("deleted");
+    put("new", "changed", "created", "revoked");
+    previewState(before, true);
+    write();
+    assertThat(keys()).isEqualTo(Map.of("deleted", "old", "changed", "old"));
+    put("later", "revoked");
+    delete("revoked");
+
+    previewReversal();
+    write();
+
+    assertThat(keys()).isEqualTo(Map.of("changed", "new", "created", "new"));
+  }
+
+  @Test
+  void terminatingObjectReturnsAsItWasBeforeOrIsRefused() throws Exception {
+    put(ALIVE, "json", "forgotten");
+    put(ALIVE_PROTOBUF, "protobuf");
+    store.compact(put(TERMINATING, "forgotten"));
+    put(TERMINATING, "json", "json");
+    put(TERMINATING_PROTOBUF, "protobuf");
+    long before = put("k8s:enc:aescbc:v1:x", "secret");
+    long accident = delete("");
+    put(TERMINATING, "stuck");
+
+    assertThat(previewState(before, false))
+        .containsPattern("Refused, because they were terminating.*: 3");
+    assertThat(previewDeletions(Long.toString(accident), ""))
+        .containsPattern("Refused, because they were terminating.*: 1")
+        .containsPattern("encrypted.*: 1")
+        .containsPattern("still deleting.*: 1");
+    write();
+
+    assertThat(keys())
+        .containsOnlyKeys("json", "protobuf", "secret", "stuck")
+        .containsEntry("json", ALIVE)
+        .containsEntry("protobuf", ALIVE_PROTOBUF);
+  }
+
+  @Test
+  void namespaceSelectsNothingElse() throws Exception {
+    String[] own = {
+      "namespaces/specs", "pods/specs/a", "services/specs/specs/a", "example.com/dbs/specs/a"
+    };
+    put("x", own);
+    put(
+        "x",
+        "namespaces/specs2",
+        "specs/billing/a",
+        "pods/billing/specs",
+        "services/specs/billing/a",
+        "example.com/specs/global",
+        "example.com/specs/billing/a",
+        "minions/specs");
+
+    previewDeletions(Long.toString(delete("")), "specs");
+    write();
+
+    assertThat(keys()).containsOnlyKeys(own);
+  }
+
+  @Test
+  void locksAndKeysOfEndedLeasesStayDeleted() throws Exception {
+    try (Lease alive = store.lease(Duration.ofMinutes(10))) {
+      store.put(prefix + "alive", "x", alive);
+      store.put(prefix + Long.toHexString(alive.id()), "", alive);
+      try (Lease ending = store.lease(Duration.ofMinutes(10))) {
+        store.put(prefix + "ending", "x", ending);
+        assertThat(previewAccident()).contains("to restore: 2", "named after their lease");
+      }
+
+      assertThat(write()).contains("lease has ended: 1");
+
+      assertThat(keys()).containsOnlyKeys("alive");
+    }
+  }
+
+  @Test
+  void rateLimitIsAwaitedAndARefusedKeyHoldsUpNoOther() throws Exception {
+    fill();
+    previewAccident();
+    var requests = new AtomicInteger();
+    faults.set(request -> {
+      if (requests.incrementAndGet() % 10 == 0) {
+        throw Refusal.RESOURCE_EXHAUSTED.because("too fast");
+      }
+      if (!request.valuesBelow(prefix + "routes/7").isEmpty()) {
+        throw Refusal.INVALID_ARGUMENT.because("not this one");
+      }
+    });
+
+    assertThat(write())
+        .contains("restored: 39", "not this one")
+        .containsPattern("Refused by the cluster: 1\\s+" + prefix + "routes/7");
+
+    assertThat(keys()).hasSize(39);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void interruptedUndoIsReversedWholeEvenAfterACompaction(boolean isResumed) throws Exception {
+    fill();
+    previewAccident();
+    put("x", "routes/9");
+    var requests = new AtomicInteger();
+    faults.set(request -> {
+      if (requests.incrementAndGet() > 5) {
+        WriteFaults.applyUnseen(request, store);
+        throw Refusal.INTERNAL.because("interrupted");
+      }
+    });
+    write();
+    assertThat(keys()).hasSizeBetween(7, 39);
+    faults.clear();
+    if (isResumed) {
+      resume();
+      assertThat(keys()).hasSize(40);
+    }
+    store.compact(put("x", "routes/0"));
+
+    previewReversal();
+    write();
+
+    assertThat(keys()).containsOnlyKeys("routes/0", "routes/9");
+  }
+
+  final long put(String value, String... keys) {
+    return Stream.of(keys).mapToLong(key -> store.put(prefix + key, value)).max().orElseThrow();
+  }
+
+  /** Deletes the keys that begin with {@code start}, and returns the revision. */
+  final long delete(String start) {
+    store.delete(Keys.prefix(prefix + start));
+    return store.list(Keys.prefix(prefix)).revision();
+  }
+
+  final Map<String, String> keys() {
+    return store.list(Keys.prefix(prefix)).stream()
+        .collect(Collectors.toMap(entry -> entry.key().substring(prefix.length()), Entry::value));
+  }
+
+  private void fill() {
+    IntStream.range(0, 40).forEach(i -> put("x", "routes/" + i));
+  }
+
+  private String previewAccident() throws Exception {
+    return previewDeletions(Long.toString(delete("")), "");
+  }
+}
