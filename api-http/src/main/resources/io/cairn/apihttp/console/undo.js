@@ -1,63 +1,72 @@
-// The Undo page: the changes of a prefix, a preview of going back, and its result.
-import {call, inspect, user} from './api.js';
-import {fromBase64, read} from './bytes.js';
+// The Undo page: the changes of a prefix, a preview of taking one back, and its result.
+import {inspect, user} from './api.js';
+import {fromBase64, read, show} from './bytes.js';
 import {counted, number, timeOf} from './format.js';
+import {namespaceOf} from './kubernetes.js';
 import {keyLink, undoAddress} from './list.js';
 import {attempt, button, el, quiet, table} from './page.js';
+import {isDue, planDeletions, planState, skipDeletedLater} from './plan.js';
 import {inspected, prefixRange, readable} from './ranges.js';
-import {ACTIONS, plan, reversed, skipDeletedLater, write} from './reversal.js';
+import {reversed, write} from './reversal.js';
 
 const BURSTS = 10;
 const KEYS_SHOWN = 20;
+const FOLDERS_SHOWN = 50;
+const ROWS_ADDED = 1000;
 
 /** The heading of each outcome in a preview, and after the writes if it differs. */
 const OUTCOMES = {
   restore: ['Deleted keys to restore', 'Deleted keys restored'],
   revert: ['Changed keys to revert', 'Changed keys reverted'],
   remove: ['New keys to remove', 'New keys removed'],
+  done: ['Already as they were'],
   conflict: ['Skipped, because they have changed since'],
   ended: ['Skipped, because their lease has ended'],
   lock: ['Skipped, because they are named after their lease, like the keys of a lock'],
+  later: ['Not restored, because later revisions deleted them'],
+  missed: ['Not restored, because they were created after that state; undo their deletion instead'],
+  outdated: ['Warning: these had a newer value when they were deleted; undo their deletion instead'],
+  opaque: ['Warning: these are encrypted or CBOR, so it is unknown whether they were terminating'],
+  deleting: ['Warning: Kubernetes is still deleting these, and what they own or contain'],
+  terminating: ['Refused, because they were terminating; use an earlier state, or cairnutl undo with the archive'],
+  refused: ['Refused by the cluster'],
   kept: ['Changed or new keys that are kept'],
 };
 
 export function undoPage(address, signal) {
-  const prefix = el('input', {type: 'search', name: 'prefix', value: address, placeholder: 'Prefix (empty for all keys)', 'aria-label': 'Prefix'});
-  const point = el('input', {name: 'point', required: true, placeholder: 'Revision, or 2026-12-26 14:05', size: 28});
-  const boxes = ['revert', 'remove'].map((name) => el('input', {type: 'checkbox', name, onchange: () => result.replaceChildren()}));
   const result = el('div');
+  const input = (name, properties) => el('input', {name, oninput: () => result.querySelector('.preview')?.remove(), ...properties});
+  const prefix = el('input', {type: 'search', name: 'prefix', value: address, placeholder: 'Prefix (empty for all keys)', 'aria-label': 'Prefix'});
+  const pattern = input('match', {placeholder: 'Regular expression'});
+  const namespace = input('namespace', {placeholder: 'With the prefix /registry/'});
+  const span = input('deleted', {required: true, placeholder: '7, or 7-9'});
+  const point = input('point', {required: true, placeholder: 'Revision, or 2026-12-26 14:05', size: 28});
+  const boxes = ['revert', 'remove'].map((name) => input(name, {type: 'checkbox'}));
   const changes = el('div', {}, quiet('Loading …'));
   const ranges = () => readable(prefixRange(read(address)));
-  const chosen = () => ['restore', ...boxes.filter(({checked}) => checked).map(({name}) => name)];
-  const list = async () => changes.replaceChildren(...await recent(await ranges(), (revision) => {
-    point.value = revision;
-    return preview(revision);
-  }, signal));
-  const preview = async (revision) => {
+  const preview = async (title, plan) => {
+    if (prefix.value !== address) {
+      throw new Error('List the changes of the new prefix first.');
+    }
+    const scope = {...selection(read(address), pattern.value, namespace.value.trim()), ranges: await ranges(), signal};
     result.replaceChildren(quiet('Comparing …'));
-    const until = (await call('maintenance/status', {}, {signal})).header.revision;
-    offer(await plan(await ranges(), revision, until, chosen(), signal).finally(() => result.replaceChildren()), revision, until);
+    offer({title, scope, steps: await plan(scope).finally(() => result.replaceChildren())}, result, list);
   };
-  const offer = (steps, revision, until) => {
-    const count = steps.filter(({outcome}) => ACTIONS.includes(outcome)).length;
-    const apply = button(`Write ${counted(count, 'key')}`, async () => {
-      apply.disabled = true;
-      try {
-        await skipDeletedLater(steps, await ranges(), until, signal);
-        await write(steps, signal);
-      } catch (error) {
-        apply.disabled = false;
-        throw new Error(`The undo has stopped after ${counted(steps.filter((step) => step.revision).length, 'key')}. ${error.message}`, {cause: error});
-      }
-      const written = steps.map((step) => step.revision).filter(Boolean);
-      result.replaceChildren(outcomes(`Went back to revision ${revision}`, steps, -1,
-          written.length ? button('Undo this', () => offer(reversed(steps), until, written.at(-1))) : null));
-      await list();
-    }, {class: 'main'});
-    result.replaceChildren(outcomes(`Preview: back to revision ${revision}`, steps, 0,
-        count ? [apply, el('span', {class: 'quiet'}, 'The keys are written in batches, not atomically.')] : 'There is nothing to write.'));
-    result.scrollIntoView({block: 'nearest'});
+  const restore = (text) => {
+    span.value = text;
+    const [, first, last = first] = /^([1-9]\d*)(?:-(\d+))?$/.exec(text) ?? [];
+    if (!(Number(first) <= Number(last))) {
+      throw new Error('Enter a revision or a range, such as 7 or 7-9.');
+    }
+    return preview(`the deletions at ${text}`, (scope) => planDeletions(scope, Number(first), Number(last)));
   };
+  const goBack = async (text) => {
+    point.value = text;
+    const revision = Number(await revisionOf(text, signal));
+    const actions = ['restore', ...boxes.filter(({checked}) => checked).map(({name}) => name)];
+    await preview(`the changes after revision ${revision}`, (scope) => planState(scope, revision, actions));
+  };
+  const list = async () => changes.replaceChildren(...await recent(await ranges(), restore, goBack, signal));
   const form = (submit, ...children) => el('form', {class: 'line', onsubmit: (event) => {
     event.preventDefault();
     attempt(submit);
@@ -66,15 +75,49 @@ export function undoPage(address, signal) {
   return el('div', {},
       el('h1', {}, 'Undo'),
       form(() => prefix.value === address ? list() : location.assign(undoAddress(read(prefix.value))), prefix, el('button', {}, 'List changes')),
-      form(async () => {
-        if (prefix.value !== address) {
-          throw new Error('List the changes of the new prefix first.');
-        }
-        await preview(await revisionOf(point.value.trim(), signal));
-      }, el('label', {}, 'Back to', point), el('label', {}, boxes[0], 'Also revert changed keys'), el('label', {}, boxes[1], 'Also remove new keys'),
-      el('button', {}, 'Preview')),
+      el('div', {class: 'line'}, el('label', {}, 'Undo only', pattern), el('label', {}, 'Namespace', namespace)),
+      form(() => restore(span.value.trim()), el('label', {}, 'Deleted at', span), el('button', {}, 'Preview')),
+      form(() => goBack(point.value.trim()), el('label', {}, 'Or back to', point),
+          el('label', {}, boxes[0], 'Also revert changed keys'), el('label', {}, boxes[1], 'Also remove new keys'), el('button', {}, 'Preview')),
       result,
       changes);
+}
+
+/** The parts of a scope that depend on the user's choice of keys. They take keys in Base64. */
+function selection(prefix, pattern, namespace) {
+  const expression = new RegExp(pattern);
+  const decoder = new TextDecoder();
+  const path = (key) => atob(key).slice(prefix.length);
+  return {
+    contains: (key) => expression.test(decoder.decode(fromBase64(key))) && (!namespace || namespaceOf(path(key)) === namespace),
+    isNamespace: (key) => namespace !== '' && path(key).replace(/^\//, '') === `namespaces/${namespace}`,
+    folderOf: (key) => show(fromBase64(key).subarray(0, prefix.length + path(key).indexOf('/', 1) + 1)),
+  };
+}
+
+/** Shows a plan in `place`, and writes it on request. */
+function offer({title, scope, steps}, place, afterWrites) {
+  const keysDue = () => counted(steps.filter(isDue).length, 'key');
+  const takeBack = button('Undo this', async () => offer({title: 'the last undo', scope, steps: await reversed(steps, scope.signal)}, place, afterWrites));
+  const apply = async () => {
+    const status = quiet('Writing …');
+    place.replaceChildren(status);
+    try {
+      await skipDeletedLater(scope, steps);
+      await write(steps, (left, error) => status.replaceChildren(`Writing, with ${counted(left, 'key')} left. Stay on this page. ${error?.message ?? ''}`), scope.signal);
+    } finally {
+      const hasStopped = steps.some(isDue);
+      place.replaceChildren(outcomes(`${hasStopped ? 'Stopped' : 'Finished'}: undo of ${title}`, steps.filter((step) => !isDue(step)), scope, -1, [
+        hasStopped ? button(`Continue with ${keysDue()}`, apply, {class: 'main'}) : null,
+        steps.some(({revision, isUncertain}) => revision || isUncertain) ? takeBack : null,
+      ]));
+    }
+    await afterWrites();
+  };
+  place.replaceChildren(el('div', {class: 'preview'}, outcomes(`Preview: undo of ${title}`, steps, scope, 0, steps.some(isDue)
+    ? [button(`Write ${keysDue()}`, apply, {class: 'main'}), el('span', {class: 'quiet'}, 'The keys are written one by one, not atomically.')]
+    : 'There is nothing to write.')));
+  place.scrollIntoView({block: 'nearest'});
 }
 
 async function revisionOf(text, signal) {
@@ -92,8 +135,8 @@ async function revisionOf(text, signal) {
   return revision;
 }
 
-/** @param goBack receives the revision before the changes that the user chooses */
-async function recent(ranges, goBack, signal) {
+/** `restore` receives the revisions of the deletions that the user chooses, and `goBack` the revision before a row. */
+async function recent(ranges, restore, goBack, signal) {
   if (ranges.length === 0) {
     return [quiet(`${user()} may not read any key with this prefix.`)];
   }
@@ -106,7 +149,9 @@ async function recent(ranges, goBack, signal) {
     return [el('h2', {}, title), bursts.length === 0 ? quiet('The history has none with this prefix.')
       : table(['Began', 'Revisions', 'Count', 'For example', ''], bursts.map(({first_revision: first, last_revision: last, ...burst}) => [
         timeOf(burst.first_age_millis), first === last ? String(first) : `${first} to ${last}`, number(burst.changes), keyLink(fromBase64(burst.key)),
-        button('Go back to before', () => goBack(first - 1), {class: 'small'}),
+        title === 'Deletions'
+          ? button('Restore these', () => restore(first === last ? String(first) : `${first}-${last}`), {class: 'small'})
+          : button('Go back to before', () => goBack(String(first - 1)), {class: 'small'}),
       ]))];
   };
   return [...section('Deletions'), ...section('Puts'),
@@ -114,15 +159,27 @@ async function recent(ranges, goBack, signal) {
 }
 
 /** @param tense selects the heading from `OUTCOMES` */
-function outcomes(title, steps, tense, footer) {
+function outcomes(title, steps, {folderOf}, tense, footer) {
   return el('section', {class: 'panel'},
       el('h2', {}, title),
       Object.entries(OUTCOMES).map(([outcome, headings]) => {
         const keys = steps.filter((step) => step.outcome === outcome);
         return keys.length === 0 ? null : el('details', {open: outcome !== 'kept'},
             el('summary', {}, `${headings.at(tense)}: ${number(keys.length)}`),
-            keys.slice(0, KEYS_SHOWN).map(({key}) => el('div', {}, keyLink(fromBase64(key)))),
-            keys.length > KEYS_SHOWN ? quiet(`and ${number(keys.length - KEYS_SHOWN)} more`) : null);
+            paged(keys, KEYS_SHOWN, ({key, reason}) => el('div', {}, keyLink(fromBase64(key)), reason ? ` ${reason}` : null)),
+            keys.length > KEYS_SHOWN ? byFolder(keys, folderOf) : null);
       }),
       el('div', {class: 'line version'}, footer));
+}
+
+function byFolder(steps, folderOf) {
+  const counts = new Map();
+  steps.map(({key}) => folderOf(key)).sort().forEach((folder) => counts.set(folder, (counts.get(folder) ?? 0) + 1));
+  return el('div', {}, quiet('All of them by folder:'), paged([...counts], FOLDERS_SHOWN, ([folder, count]) => el('div', {}, `${number(count)} ${folder}`)));
+}
+
+/** The first `count` items, and a button for more. */
+function paged(items, count, render) {
+  const more = button(`Show more (${number(items.length - count)})`, () => more.replaceWith(paged(items.slice(count), ROWS_ADDED, render)), {class: 'small'});
+  return el('div', {}, items.slice(0, count).map(render), items.length > count ? more : null);
 }

@@ -110,7 +110,7 @@ final class ConsoleActionsIT {
     browser.open(server.console("keys/lost%2F"));
 
     browser.click("button", "Undo changes");
-    browser.click("button", "Go back to before");
+    browser.click("button", "Restore these");
     browser.awaitText("Deleted keys to restore: 4");
     server.putLocally("lost/d", "later");
     var _ = server.send(server.request("/kv/lost/d").DELETE());

@@ -1,0 +1,94 @@
+// SPDX-License-Identifier: Apache-2.0
+package io.cairn.endtoend.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.endtoend.Concurrent;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The rules of an undo, on the console's page. */
+@Concurrent
+final class ConsoleUndoIT extends UndoRules {
+  private Browser browser;
+
+  @BeforeAll
+  void startBrowser() throws Exception {
+    browser =
+        Browser.start(directory).orElseThrow(() -> new IllegalStateException("needs Chromium"));
+  }
+
+  @AfterAll
+  void stopBrowser() throws Exception {
+    browser.close();
+  }
+
+  @Test
+  void patternNarrowsThePreviewWhichCanShowEveryKey() throws Exception {
+    IntStream.range(10, 50).forEach(i -> put("x", "key" + i));
+    long accident = delete("");
+    open();
+    browser.type("match", "key[123]");
+
+    assertThat(submit("deleted", Long.toString(accident)))
+        .contains("to restore: 30")
+        .doesNotContain("key38");
+    browser.click("button", "Show more (10)");
+
+    assertThat(browser.text()).contains("key38");
+  }
+
+  @Override
+  String previewDeletions(String revisions, String namespace) throws Exception {
+    open();
+    browser.type("namespace", namespace);
+    return submit("deleted", revisions);
+  }
+
+  @Override
+  String previewState(long revision, boolean isExact) throws Exception {
+    open();
+    if (isExact) {
+      browser.click("label", "Also revert changed keys");
+      browser.click("label", "Also remove new keys");
+    }
+    return submit("point", Long.toString(revision));
+  }
+
+  @Override
+  String write() throws Exception {
+    var _ = browser.run("document.querySelector('.panel button.main').click()");
+    return await("Undo this");
+  }
+
+  @Override
+  String resume() throws Exception {
+    assertThat(browser.text()).contains("Continue with");
+    return write();
+  }
+
+  @Override
+  String previewReversal() throws Exception {
+    browser.click("button", "Undo this");
+    return await("Preview:");
+  }
+
+  private void open() throws Exception {
+    browser.open("about:blank");
+    browser.open(server.console("undo/" + prefix.replace("/", "%2F")));
+    browser.awaitText("The history begins");
+  }
+
+  private String submit(String field, String text) throws Exception {
+    browser.type(field, text);
+    browser.press(Browser.ENTER);
+    return await("Preview:");
+  }
+
+  private String await(String text) throws Exception {
+    browser.awaitText(text);
+    return browser.run("return document.querySelector('.panel').innerText").getAsString();
+  }
+}
