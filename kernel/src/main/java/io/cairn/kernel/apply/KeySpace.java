@@ -33,6 +33,7 @@ import io.cairn.spi.store.StoreException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -94,9 +95,9 @@ public final class KeySpace {
   private boolean flushedAhead;
 
   // These counters cover the time since this process started.
-  private long puts;
-  private long putBytes;
-  private long deletions;
+  private final LongAdder puts = new LongAdder();
+  private final LongAdder putBytes = new LongAdder();
+  private final LongAdder deletions = new LongAdder();
 
   /** Creates a key space whose current revision is {@code revision}. */
   public KeySpace(
@@ -241,8 +242,8 @@ public final class KeySpace {
     }
     int sub = nextSub++;
     KeyRecord record = index.put(key, revision + 1, sub, value.length(), lease, replaced);
-    puts++;
-    putBytes += key.length() + value.length();
+    puts.increment();
+    putBytes.add((long) key.length() + value.length());
     recent.appendPut(
         key, record.createRevision(), record.modRevision(), sub, record.version(), value, lease);
     makeRoom();
@@ -353,7 +354,7 @@ public final class KeySpace {
     records.replaced(deleted.modRevision(), deleted.sub());
     recent.appendTombstone(key, revision + 1, nextSub);
     nextSub++;
-    deletions++;
+    deletions.increment();
     makeRoom();
     return true;
   }
@@ -458,12 +459,13 @@ public final class KeySpace {
 
   /** Reports the key space's operation counters. */
   void collect(MetricSink sink) {
-    sink.counter("etcd_mvcc_put_total", "Puts that this member has applied.").add(puts);
-    sink.counter("etcd_mvcc_delete_total", "Deletes that this member has applied.").add(deletions);
+    sink.counter("etcd_mvcc_put_total", "Puts that this member has applied.").add(puts.sum());
+    sink.counter("etcd_mvcc_delete_total", "Deletes that this member has applied.")
+        .add(deletions.sum());
     sink.gauge(
             "etcd_debugging_mvcc_total_put_size_in_bytes",
             "Bytes of keys and values in the puts that this member has applied.")
-        .add(putBytes);
+        .add(putBytes.sum());
   }
 
   /** Creates response headers for a revision. */

@@ -299,8 +299,10 @@ public final class ReplicatedState implements StateMachine {
     flush.logged(index);
   }
 
-  /** Reports the apply metrics. This method blocks until the current batch has been applied. */
-  public synchronized void collect(MetricSink sink) {
+  /**
+   * Reports the apply metrics. This method takes no lock, because applying may hang on the disk.
+   */
+  public void collect(MetricSink sink) {
     keys.collect(sink);
     metrics.collect(sink);
   }
