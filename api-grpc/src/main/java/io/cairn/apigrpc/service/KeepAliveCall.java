@@ -11,6 +11,9 @@ import io.cairn.spi.store.Reason;
 import io.cairn.spi.store.StoreException;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class KeepAliveCall extends EventLoopCall
     implements BiConsumer<LeaseService.@Nullable KeptAlive, @Nullable Throwable>,
         CallEnvironment.EndlessCall {
+
+  /**
+   * The Go client opens the next stream exactly half a second after a refusal. Under a steady load,
+   * its round robin would choose this member every time, so the refusal comes after a random delay.
+   */
+  private static final int JITTER_MILLIS = 100;
 
   private final LeaseService.@Nullable Renewals renewals;
 
@@ -61,7 +70,17 @@ final class KeepAliveCall extends EventLoopCall
     try {
       return leases.open(caller, this::end);
     } catch (StoreException e) {
-      fail(e);
+      if (isFromGoClient && statusOf(e).getCode() == Status.Code.UNAVAILABLE) {
+        renewing = true; // A half-close must not end the call as a success meanwhile.
+        var _ =
+            loop.loop()
+                .schedule(
+                    () -> fail(e),
+                    ThreadLocalRandom.current().nextInt(JITTER_MILLIS),
+                    TimeUnit.MILLISECONDS);
+      } else {
+        fail(e);
+      }
       return null;
     }
   }

@@ -70,14 +70,15 @@ final class Elections {
     if (!request.forced() && hearsFromLeader()) {
       return;
     }
-    // Early candidates begin together and would split the vote, so all but one give way.
-    if (request.pre() && state.role instanceof Candidate candidate && candidate.isEarly) {
-      if (precedes(request)) {
+    // Candidates that begin together would split the vote, so all but one give way.
+    if (request.pre() && state.role instanceof Candidate candidate && candidate.pre) {
+      if (!precedes(request)) {
+        state.role = new Follower();
+      } else if (candidate.isEarly) {
         // The rival may have ignored the first request, while it still trusted the leader.
         requestVote(header.from(), true, false);
         return;
       }
-      state.becomeFollower(state.term, 0);
     }
     if (!request.pre() && header.term() > state.term) {
       state.awaitLeaderOf(header.term());

@@ -169,7 +169,7 @@ public final class AvailabilityMonitor {
     if (!mayLeave) {
       return Symptoms.withoutAlternative(leaderless);
     }
-    ping.tick(isSlow);
+    ping.tick(isSlow || read.waited() >= DOUBT);
     calm = read.lag() < ELECTION ? calm + 1 : 0;
     return new Symptoms(
         new Symptoms.Reads(read.waited(), read.lag(), calm),
@@ -177,7 +177,7 @@ public final class AvailabilityMonitor {
         unapplied,
         overdue,
         leaderless,
-        needsPing() ? ping.waited() : 0,
+        away > 0 || status.leadership().self() || needsPing() ? ping.waited() : 0,
         away,
         served < RELAPSE_TICKS);
   }
@@ -200,11 +200,15 @@ public final class AvailabilityMonitor {
         && context.consensus().silentNanos(leadership.leader()) <= PROMPT * tickNanos;
   }
 
+  /** Takes the way of a renewal, which needs the leader but not this member's state machine. */
   private CompletableFuture<?> pingLeader() {
-    return needsPing()
-        ? calls
-            .ask(member.leadership().leader(), new PeerRequest.Soundness(), ELECTION * tickNanos)
-            .toCompletableFuture()
+    if (needsPing()) {
+      return calls
+          .ask(member.leadership().leader(), new PeerRequest.Soundness(), ELECTION * tickNanos)
+          .toCompletableFuture();
+    }
+    return read.waited() >= DOUBT
+        ? context.consensus().readIndex().toCompletableFuture()
         : CompletableFuture.allOf();
   }
 

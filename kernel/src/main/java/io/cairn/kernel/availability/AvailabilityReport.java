@@ -28,7 +28,7 @@ public final class AvailabilityReport {
           List.of(
               new Problem(
                   severity,
-                  "The leader does not respond to this member, so renewals of leases fail here.",
+                  "This member cannot renew leases, because it reaches no confirmed leader.",
                   "Check the network between the members."));
       case ISOLATED ->
           List.of(

@@ -11,7 +11,8 @@ import io.cairn.kernel.request.Availability.Obstacle;
  * @param unapplied since the member has applied an entry
  * @param unflushed for how long the engine has been overdue with applied entries
  * @param leaderless since the member has known a leader
- * @param unreached for how long a leader that uses the shared log has not responded
+ * @param unreached for how long a renewal would have waited; 0 on a follower that serves and has no
+ *     shared log, because an election may be in progress
  * @param away for how long the member has not been serving; 0 if it is
  * @param hasRelapsed whether this absence began soon after the last one
  */
@@ -70,13 +71,13 @@ record Symptoms(
           leaderless < LASTING && unreached < ELECTION);
     }
     // A member that only lags completes its writes and delivers its events.
-    long stuck = Math.min(away, Math.min(reads.waited, unapplied));
+    long stuck = Math.min(reads.waited, unapplied);
     boolean hasPeers = peers.isMajority || peers.serving > 0;
     return new Availability(
         hasPeers ? Obstacle.BEHIND : Obstacle.ISOLATED,
-        stuck >= ELECTION,
-        stuck >= 2 * ELECTION || leaderless >= LASTING,
-        hasPeers && leaderless == 0 && unreached < ELECTION);
+        away > PROMPT && stuck >= 2 * ELECTION,
+        Math.min(away, stuck) >= 2 * ELECTION || leaderless >= LASTING,
+        hasPeers && leaderless == 0 && unreached <= PROMPT);
   }
 
   private boolean isSick() {

@@ -204,12 +204,19 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
 
   @Override
   public Renewals open(Caller caller, Consumer<Reason> end) {
-    // Other streams fail with their first renewal, a tick later. That paces the Go client, which
-    // repeats a single renewal without a pause.
-    Reason refusal =
-        caller.requireLeader() ? memberStatus.availability().endOfRenewals(caller) : null;
+    // Check for a leader when the stream opens, but not for each keep-alive. Otherwise a leader
+    // election would close the stream.
+    Caller withoutLeaderRequirement =
+        caller.requireLeader()
+            ? new Caller(
+                caller.token(), caller.certificateName(), false, caller.viaGateway(), caller.call())
+            : caller;
+    Reason refusal = memberStatus.availability().endOfRenewals(caller);
     if (refusal == null) {
-      refusal = memberStatus.rejectionFor(caller);
+      // A client that the former leader has sent here must be able to await the election.
+      refusal =
+          memberStatus.rejectionFor(
+              caller.call().triesOtherMembers() ? withoutLeaderRequirement : caller);
     }
     if (refusal != null) {
       throw new StoreException(refusal);
@@ -222,13 +229,7 @@ public final class LeaseFacade implements LeaseService, AutoCloseable {
           }
         };
     streams.add(endIfUnavailable);
-    // Check for a leader when the stream opens, but not for each keep-alive. Otherwise a leader
-    // election would close the stream.
-    Caller withoutLeaderRequirement =
-        caller.requireLeader()
-            ? new Caller(
-                caller.token(), caller.certificateName(), false, caller.viaGateway(), caller.call())
-            : caller;
+
     return new Renewals() {
       @Override
       public CompletionStage<KeptAlive> keepAlive(long id) {

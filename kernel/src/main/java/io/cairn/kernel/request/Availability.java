@@ -25,7 +25,7 @@ public record Availability(
     NONE,
     /** The member still serves from memory, but will stop if its disk does not return. */
     STALLED_DISK,
-    /** The member reaches a shared log, but not the leader, which renews the leases. */
+    /** Renewals do not reach a leader that can confirm them. */
     UNREACHABLE_LEADER,
     /** Linearizable reads hang, and no majority responds. */
     ISOLATED,

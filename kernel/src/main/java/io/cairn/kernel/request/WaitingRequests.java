@@ -28,11 +28,6 @@ public final class WaitingRequests {
   /** Connections use different lists, so that event loops rarely share a lock. */
   private static final int LISTS = 16;
 
-  /**
-   * On a member that cannot serve, a renewal that takes this long ends its stream as a watch ends.
-   */
-  private static final int RENEWAL_TICKS = 3;
-
   // The head of each circular list is also its lock. The oldest request follows the head.
   private final List<Node> heads = Stream.generate(Node::new).limit(LISTS).toList();
 
@@ -81,9 +76,7 @@ public final class WaitingRequests {
     }
     for (Request request : candidates) {
       Reason reason =
-          previous - request.since >= ticksMax
-              ? timedOut()
-              : request.reasonToFail(availability, previous - request.since);
+          previous - request.since >= ticksMax ? timedOut() : request.reasonToFail(availability);
       if (reason != null) {
         request.result.completeExceptionally(new StoreException(reason));
       }
@@ -116,13 +109,10 @@ public final class WaitingRequests {
       this.since = since;
     }
 
-    @Nullable Reason reasonToFail(Availability availability, long ticks) {
+    @Nullable Reason reasonToFail(Availability availability) {
       return switch (kind) {
         case READ -> availability.refusalOfRequest(caller);
-        case RENEWAL ->
-            availability.renews() && ticks >= RENEWAL_TICKS
-                ? availability.endOfWatch(caller)
-                : availability.endOfRenewals(caller);
+        case RENEWAL -> availability.endOfRenewals(caller);
         // The write may still be applied, so its client must not be told to repeat it.
         case WRITE ->
             availability.abandonsWrites() && availability.refusalOfRequest(caller) != null

@@ -54,9 +54,10 @@ public interface LeaseService {
   CompletionStage<KeptAlive> keepAlive(Caller caller, long id);
 
   /**
-   * Opens a stream of renewals. If the caller requires a leader and there is none, opening fails.
-   * Once the stream is open, renewals wait for a leader instead of failing. The stream is closed
-   * only after a long time without a leader.
+   * Opens a stream of renewals. If the caller requires a leader and there is none, opening fails; a
+   * caller that {@linkplain Caller.Call#triesOtherMembers tries other members} may await an
+   * election. Once the stream is open, renewals wait for a leader instead of failing. The stream is
+   * closed only after a long time without a leader.
    *
    * @param end a callback that receives the reason when the stream must close. It is called at
    *     least once, on any thread
