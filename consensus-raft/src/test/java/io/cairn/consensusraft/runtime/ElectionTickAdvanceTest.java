@@ -56,7 +56,7 @@ final class ElectionTickAdvanceTest {
 
   @Test
   void unconnectedMemberWaitsForMajority() {
-    RaftCluster cluster = new RaftCluster(6, 3);
+    RaftCluster cluster = new RaftCluster(15, 3);
     cluster.leader();
     cluster.members.values().forEach(Member::kill);
     cluster.members.values().forEach(member -> member.advancesElectionTicks = true);

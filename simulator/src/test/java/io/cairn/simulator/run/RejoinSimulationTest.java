@@ -55,9 +55,9 @@ final class RejoinSimulationTest {
             "at 3000 crash 3 process",
             "at 3010 copy 3",
             "at 3020 restart 3",
-            "at 6000 crash 3 process",
-            "at 6010 roll-back 3",
-            "at 6030 restart 3");
+            "at 7800 crash 3 process",
+            "at 7810 roll-back 3",
+            "at 7830 restart 3");
 
     assertThat(outcome.violations()).isEmpty();
     assertThat(outcome.reached())
