@@ -150,7 +150,7 @@ final class Elections {
 
   /** Whether this member has a newer log than a rival, or an equal log and a lower ID. */
   private boolean precedes(Message.VoteRequest rival) {
-    return rival.lastTerm() == state.log.lastTerm() && rival.lastIndex() == state.log.last()
+    return (rival.lastTerm() == state.log.lastTerm() && rival.lastIndex() == state.log.last())
         ? Long.compareUnsigned(state.self, rival.header().from()) < 0
         : !upToDate(rival);
   }
